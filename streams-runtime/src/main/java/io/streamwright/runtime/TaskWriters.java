@@ -83,7 +83,12 @@ final class TaskWriters {
         String instance = membership
                 .instanceId()
                 .orElseGet(() -> settings.identity().process().toString());
-        var committerSettings = new CommitterSettings(settings.applicationId(), instance, transactionTimeout(), OPEN_TIMEOUT, new WriterLoad(Committers.COUNT, topics, Set.of(), hasDynamicTopics),
+        var committerSettings = new CommitterSettings(
+                settings.applicationId(),
+                instance,
+                transactionTimeout(),
+                OPEN_TIMEOUT,
+                new WriterLoad(Committers.COUNT, topics, Set.of(), hasDynamicTopics),
                 Math.min(MAX_BUFFER_BYTES, Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_BUFFER_BYTE),
                 settings.stateDirectory(),
                 settings.workers().errors());
@@ -126,7 +131,8 @@ final class TaskWriters {
     }
 
     private WriterOptions ownOptions(TaskSpec task) {
-        return new WriterOptions(ownId(task.id()), transactionTimeout(), OPEN_TIMEOUT, loadOf(task), WriterOptions.Completion.DECIDED);
+        return new WriterOptions(
+                ownId(task.id()), transactionTimeout(), OPEN_TIMEOUT, loadOf(task), WriterOptions.Completion.DECIDED);
     }
 
     private Duration transactionTimeout() {

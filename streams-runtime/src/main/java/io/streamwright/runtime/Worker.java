@@ -283,7 +283,9 @@ final class Worker {
         tasks.put(id, scheduled);
         tasksChanged = true;
         services.localTasks().opened(task.view());
-        services.board().opened(new StatusBoard.OpenTask(spec, name, task.watch(), engine.writers().exclusiveId(id)));
+        services.board()
+                .opened(new StatusBoard.OpenTask(
+                        spec, name, task.watch(), engine.writers().exclusiveId(id)));
         spec.inputs().keySet().forEach(partition -> byInput.put(partition, scheduled));
     }
 

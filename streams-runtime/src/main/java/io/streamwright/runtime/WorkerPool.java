@@ -396,7 +396,10 @@ final class WorkerPool implements TaskHolder {
         return workers.stream()
                 .map(worker -> {
                     List<TaskId> tasks = tasksOf(worker, Map.of());
-                    return new WorkerTasks(worker.name(), Lists.transform(tasks, this::spec), engine.writers().transactionalIds(tasks));
+                    return new WorkerTasks(
+                            worker.name(),
+                            Lists.transform(tasks, this::spec),
+                            engine.writers().transactionalIds(tasks));
                 })
                 .toList();
     }

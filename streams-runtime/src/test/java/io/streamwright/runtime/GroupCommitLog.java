@@ -27,8 +27,9 @@ record GroupCommitLog(LogProvider logs) implements LogProvider {
         LogClient log = logs.open(address, config);
         return Reflection.newProxy(
                 LogClient.class,
-                (proxy, method, args) ->
-                        method.getName().equals("groupCommit") ? Optional.of(new Support(log)) : call(log, method, args));
+                (proxy, method, args) -> method.getName().equals("groupCommit")
+                        ? Optional.of(new Support(log))
+                        : call(log, method, args));
     }
 
     static Object call(Object target, Method method, Object[] args) throws Throwable {

@@ -46,11 +46,13 @@ final class GroupCommitOnKafkaTest {
             tasks.start();
 
             // Until rebalances have overtaken transactions, each of which a committer had to abort.
-            await().atMost(Duration.ofMinutes(2)).pollInterval(Duration.ofMillis(1)).until(() -> {
-                tasks.writeToAll("plain");
-                tasks.membership().requestRound();
-                return metric(tasks.app(), "txn-abort-time-ns-total") > 0;
-            });
+            await().atMost(Duration.ofMinutes(2))
+                    .pollInterval(Duration.ofMillis(1))
+                    .until(() -> {
+                        tasks.writeToAll("plain");
+                        tasks.membership().requestRound();
+                        return metric(tasks.app(), "txn-abort-time-ns-total") > 0;
+                    });
             tasks.awaitCommitsFrom(0);
 
             tasks.assertOthersNoticedNothing();
@@ -169,7 +171,8 @@ final class GroupCommitOnKafkaTest {
 
     @Test
     void taskWithAProducerOfItsOwnReopensIt_withoutARebalance() {
-        try (var harness = new AppHarness(directory, Logs.installed(), KafkaBroker.shared().address())) {
+        try (var harness =
+                new AppHarness(directory, Logs.installed(), KafkaBroker.shared().address())) {
             var words = new CountedWords(harness, "reopened-in", 1);
             var handler = new RecordingErrorHandler();
             StreamsApp app = harness.app(
@@ -188,7 +191,9 @@ final class GroupCommitOnKafkaTest {
                 words.write();
 
                 await().atMost(AppHarness.LONG).untilAsserted(words::assertOutputComplete);
-                assertThat(handler.told()).extracting(TransactionErrorContext::category).containsExactly(ErrorCategory.APPLICATION_RECOVERABLE);
+                assertThat(handler.told())
+                        .extracting(TransactionErrorContext::category)
+                        .containsExactly(ErrorCategory.APPLICATION_RECOVERABLE);
                 assertThat(rebalances(app)).isEqualTo(rebalances);
             }
         }
@@ -213,7 +218,8 @@ final class GroupCommitOnKafkaTest {
 
     @Test
     void punctuatingTaskWhoseInputIsDeleted_doesNotHoldUpTheOthers() {
-        try (var harness = new AppHarness(directory, Logs.installed(), KafkaBroker.shared().address())) {
+        try (var harness =
+                new AppHarness(directory, Logs.installed(), KafkaBroker.shared().address())) {
             var words = new CountedWords(harness, "surviving-in", 1);
             harness.createTopic("deleted-in", 1);
             harness.createTopic("deleted-out", 1);
@@ -226,7 +232,8 @@ final class GroupCommitOnKafkaTest {
             app.setTransactionErrorHandler(handler);
             try {
                 app.start();
-                await().atMost(AppHarness.LONG).until(() -> !harness.read("deleted-out").isEmpty());
+                await().atMost(AppHarness.LONG)
+                        .until(() -> !harness.read("deleted-out").isEmpty());
 
                 harness.log().topics().delete("deleted-in");
                 await().atMost(AppHarness.LONG).until(() -> !handler.told().isEmpty());

@@ -76,7 +76,9 @@ class GroupErrorTableWalkTest {
             words.write();
 
             assertRecoveryFrom(one, fault, app);
-            assertThat(handler.told()).extracting(TransactionErrorContext::taskId).containsOnly(STRUCK);
+            assertThat(handler.told())
+                    .extracting(TransactionErrorContext::taskId)
+                    .containsOnly(STRUCK);
         }
         assertThat((long) processedBeside.get()).isEqualTo(beside.count());
         finish();
@@ -120,7 +122,8 @@ class GroupErrorTableWalkTest {
         }
         if (one.category() == ErrorCategory.INVALID_CONFIGURATION) {
             await().pollInterval(Duration.ofMillis(1)).until(app::state, StreamsApp.State.ERROR::equals);
-            assertThat(app.failure().orElseThrow()).hasMessageContaining(one.category().name());
+            assertThat(app.failure().orElseThrow())
+                    .hasMessageContaining(one.category().name());
         } else {
             beside.write();
             assertThat(app.awaitCaughtUp(AppHarness.LONG)).isTrue();

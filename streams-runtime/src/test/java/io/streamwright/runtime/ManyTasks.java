@@ -152,7 +152,8 @@ final class ManyTasks implements AutoCloseable {
         await().atMost(LIMIT)
                 .pollDelay(Duration.ZERO)
                 .untilAsserted(() -> assertThat(harness.read(output, new StringDeserializer()).stream()
-                                .filter(record -> firstPartition == 0 || !record.key().startsWith("0/"))
+                                .filter(record ->
+                                        firstPartition == 0 || !record.key().startsWith("0/"))
                                 .map(record -> record.key() + "=" + record.value())
                                 .sorted())
                         .isEqualTo(expected));

@@ -42,7 +42,10 @@ final class PushedMetricsTest {
 
                 ClientInstanceIds ids = app.clientInstanceIds(LIMIT);
 
-                assertThat(ids.producerInstanceIds().keySet()).isNotEmpty().isSubsetOf(app.metadataForLocalThreads().iterator().next().producerClientIds());
+                assertThat(ids.producerInstanceIds().keySet())
+                        .isNotEmpty()
+                        .isSubsetOf(
+                                app.metadataForLocalThreads().iterator().next().producerClientIds());
                 assertThat(ids.consumerInstanceIds()).isNotEmpty();
                 assertThat(ids.adminInstanceId())
                         .isNotIn(ids.consumerInstanceIds().values())

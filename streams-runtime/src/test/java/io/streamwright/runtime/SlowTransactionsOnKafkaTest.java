@@ -64,7 +64,8 @@ final class SlowTransactionsOnKafkaTest {
         var quota = List.of(new ClientQuotaAlteration.Op("producer_byte_rate", 50_000.0));
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", harness.address()))) {
             admin.alterClientQuotas(Stream.of("0_0", "i-committer-0", "i-committer-1", "i-committer-2", "i-committer-3")
-                            .map(writer -> Map.of(ClientQuotaEntity.CLIENT_ID, id + "-" + id + "-" + writer + "-producer"))
+                            .map(writer ->
+                                    Map.of(ClientQuotaEntity.CLIENT_ID, id + "-" + id + "-" + writer + "-producer"))
                             .map(producer -> new ClientQuotaAlteration(new ClientQuotaEntity(producer), quota))
                             .toList())
                     .all()
@@ -103,7 +104,17 @@ final class SlowTransactionsOnKafkaTest {
         AppProgress progress;
         try (StreamsApp app = harness.app(
                 builder.build(),
-                harness.settings("application.id", id, "client.id", id, "group.instance.id", "i", "transaction.scope", scope, "commit.interval.ms", "100"))) {
+                harness.settings(
+                        "application.id",
+                        id,
+                        "client.id",
+                        id,
+                        "group.instance.id",
+                        "i",
+                        "transaction.scope",
+                        scope,
+                        "commit.interval.ms",
+                        "100"))) {
             app.start();
             assertThat(app.awaitCaughtUp(Duration.ofMinutes(4))).isTrue();
             progress = app.progress();

@@ -53,7 +53,9 @@ record KafkaGroupCommit(
 
     @Override
     public Set<String> instanceIds(String groupId) {
-        return KafkaFailures.await(admin.describeConsumerGroups(Set.of(groupId)).describedGroups(), groupId).members().stream()
+        return KafkaFailures.await(admin.describeConsumerGroups(Set.of(groupId)).describedGroups(), groupId)
+                .members()
+                .stream()
                 .flatMap(member -> member.groupInstanceId().stream())
                 .collect(Collectors.toUnmodifiableSet());
     }

@@ -264,8 +264,8 @@ final class Diagnosis {
                 isNoticeable(activity.callSentMs())
                         ? found(
                                 Kind.TRANSACTION,
-                                "Has waited " + duration(seen.nowMs() - activity.callSentMs())
-                                        + " for the log to end " + transactionOf(id) + ".")
+                                "Has waited " + duration(seen.nowMs() - activity.callSentMs()) + " for the log to end "
+                                        + transactionOf(id) + ".")
                         : Optional.empty();
             case READY, FAILED, CLOSED -> Optional.empty();
         };

@@ -255,9 +255,8 @@ final class Committer implements SteppedLoop {
                         + options.transactionTimeout().toMillis());
         long waiting =
                 unacknowledged.values().stream().mapToLong(Long::longValue).sum();
-        boolean isSlow = waiting > 0
-                && current.probedRecords > 0
-                && (state == State.WRITING || waiting < current.probedRecords);
+        boolean isSlow =
+                waiting > 0 && current.probedRecords > 0 && (state == State.WRITING || waiting < current.probedRecords);
         closeWriter();
         if (isSlow) {
             isolate(tooSlow(timeout));

@@ -29,7 +29,11 @@ public record CommitterSettings(
         ErrorRules errors) {
     WriterOptions writer(int committer) {
         return new WriterOptions(
-                idPrefix(instance) + committer, transactionTimeout, openTimeout, load, WriterOptions.Completion.DECIDED);
+                idPrefix(instance) + committer,
+                transactionTimeout,
+                openTimeout,
+                load,
+                WriterOptions.Completion.DECIDED);
     }
 
     /** Returns the transactional ids of the committers of this or another instance. */

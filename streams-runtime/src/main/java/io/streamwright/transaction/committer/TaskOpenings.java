@@ -124,7 +124,8 @@ final class TaskOpenings implements SteppedLoop {
             shared.support()
                     .fence(
                             batch.stream()
-                                    .map(request -> OwnProducer.transactionalId(shared.settings().applicationId(), request.task))
+                                    .map(request -> OwnProducer.transactionalId(
+                                            shared.settings().applicationId(), request.task))
                                     .collect(Collectors.toSet()),
                             shared.settings().transactionTimeout());
             batch.forEach(request -> request.fences = false);

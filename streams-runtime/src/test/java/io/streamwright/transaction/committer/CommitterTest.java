@@ -36,9 +36,11 @@ class CommitterTest {
     void groupTooLargeForTheTimeout_isHalved_andNoTaskIsToldToShrink() {
         SimulatedInstance instance = join(0);
         brokers.msPerRecord = SimulatedBrokers.TRANSACTION_TIMEOUT_MS / 6;
-        List<TaskWriter> writers = IntStream.range(0, 8).mapToObj(task -> sealed(instance, task)).toList();
+        List<TaskWriter> writers =
+                IntStream.range(0, 8).mapToObj(task -> sealed(instance, task)).toList();
 
-        for (CompletableFuture<?> commit : writers.stream().map(CommitterTest::retried).toList()) {
+        for (CompletableFuture<?> commit :
+                writers.stream().map(CommitterTest::retried).toList()) {
             runUntil(commit::isDone, instance);
             assertThat(commit).isCompleted();
         }

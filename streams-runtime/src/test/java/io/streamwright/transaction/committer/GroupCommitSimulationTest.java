@@ -25,8 +25,9 @@ import org.junit.jupiter.params.provider.MethodSource;
  * without a leader. Every input record must be in the output once, and in order.
  */
 class GroupCommitSimulationTest {
-    private static final List<TaskId> TASKS =
-            IntStream.range(0, 8).mapToObj(partition -> new TaskId(0, partition)).toList();
+    private static final List<TaskId> TASKS = IntStream.range(0, 8)
+            .mapToObj(partition -> new TaskId(0, partition))
+            .toList();
     private static final int INSTANCES = 3;
     private static final long FAULTS_MS = 15_000;
     private static final long RECOVERY_MS = 120_000;
@@ -88,7 +89,10 @@ class GroupCommitSimulationTest {
             while (!isComplete() && brokers.nowMs() < FAULTS_MS + RECOVERY_MS) {
                 step(false);
             }
-            return TASKS.stream().map(this::violationOf).flatMap(Optional::stream).findFirst();
+            return TASKS.stream()
+                    .map(this::violationOf)
+                    .flatMap(Optional::stream)
+                    .findFirst();
         }
 
         private SimulatedInstance start(int number) {
@@ -151,7 +155,8 @@ class GroupCommitSimulationTest {
         private boolean isBalanced() {
             List<SimulatedInstance> members = members();
             return members.isEmpty()
-                    || TASKS.stream().allMatch(task -> targetOf(task, members).claims().contains(task));
+                    || TASKS.stream()
+                            .allMatch(task -> targetOf(task, members).claims().contains(task));
         }
 
         /** As in the real protocol, a task stays unassigned while a member other than its target still holds it. */
@@ -167,7 +172,8 @@ class GroupCommitSimulationTest {
                         TASKS.stream()
                                 .filter(task -> targetOf(task, members) == member)
                                 .filter(task -> members.stream()
-                                        .noneMatch(other -> other != member && other.claims().contains(task)))
+                                        .noneMatch(other -> other != member
+                                                && other.claims().contains(task)))
                                 .collect(Collectors.toSet()));
             }
         }

@@ -274,7 +274,8 @@ final class SimulatedBrokers implements Clock {
 
         private <T> CompletableFuture<T> end(Supplier<T> decide) {
             return request(reply -> {
-                Runnable lost = () -> after(LOST_RESPONSE_MS, () -> reply.completeExceptionally(new TimeoutException()));
+                Runnable lost =
+                        () -> after(LOST_RESPONSE_MS, () -> reply.completeExceptionally(new TimeoutException()));
                 if (fenced) {
                     reply.completeExceptionally(new ProducerFencedException(id));
                 } else if (faultStrikes()) {

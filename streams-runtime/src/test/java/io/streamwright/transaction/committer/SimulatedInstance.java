@@ -62,18 +62,27 @@ final class SimulatedInstance implements GroupMembership, GroupCommitSupport {
         this.brokers = brokers;
         this.defect = defect;
         this.directory = directory;
-        var settings = new CommitterSettings("app", "instance" + number, Duration.ofMillis(SimulatedBrokers.TRANSACTION_TIMEOUT_MS), Duration.ofMillis(500), WriterLoad.UNKNOWN, 1 << 20, directory, ERRORS);
+        var settings = new CommitterSettings(
+                "app",
+                "instance" + number,
+                Duration.ofMillis(SimulatedBrokers.TRANSACTION_TIMEOUT_MS),
+                Duration.ofMillis(500),
+                WriterLoad.UNKNOWN,
+                1 << 20,
+                directory,
+                ERRORS);
         @SuppressWarnings("unchecked") // the parameter of committedOffsets
         LogTopics topics = SimulatedTask.stub(
                 LogTopics.class, "committedOffsets", args -> brokers.stableOffsets((List<TopicPartition>) args[1]));
-        this.committers = new Committers(new CommitterResources(
-                this, topics, this, settings, brokers));
+        this.committers = new Committers(new CommitterResources(this, topics, this, settings, brokers));
     }
 
     private static TransactionErrorResponse neverGivingUp(TransactionErrorContext context) {
         return switch (context.category()) {
             case PRODUCER_RETRIABLE, PRODUCER_REFRESH_RETRIABLE ->
-                context.attempt() % 3 == 0 ? TransactionErrorResponse.abortAndRewind() : TransactionErrorResponse.retry();
+                context.attempt() % 3 == 0
+                        ? TransactionErrorResponse.abortAndRewind()
+                        : TransactionErrorResponse.retry();
             case ABORTABLE -> TransactionErrorResponse.abortAndRewind();
             case APPLICATION_RECOVERABLE -> TransactionErrorResponse.reinitialize();
             case INVALID_CONFIGURATION -> TransactionErrorResponse.shutdownClient();
