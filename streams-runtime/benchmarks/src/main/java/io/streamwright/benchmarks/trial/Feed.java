@@ -33,7 +33,10 @@ public final class Feed implements AutoCloseable {
             close = writer::close;
         } else {
             // No transactions, whose latency would add to the engine's. A lost record fails the output check.
-            var producer = new KafkaProducer<>(Map.of("bootstrap.servers", trial.address()), bytes, bytes);
+            // One request at a time: a new partition may refuse the first batch and take the second, for good.
+            Map<String, Object> settings =
+                    Map.of("bootstrap.servers", trial.address(), "max.in.flight.requests.per.connection", 1);
+            var producer = new KafkaProducer<>(settings, bytes, bytes);
             sink = (key, value, timestampMs) -> {
                 var unused = producer.send(new ProducerRecord<>(trial.inputTopic(), null, timestampMs, key, value));
             };
