@@ -223,7 +223,9 @@ final class Committer implements SteppedLoop {
         boolean hasExpired = nowMs >= expiryMs();
         if (hasExpired || unacknowledged.equals(current.unacknowledged)) {
             queue.stalled(current.group, unacknowledged.keySet());
-            if (current.group.isDividedBy(unacknowledged.keySet())) {
+            // Otherwise a cluster that is slow everywhere could send the same commits from lane to lane for ever.
+            boolean hasPassedProbe = state == State.WRITING && current.probedRecords > 0;
+            if (!hasPassedProbe && current.group.isDividedBy(unacknowledged.keySet())) {
                 LOG.warn("{} sets apart the tasks that wait for partitions {}", this, unacknowledged.keySet());
                 closeWriter(); // an abort would wait for the same partitions
                 sendAgain();
