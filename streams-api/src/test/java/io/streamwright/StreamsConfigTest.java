@@ -112,6 +112,7 @@ final class StreamsConfigTest {
                 "processor.wrapper.class",
                 "transaction.error.handler",
                 "transaction.error.classifier",
+                "transaction.scope",
                 "state.memory.max.bytes");
         StreamsConfig ours = config(Map.of());
         // then

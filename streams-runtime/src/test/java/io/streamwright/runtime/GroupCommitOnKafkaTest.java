@@ -32,6 +32,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** 64 tasks share transactions on a broker. Whatever happens to one of them, the others notice nothing. */
@@ -166,6 +167,20 @@ final class GroupCommitOnKafkaTest {
                 tasks.assertOthersNoticedNothing();
                 assertThat(tasks.timesProcessed("0/1")).isEqualTo(1);
             }
+        }
+    }
+
+    @Test
+    @EnabledIfSystemProperty(
+            named = "limitedBroker",
+            matches = "true",
+            disabledReason = "starts a broker; see docs/contributing.md")
+    void brokerAcceptsFourConnectionsASecond_allTasksCommit() {
+        try (KafkaBroker broker = KafkaBroker.start(Map.of("max.connection.creation.rate", "4"));
+                var tasks = new ManyTasks(directory, broker.address())) {
+            tasks.start();
+
+            tasks.assertOthersNoticedNothing();
         }
     }
 

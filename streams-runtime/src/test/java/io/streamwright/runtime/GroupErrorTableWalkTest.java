@@ -15,7 +15,12 @@ import io.streamwright.testing.FaultyLog;
 import io.streamwright.testing.LogCall;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.apache.kafka.common.errors.RebalanceInProgressException;
 import org.apache.kafka.common.errors.TransactionAbortableException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -59,11 +64,23 @@ class GroupErrorTableWalkTest {
         harness.close();
     }
 
+    static Stream<ErrorTableCase> whileCommitting() {
+        return selected(Stream.concat(ErrorTableCases.whileWriting(), ErrorTableCases.whileAborting()));
+    }
+
+    static Stream<ErrorTableCase> whileOpening() {
+        return selected(ErrorTableCases.whileOpening());
+    }
+
+    /** Without {@code -Dwalk.all=true}, takes the first exception of each category at each call. */
+    private static Stream<ErrorTableCase> selected(Stream<ErrorTableCase> cases) {
+        Set<List<?>> seen = new HashSet<>();
+        return cases.filter(one ->
+                Boolean.getBoolean("walk.all") || seen.add(List.of(one.category(), one.call(), one.tookEffect())));
+    }
+
     @ParameterizedTest(name = "{0}")
-    @MethodSource({
-        "io.streamwright.runtime.ErrorTableCases#whileWriting",
-        "io.streamwright.runtime.ErrorTableCases#whileAborting"
-    })
+    @MethodSource
     void whileCommitting(ErrorTableCase one) throws Exception {
         try (StreamsApp app = application()) {
             app.start();
@@ -76,9 +93,7 @@ class GroupErrorTableWalkTest {
             words.write();
 
             assertRecoveryFrom(one, fault, app);
-            assertThat(handler.told())
-                    .extracting(TransactionErrorContext::taskId)
-                    .containsOnly(STRUCK);
+            assertThat(handler.told()).allMatch(context -> context.taskId().equals(STRUCK));
         }
         assertThat((long) processedBeside.get()).isEqualTo(beside.count());
         finish();
@@ -86,7 +101,7 @@ class GroupErrorTableWalkTest {
 
     /** No transaction is open yet, so the error concerns every task that waits for the call. */
     @ParameterizedTest(name = "{0}")
-    @MethodSource("io.streamwright.runtime.ErrorTableCases#whileOpening")
+    @MethodSource
     void whileOpening(ErrorTableCase one) throws Exception {
         if (one.call() == LogCall.RESTORE) {
             harness.runToEnd(topology(), FAST);
@@ -107,11 +122,21 @@ class GroupErrorTableWalkTest {
 
     private void assertRecoveryFrom(ErrorTableCase one, Fault fault, StreamsApp app) throws Exception {
         fault.awaitFired(AppHarness.LONG);
+        if (one.newError() instanceof RebalanceInProgressException && one.call() != LogCall.COMMITTED_OFFSETS) {
+            assertContinues(app);
+            assertThat(handler.told())
+                    .as("a commit is sent again after a rebalance")
+                    .isEmpty();
+            return;
+        }
         await().pollInterval(Duration.ofMillis(1)).until(() -> !handler.told().isEmpty());
         TransactionErrorContext told = handler.told().get(0);
         if (isRecordRejection(one)) {
             assertThat(told.category()).isEqualTo(ErrorCategory.ABORTABLE);
             assertThat(told.cause().getCause()).isInstanceOf(Class.forName(one.exception()));
+        } else if (one.call() == LogCall.COMMIT && one.tookEffect() && one.category() == ErrorCategory.ABORTABLE) {
+            // The committer's abort has failed, so the task must find out the outcome.
+            assertThat(told.category()).isEqualTo(ErrorCategory.APPLICATION_RECOVERABLE);
         } else if (one.call() == LogCall.ABORT) {
             assertThat(told.category()).isEqualTo(one.category());
             assertThat(Throwables.getRootCause(told.cause())).isInstanceOf(Class.forName(one.exception()));
@@ -125,11 +150,15 @@ class GroupErrorTableWalkTest {
             assertThat(app.failure().orElseThrow())
                     .hasMessageContaining(one.category().name());
         } else {
-            beside.write();
-            assertThat(app.awaitCaughtUp(AppHarness.LONG)).isTrue();
-            assertThat(app.state()).isEqualTo(StreamsApp.State.RUNNING);
-            words.assertOutputComplete();
+            assertContinues(app);
         }
+    }
+
+    private void assertContinues(StreamsApp app) throws InterruptedException {
+        beside.write();
+        assertThat(app.awaitCaughtUp(AppHarness.LONG)).isTrue();
+        assertThat(app.state()).isEqualTo(StreamsApp.State.RUNNING);
+        words.assertOutputComplete();
     }
 
     /** The task repeats its transaction, so that its own check of the record calls the production handler. */

@@ -113,7 +113,7 @@ class TaskTransactionTest extends TransactionFixture {
 
         assertThatThrownBy(this::append)
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessageContaining("transaction app-0_0 takes no output in state IDLE");
+                .hasMessageContaining("transaction of task 0_0 takes no output in state IDLE");
     }
 
     @Test

@@ -46,6 +46,22 @@ final class MemberRebalancesTest {
     }
 
     @Test
+    void staticMemberAbsentFromARebalance_wasLost_butNotOneThatJoinedTwice() {
+        rebalances.assigned(place("m", 1), new byte[0]);
+        int since = rebalances.memberSince();
+
+        rebalances.introduce();
+        rebalances.introduce();
+        rebalances.assigned(place("m", 3), new byte[0]);
+        assertThat(rebalances.memberSince()).isEqualTo(since);
+
+        rebalances.introduce();
+        rebalances.assigned(place("m", 5), new byte[0]);
+        assertThat(rebalances.memberSince()).isNotEqualTo(since);
+        assertThat(told).containsExactly("assigned 1", "assigned 3", "lost", "assigned 5");
+    }
+
+    @Test
     void groupThatHasGoneOnWithAMember_isNoLossOfItsPlace() {
         ConsumerGroupMetadata former = place("m", 1);
         rebalances.assigned(former, new byte[0]);

@@ -31,8 +31,14 @@ final class RebalanceParticipantTest {
     private final RebalanceParticipant participant = participant("mine");
 
     private RebalanceParticipant participant(String fingerprint) {
+        RebalanceParticipant made = withoutWorkers(fingerprint);
+        made.begin(new Holder());
+        return made;
+    }
+
+    private RebalanceParticipant withoutWorkers(String fingerprint) {
         Instance instance = new Instance(new UUID(1, 2), 1, "", "", Map.of(), fingerprint);
-        RebalanceParticipant made = new RebalanceParticipant(
+        return new RebalanceParticipant(
                 "app",
                 instance,
                 new Holder(),
@@ -44,8 +50,6 @@ final class RebalanceParticipantTest {
                         fingerprint),
                 new Holder(),
                 Clock.system());
-        made.begin(new Holder());
-        return made;
     }
 
     private static MemberAssignment part(Set<TaskId> active, String refusal) {
@@ -61,6 +65,18 @@ final class RebalanceParticipantTest {
     void tasksThatWorkersHave_areLeftAlone_alsoWhenTheGroupHasGivenThemToOthers() {
         assertThat(GroupFormat.readState(participant.introduce()).held()).isEmpty();
         assertThat(untouchable).containsExactly(TASKS);
+    }
+
+    /** The leader may have given these tasks to another instance, in a generation in which both could commit. */
+    @Test
+    void assignmentNotStartedBeforeTheNextRebalance_neverStarts() {
+        RebalanceParticipant starting = withoutWorkers("mine");
+        starting.assigned(7, GroupFormat.write(part(TASKS, ""), "mine"));
+
+        assertThat(GroupFormat.readState(starting.introduce()).held()).isEmpty();
+        starting.begin(new Holder());
+
+        assertThat(runs).isEmpty();
     }
 
     @Test
