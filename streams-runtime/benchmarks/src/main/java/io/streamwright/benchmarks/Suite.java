@@ -369,14 +369,16 @@ final class Suite {
             Trial trial = testbed.prepare(engine, mode, input.apply(engine), settings);
             long preparedNanos = System.nanoTime();
             try {
-                passed.add(measurement.of(trial));
+                R figures = measurement.of(trial);
+                passed.add(figures);
                 console.err()
                         .printf(
                                 Locale.ROOT,
-                                "%s: output correct (%.0f s to prepare, %.0f s to run and check)%n",
+                                "%s: output correct (%.0f s to prepare, %.0f s to run and check): %s%n",
                                 engine,
                                 (preparedNanos - startNanos) / 1e9,
-                                (System.nanoTime() - preparedNanos) / 1e9);
+                                (System.nanoTime() - preparedNanos) / 1e9,
+                                figures);
             } catch (RuntimeException failure) {
                 failed(engine, failure);
             }
