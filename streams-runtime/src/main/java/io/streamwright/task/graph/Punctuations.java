@@ -1,33 +1,40 @@
 package io.streamwright.task.graph;
 
+import com.google.common.collect.Iterables;
 import io.streamwright.processor.Cancellable;
 import io.streamwright.processor.PunctuationType;
 import io.streamwright.processor.Punctuator;
 import io.streamwright.task.input.SavedTimes;
 import io.streamwright.task.rollback.TransactionalState;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The punctuations that a task's processors have scheduled.
  *
- * <p>A punctuation runs once however many intervals have passed, and stays aligned to its original schedule. When a
- * rollback recreates a processor, its nth call of {@code schedule} gets the due time that its nth schedule had at the
- * last commit. Schedules created in {@code init} also continue after a restart, because their due times are committed
- * with the offsets.
+ * <p>A punctuation runs once however many intervals have passed, and stays aligned to its original schedule. Scheduling,
+ * cancelling and running it take logarithmic time, and a commit visits only those that have changed.
+ *
+ * <p>A schedule ends with its processor, so also at a rewind. It has no name by which the next processor's schedule
+ * could be recognized as the same. Only a {@link Series}, which every {@code init} repeats, continues from its committed
+ * due time; all other schedules count from their own call.
  *
  * <p>Confined to the task's thread.
  */
 public final class Punctuations implements TransactionalState {
-    /**
-     * The maximum number of punctuations whose due times are saved in the committed offset metadata, which has a size
-     * limit.
-     */
+    /** The maximum number of series whose due times are saved in the committed offset metadata, which has a size limit. */
     private static final int MAX_SAVED = 64;
 
     /**
@@ -36,18 +43,24 @@ public final class Punctuations implements TransactionalState {
      */
     private static final long ALWAYS_SAVED_INTERVAL_MS = 60_000;
 
-    private final List<Schedule> schedules = new ArrayList<>();
+    /** The due time of a series that cannot be continued. */
+    private static final long UNKNOWN = SavedTimes.NONE;
 
-    private final Map<String, Integer> schedulesByNode = new HashMap<>();
+    private final Timetable streamTime = new Timetable();
+    private final Timetable wallClock = new Timetable();
+    private final Map<Cadence, Series> series = new LinkedHashMap<>();
+
+    /** The due times by the name of their series: the changes of the open and the sealed transaction, and all committed. */
+    private Map<String, Long> openDueTimes = new HashMap<>();
+
     private Map<String, Long> sealedDueTimes = Map.of();
-    private Map<String, Long> committedDueTimes = Map.of();
-    private long nextStreamTime = Long.MAX_VALUE;
+    private Map<String, Long> committedDueTimes = new HashMap<>();
 
-    /**
-     * The punctuation due times read from the committed offset metadata. Non-null only while the processors' {@code
-     * init} methods run.
-     */
-    private @Nullable SavedTimes restored;
+    /** The schedules that the processors' {@code init} methods have made so far. Null at other times. */
+    private @Nullable List<Schedule> initial;
+
+    private long scheduled;
+    private long steps;
 
     /**
      * Adds a schedule.
@@ -63,132 +76,177 @@ public final class Punctuations implements TransactionalState {
             OptionalLong startMs,
             long intervalMs,
             Punctuator punctuator) {
-        int index = schedulesByNode.merge(node.name(), 1, Integer::sum);
-        String key = node.name() + "#" + index + "#" + type + "#" + intervalMs;
-        long savedMs = restored == null ? firstMs : restored.get(key, firstMs);
-        // A new version of the application may have moved the start.
-        boolean onGrid = startMs.isEmpty() || (savedMs >= startMs.getAsLong() && (savedMs - firstMs) % intervalMs == 0);
-        Schedule schedule = new Schedule(
-                node,
-                type,
-                intervalMs,
-                punctuator,
-                key,
-                committedDueTimes.getOrDefault(key, onGrid ? savedMs : firstMs));
-        schedule.durable = restored != null;
-        schedules.add(schedule);
-        refreshNextStreamTime();
+        OptionalLong phaseMs = startMs.isEmpty() ? startMs : OptionalLong.of(startMs.getAsLong() % intervalMs);
+        Cadence cadence = new Cadence(node, type, intervalMs, phaseMs);
+        Schedule schedule = new Schedule(cadence, startMs.orElse(0), punctuator, scheduled++, firstMs);
+        timetable(type).add(schedule);
+        if (initial != null) {
+            initial.add(schedule);
+        }
+        Series similar = series.get(cadence);
+        if (similar != null && similar.punctuators.contains(punctuator.getClass())) {
+            end(similar);
+        }
         return () -> {
-            schedules.remove(schedule);
-            refreshNextStreamTime();
+            if (timetable(type).remove(schedule) && schedule.series != null) {
+                end(schedule.series);
+            }
+        };
+    }
+
+    private void end(Series ended) {
+        if (series.remove(ended.cadence, ended)) {
+            openDueTimes.put(ended.name, UNKNOWN);
+        }
+    }
+
+    private Timetable timetable(PunctuationType type) {
+        return switch (type) {
+            case STREAM_TIME -> streamTime;
+            case WALL_CLOCK_TIME -> wallClock;
         };
     }
 
     /** Forgets the schedules of one processor, which is closing. */
     void cancelAll(GraphNode node) {
-        schedules.removeIf(schedule -> schedule.node == node);
-        schedulesByNode.remove(node.name());
-        refreshNextStreamTime();
+        streamTime.removeAll(node);
+        wallClock.removeAll(node);
     }
 
     /** Returns whether a stream-time punctuation is due. Called for every record, so it costs only one comparison. */
-    public boolean isStreamTimeDue(long streamTime) {
-        return streamTime >= nextStreamTime;
+    public boolean isStreamTimeDue(long streamTimeMs) {
+        return streamTimeMs >= streamTime.nextMs;
     }
 
     public boolean hasStreamTimeSchedule() {
-        return nextStreamTime != Long.MAX_VALUE;
+        return streamTime.nextMs != Long.MAX_VALUE;
     }
 
     /** Returns when the next wall-clock punctuation is due, in milliseconds since the epoch. */
     public long nextWallClockMs() {
-        return earliest(PunctuationType.WALL_CLOCK_TIME);
+        return wallClock.nextMs;
     }
 
     /**
-     * Runs the due punctuations of one type, for the given nodes.
+     * Runs the due punctuations of one type for the given nodes, in the order in which they were scheduled.
      *
      * @param time the current stream time or wall-clock time
      */
     public void punctuate(PunctuationType type, long time, Predicate<GraphNode> nodes, Runner runner) {
-        for (Schedule schedule : List.copyOf(schedules)) {
-            if (schedule.type == type
-                    && time >= schedule.dueMs
-                    && nodes.test(schedule.node)
-                    && schedules.contains(schedule)) {
-                schedule.dueMs += ((time - schedule.dueMs) / schedule.intervalMs + 1) * schedule.intervalMs;
-                runner.run(schedule.node, schedule.punctuator, time);
+        Timetable timetable = timetable(type);
+        for (Schedule schedule : timetable.due(time, nodes)) {
+            long intervalMs = schedule.cadence.intervalMs;
+            long nextMs = schedule.dueMs + ((time - schedule.dueMs) / intervalMs + 1) * intervalMs;
+            if (timetable.move(schedule, nextMs)) { // unless an earlier punctuator has cancelled it
+                Series own = schedule.series;
+                if (own != null && series.get(own.cadence) == own) {
+                    own.dueMs = nextMs;
+                    openDueTimes.put(own.name, nextMs);
+                }
+                runner.run(schedule.cadence.node, schedule.punctuator, time);
             }
         }
-        refreshNextStreamTime();
     }
 
-    /**
-     * Takes a snapshot of the punctuations' due times when a commit starts, because the next transaction may advance
-     * them before that commit completes.
-     */
     @Override
     public void sealed() {
-        sealedDueTimes = new HashMap<>();
-        for (Schedule schedule : schedules) {
-            sealedDueTimes.put(schedule.key, schedule.dueMs);
-        }
+        sealedDueTimes = openDueTimes;
+        openDueTimes = new HashMap<>();
     }
 
-    /**
-     * Notes a successful commit: from now on, a rollback returns the punctuations to the due times that {@link #sealed}
-     * captured when that commit started.
-     */
     @Override
     public void committed() {
-        committedDueTimes = sealedDueTimes;
+        steps += sealedDueTimes.size();
+        committedDueTimes.putAll(sealedDueTimes);
+        sealedDueTimes = Map.of();
     }
 
-    /** Does nothing: the schedules end when their processors close, and {@link #restore} recreates them. */
+    /** The schedules themselves end when their processors close, and {@link #restore} recreates them. */
     @Override
-    public void rewound() {}
+    public void rewound() {
+        series.clear();
+        openDueTimes.clear();
+        sealedDueTimes = Map.of();
+    }
 
-    /** Initializes the processors, whose schedules continue from the committed due times. */
-    public void restore(SavedTimes committed, Runnable initProcessors) {
-        restored = committed;
+    /** Initializes the processors, whose series continue from the committed due times. */
+    public void restore(SavedTimes saved, Runnable initProcessors) {
+        List<Schedule> made = new ArrayList<>();
+        initial = made;
         try {
             initProcessors.run();
         } finally {
-            restored = null;
+            initial = null;
         }
+        Map<Cadence, List<Schedule>> byCadence = new LinkedHashMap<>();
+        for (Schedule schedule : made) {
+            byCadence.computeIfAbsent(schedule.cadence, any -> new ArrayList<>()).add(schedule);
+        }
+        Map<Cadence, Long> savedByPosition = savedByPosition(made, saved);
+        Map<String, Long> dueTimes = new HashMap<>();
+        byCadence.forEach((cadence, members) -> {
+            String name = cadence.seriesName(members.size());
+            // The metadata is ahead after a commit whose outcome was unknown, and behind after an empty transaction.
+            long dueMs = Math.max(
+                    committedDueTimes.getOrDefault(name, UNKNOWN),
+                    saved.get(name, savedByPosition.getOrDefault(cadence, UNKNOWN)));
+            dueTimes.put(name, begin(new Series(cadence, name, dueMs == UNKNOWN ? firstMs(members) : dueMs), members));
+        });
+        committedDueTimes = dueTimes;
+    }
+
+    /** Reads the due times that earlier releases saved, under the position of each call in its {@code init}. */
+    private static Map<Cadence, Long> savedByPosition(List<Schedule> made, SavedTimes saved) {
+        Map<GraphNode, Integer> calls = new HashMap<>();
+        Map<Cadence, Long> dueTimes = new HashMap<>();
+        for (Schedule schedule : Iterables.limit(made, MAX_SAVED)) {
+            Cadence cadence = schedule.cadence;
+            long dueMs = saved.get(cadence.node.name() + "#" + calls.merge(cadence.node, 1, Integer::sum) + "#"
+                    + cadence.type + "#" + cadence.intervalMs);
+            if (dueMs != UNKNOWN && cadence.includes(dueMs)) {
+                dueTimes.merge(cadence, dueMs, Math::min);
+            }
+        }
+        return dueTimes;
+    }
+
+    /** Without a start time, members differ only by the time that {@code init} took, and none may run early. */
+    private static long firstMs(List<Schedule> members) {
+        LongStream firsts = members.stream().mapToLong(member -> member.dueMs);
+        return (members.get(0).cadence.phaseMs.isEmpty() ? firsts.max() : firsts.min()).orElseThrow();
+    }
+
+    private long begin(Series begun, List<Schedule> members) {
+        series.put(begun.cadence, begun);
+        for (Schedule member : members) {
+            member.series = begun;
+            begun.punctuators.add(member.punctuator.getClass());
+            timetable(begun.cadence.type).move(member, Math.max(begun.dueMs, member.startMs));
+        }
+        return begun.dueMs;
     }
 
     /**
-     * Adds the due times of the punctuations scheduled in {@code init} to {@code saved}, which is committed as offset
-     * metadata.
+     * Adds the due times of the series to {@code saved}, which is committed as offset metadata.
      *
      * @param transactionIsEmpty whether the transaction processed and wrote nothing; frequent wall-clock punctuations
      *     then keep their previously saved time, so that they cause no commit
      */
     public void save(SavedTimes saved, boolean transactionIsEmpty) {
-        for (Schedule schedule :
-                schedules.stream().filter(any -> any.durable).limit(MAX_SAVED).toList()) {
+        for (Series each : Iterables.limit(series.values(), MAX_SAVED)) {
+            steps++;
             if (!transactionIsEmpty
-                    || schedule.type == PunctuationType.STREAM_TIME
-                    || schedule.intervalMs >= ALWAYS_SAVED_INTERVAL_MS) {
-                schedule.savedDueMs = schedule.dueMs;
+                    || each.cadence.type == PunctuationType.STREAM_TIME
+                    || each.cadence.intervalMs >= ALWAYS_SAVED_INTERVAL_MS) {
+                each.savedDueMs = each.dueMs;
             }
-            saved.put(schedule.key, schedule.savedDueMs);
+            saved.put(each.name, each.savedDueMs);
         }
     }
 
-    private long earliest(PunctuationType type) {
-        long due = Long.MAX_VALUE;
-        for (Schedule schedule : schedules) {
-            if (schedule.type == type) {
-                due = Math.min(due, schedule.dueMs);
-            }
-        }
-        return due;
-    }
-
-    private void refreshNextStreamTime() {
-        nextStreamTime = earliest(PunctuationType.STREAM_TIME);
+    /** Returns how many schedules were compared or visited, as a measure of the work done so far. */
+    long steps() {
+        return steps;
     }
 
     /** Calls a punctuator with its processor as the current node. */
@@ -196,24 +254,132 @@ public final class Punctuations implements TransactionalState {
         void run(GraphNode node, Punctuator punctuator, long time);
     }
 
-    private static final class Schedule {
-        final GraphNode node;
-        final PunctuationType type;
-        final long intervalMs;
-        final Punctuator punctuator;
-        final String key;
+    /**
+     * The settings of a schedule.
+     *
+     * @param phaseMs the remainder of the start time by the interval, if the processor gave a start time
+     */
+    private record Cadence(GraphNode node, PunctuationType type, long intervalMs, OptionalLong phaseMs) {
+        boolean includes(long timeMs) {
+            return phaseMs.isEmpty() || timeMs % intervalMs == phaseMs.getAsLong();
+        }
+
+        /** The name is part of the format of offset metadata. */
+        String seriesName(int members) {
+            return node.name() + "#" + type + "#" + intervalMs + "@" + phaseMs.orElse(-1) + "*" + members;
+        }
+    }
+
+    /**
+     * The schedules of one cadence that a processor made in {@code init}. They are due together, so their order does
+     * not matter.
+     *
+     * <p>Schedules that depend on data, such as one timer for each stored order, are other timers after the next {@code
+     * init}, and must not inherit a due time. A series is therefore continued only while its members are constant: the
+     * next {@code init} makes as many, and the processor has neither cancelled one nor scheduled another like them.
+     */
+    private static final class Series {
+        final Cadence cadence;
+        final String name;
+        final Set<Class<?>> punctuators = new HashSet<>();
         long dueMs;
         long savedDueMs;
-        boolean durable;
 
-        Schedule(GraphNode node, PunctuationType type, long intervalMs, Punctuator punctuator, String key, long dueMs) {
-            this.node = node;
-            this.type = type;
-            this.intervalMs = intervalMs;
-            this.punctuator = punctuator;
-            this.key = key;
+        Series(Cadence cadence, String name, long dueMs) {
+            this.cadence = cadence;
+            this.name = name;
             this.dueMs = dueMs;
             this.savedDueMs = dueMs;
+        }
+    }
+
+    private static final class Schedule {
+        final Cadence cadence;
+        final long startMs;
+        final Punctuator punctuator;
+        final long sequence;
+        long dueMs;
+
+        @Nullable
+        Series series;
+
+        Schedule(Cadence cadence, long startMs, Punctuator punctuator, long sequence, long dueMs) {
+            this.cadence = cadence;
+            this.startMs = startMs;
+            this.punctuator = punctuator;
+            this.sequence = sequence;
+            this.dueMs = dueMs;
+        }
+    }
+
+    /** The schedules of one type, for each processor in the order of their due times. */
+    private final class Timetable {
+        private final Map<GraphNode, NavigableSet<Schedule>> byNode = new HashMap<>();
+
+        /** The earliest due time; {@link Long#MAX_VALUE} without a schedule. */
+        long nextMs = Long.MAX_VALUE;
+
+        void add(Schedule schedule) {
+            byNode.computeIfAbsent(schedule.cadence.node, any -> new TreeSet<>(this::compare))
+                    .add(schedule);
+            nextMs = Math.min(nextMs, schedule.dueMs);
+        }
+
+        private int compare(Schedule one, Schedule other) {
+            steps++;
+            int byTime = Long.compare(one.dueMs, other.dueMs);
+            return byTime != 0 ? byTime : Long.compare(one.sequence, other.sequence);
+        }
+
+        /** Returns false if the schedule has already ended. */
+        boolean remove(Schedule schedule) {
+            NavigableSet<Schedule> schedules = byNode.get(schedule.cadence.node);
+            if (schedules == null || !schedules.remove(schedule)) {
+                return false;
+            }
+            findNext();
+            return true;
+        }
+
+        /** Sets the due time. Returns false if the schedule has ended. */
+        boolean move(Schedule schedule, long dueMs) {
+            if (!remove(schedule)) {
+                return false;
+            }
+            schedule.dueMs = dueMs;
+            add(schedule);
+            return true;
+        }
+
+        void removeAll(GraphNode node) {
+            byNode.remove(node);
+            findNext();
+        }
+
+        private void findNext() {
+            nextMs = Long.MAX_VALUE;
+            for (NavigableSet<Schedule> schedules : byNode.values()) {
+                if (!schedules.isEmpty()) {
+                    nextMs = Math.min(nextMs, schedules.first().dueMs);
+                }
+            }
+        }
+
+        List<Schedule> due(long timeMs, Predicate<GraphNode> nodes) {
+            List<Schedule> due = new ArrayList<>();
+            byNode.forEach((node, schedules) -> {
+                if (nodes.test(node)) {
+                    for (Schedule schedule : schedules) {
+                        steps++;
+                        if (schedule.dueMs > timeMs) {
+                            break;
+                        }
+                        due.add(schedule);
+                    }
+                }
+            });
+            due.sort(Comparator.comparingLong(schedule -> schedule.sequence));
+            return due;
         }
     }
 }

@@ -2,13 +2,18 @@ package io.streamwright.task.graph;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
 import io.streamwright.processor.Cancellable;
 import io.streamwright.processor.PunctuationType;
 import io.streamwright.processor.api.Record;
+import io.streamwright.task.input.SavedTimes;
+import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class PunctuationsTest {
     private final List<Long> ran = new ArrayList<>();
@@ -61,18 +66,78 @@ class PunctuationsTest {
     @Test
     void scheduleRecreatedAfterARewind_continuesWhereTheCommittedOneStood() {
         // given a schedule that is due next at 60, committed, and then run at 60
-        punctuations.schedule(node, PunctuationType.WALL_CLOCK_TIME, 10, OptionalLong.empty(), 10, ran::add);
+        rewind(new SavedTimes(), () -> everyTenFrom(10));
         wallClock(57);
-        punctuations.sealed();
-        punctuations.committed();
+        commit();
         wallClock(60);
         ran.clear();
         // when the processor is recreated at 65 and schedules again
-        punctuations.cancelAll(node);
-        punctuations.schedule(node, PunctuationType.WALL_CLOCK_TIME, 75, OptionalLong.empty(), 10, ran::add);
+        rewind(new SavedTimes(), () -> everyTenFrom(75));
         // then what was not committed runs again
         wallClock(65);
         assertThat(ran).containsExactly(65L);
+    }
+
+    @Test
+    void commitSucceededWithoutAResponse_scheduleContinuesFromItsMetadata() {
+        rewind(new SavedTimes(), () -> everyTenFrom(10));
+        wallClock(10);
+        commit();
+        wallClock(20);
+        SavedTimes saved = new SavedTimes();
+        punctuations.save(saved, false);
+        punctuations.sealed();
+
+        rewind(saved, () -> everyTenFrom(35));
+
+        assertThat(punctuations.nextWallClockMs()).isEqualTo(30);
+    }
+
+    @Test
+    void dueTimeSavedByAnEarlierRelease_isContinued() {
+        SavedTimes saved = new SavedTimes();
+        saved.put("node#2#WALL_CLOCK_TIME#10", 60);
+
+        rewind(saved, () -> {
+            punctuations.schedule(node, PunctuationType.STREAM_TIME, 0, OptionalLong.empty(), 10, ran::add);
+            everyTenFrom(75);
+        });
+
+        assertThat(punctuations.nextWallClockMs()).isEqualTo(60);
+    }
+
+    /** Comparisons would miss a copy of all schedules, so allocations are counted too. */
+    @ParameterizedTest
+    @CsvSource({"STREAM_TIME,false", "WALL_CLOCK_TIME,true"})
+    void hundredThousandSchedules_eachOperationHasLogarithmicCost(PunctuationType type, boolean inInit) {
+        int many = 100_000;
+        int rounds = 200;
+        Runnable scheduleAll = () -> {
+            for (int index = 0; index < many; index++) {
+                punctuations.schedule(node, type, index, OptionalLong.empty(), many + index, ran::add);
+            }
+        };
+        rewind(new SavedTimes(), inInit ? scheduleAll : () -> {});
+        if (!inInit) {
+            scheduleAll.run();
+        }
+        commit();
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long stepsBefore = punctuations.steps();
+        long bytesBefore = threads.getCurrentThreadAllocatedBytes();
+
+        for (long time = 0; time < rounds; time++) {
+            punctuations
+                    .schedule(node, type, many / 2, OptionalLong.empty(), 10, ran::add)
+                    .cancel();
+            punctuations.punctuate(type, time, any -> true, (at, punctuator, when) -> punctuator.punctuate(when));
+            commit();
+        }
+
+        assertThat((threads.getCurrentThreadAllocatedBytes() - bytesBefore) / rounds)
+                .isLessThan(many / 2);
+        assertThat((punctuations.steps() - stepsBefore) / rounds).isBetween(1L, 250L);
+        assertThat(ran).hasSize(rounds);
     }
 
     @Test
@@ -91,6 +156,22 @@ class PunctuationsTest {
         wallClock(10);
 
         assertThat(ran).isEmpty();
+    }
+
+    private void everyTenFrom(long firstMs) {
+        punctuations.schedule(node, PunctuationType.WALL_CLOCK_TIME, firstMs, OptionalLong.empty(), 10, ran::add);
+    }
+
+    private void commit() {
+        punctuations.save(new SavedTimes(), false);
+        punctuations.sealed();
+        punctuations.committed();
+    }
+
+    private void rewind(SavedTimes saved, Runnable init) {
+        punctuations.cancelAll(node);
+        punctuations.rewound();
+        punctuations.restore(saved, init);
     }
 
     private void wallClock(long now) {
