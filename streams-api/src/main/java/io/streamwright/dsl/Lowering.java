@@ -151,6 +151,9 @@ final class Lowering implements PlanNode.Cases {
                 deserializer(consumption.serdes().value()),
                 consumption.timestampExtractor(),
                 consumption.offsetReset()));
+        if (consumption.loadFirst()) {
+            graph.loadFirst(name);
+        }
     }
 
     @Override
@@ -279,6 +282,7 @@ final class Lowering implements PlanNode.Cases {
                 node.grace().map(Lowering::buffer).stream().toList(),
                 plan.parentNames(node));
         graph.connect(node.name(), table.stores());
+        graph.declareTableJoin(node.name(), plan.node(node.table()).name());
         copartition(node.id(), node.table());
     }
 

@@ -36,6 +36,9 @@ public class Consumed<K extends @Nullable Object, V extends @Nullable Object>
     /** The name of the source; null to have one generated. */
     protected @Nullable String processorName;
 
+    /** Whether stream-table joins wait until the topic is read to its end. */
+    protected boolean loadFirst;
+
     private Consumed(
             @Nullable Serde<K> keySerde,
             @Nullable Serde<V> valueSerde,
@@ -57,6 +60,7 @@ public class Consumed<K extends @Nullable Object, V extends @Nullable Object>
                 consumed.timestampExtractor,
                 consumed.resetPolicy,
                 consumed.processorName);
+        this.loadFirst = consumed.loadFirst;
     }
 
     /**
@@ -159,6 +163,22 @@ public class Consumed<K extends @Nullable Object, V extends @Nullable Object>
         return withOffsetResetPolicy((AutoOffsetReset) resetPolicy);
     }
 
+    /**
+     * Loads the tables that this source feeds before a stream is joined with them, whatever the timestamps. Each time
+     * a task starts, its stream records wait until the topic is read to its current end, also if the rows are
+     * repartitioned on their way to the join. Later updates are processed in timestamp order. Use it to join historical
+     * records with today's table. Not in Kafka Streams.
+     *
+     * <p>An application refuses this option on a source whose table no stream can wait for. It has no effect on a
+     * global table or store, which is always loaded first.
+     *
+     * @return this
+     */
+    public Consumed<K, V> withLoadFirst() {
+        this.loadFirst = true;
+        return this;
+    }
+
     /** Sets the name of the source. Returns this. */
     @Override
     public Consumed<K, V> withName(String processorName) {
@@ -174,11 +194,12 @@ public class Consumed<K extends @Nullable Object, V extends @Nullable Object>
                         && Objects.equals(valueSerde, that.valueSerde)
                         && Objects.equals(timestampExtractor, that.timestampExtractor)
                         && Objects.equals(resetPolicy, that.resetPolicy)
-                        && Objects.equals(processorName, that.processorName));
+                        && Objects.equals(processorName, that.processorName)
+                        && loadFirst == that.loadFirst);
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(keySerde, valueSerde, timestampExtractor, resetPolicy, processorName);
+        return Objects.hash(keySerde, valueSerde, timestampExtractor, resetPolicy, processorName, loadFirst);
     }
 }

@@ -71,7 +71,8 @@ final class BlueprintAssembly implements TopologyNode.Cases<TopologyNode> {
             List<List<TopologyNode>> groups,
             Set<String> globalKeepers,
             List<Set<String>> copartitionedSources,
-            Map<String, StoreContent> contents) {
+            Map<String, StoreContent> contents,
+            TableJoinAnalysis joins) {
         List<SubTopology> parts = new ArrayList<>();
         List<SubTopology> globals = new ArrayList<>();
         for (int id = 0; id < groups.size(); id++) {
@@ -79,7 +80,8 @@ final class BlueprintAssembly implements TopologyNode.Cases<TopologyNode> {
             List<TopologyNode> complete =
                     group.stream().map(node -> node.match(this)).toList();
             boolean isGlobal = group.stream().anyMatch(node -> globalKeepers.contains(node.name()));
-            (isGlobal ? globals : parts).add(new SubTopology(id, complete, storesUsedBy(group), callSitesOf(group)));
+            (isGlobal ? globals : parts)
+                    .add(new SubTopology(id, complete, storesUsedBy(group), callSitesOf(group), joins.of(group)));
         }
         Map<String, StoreNode> storeNodes = new HashMap<>();
         stores.forEach((name, builder) -> storeNodes.put(

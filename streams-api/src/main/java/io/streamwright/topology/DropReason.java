@@ -7,7 +7,12 @@ public enum DropReason {
     /** The record had a null key or value where the operator needs one. */
     INCOMPLETE("filter such records out or complete them upstream"),
     /** The record was an outdated table update: a newer update of the same key had already replaced it. */
-    SUPERSEDED("no action is needed, because the newer update counts");
+    SUPERSEDED("no action is needed, because the newer update counts"),
+    /**
+     * An inner stream-table join found no row. That is the join's normal result, so it is left out of {@code
+     * dropped-records}, and logged only while the table has unread rows.
+     */
+    UNMATCHED("to load the table before the stream is joined, read its topic with Consumed.withLoadFirst()");
 
     private final String remedy;
 

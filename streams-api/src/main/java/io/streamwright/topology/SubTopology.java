@@ -12,7 +12,8 @@ import java.util.stream.Stream;
  * @param nodes the nodes, parents before children
  * @param callSites the location in user code that created each node, by node name, where known
  */
-public record SubTopology(int id, List<TopologyNode> nodes, Set<String> stores, Map<String, CallSite> callSites) {
+public record SubTopology(
+        int id, List<TopologyNode> nodes, Set<String> stores, Map<String, CallSite> callSites, TableJoins tableJoins) {
     public SubTopology {
         nodes = List.copyOf(nodes);
         stores = Set.copyOf(stores);
@@ -35,6 +36,6 @@ public record SubTopology(int id, List<TopologyNode> nodes, Set<String> stores, 
                 .flatMap(keeper -> Stream.concat(
                         nodes.stream().filter(node -> keeper.parents().contains(node.name())), Stream.of(keeper)))
                 .toList();
-        return new SubTopology(id, kept, stores, callSites);
+        return new SubTopology(id, kept, stores, callSites, TableJoins.NONE);
     }
 }

@@ -58,6 +58,8 @@ public final class TopologyGraph {
     private final Map<String, RepartitionTopic> repartitionTopics = new LinkedHashMap<>();
     private final Map<String, String> changelogSources = new LinkedHashMap<>();
     private final List<Set<String>> copartitionedSources = new ArrayList<>();
+    private final Map<String, String> tablesByJoin = new LinkedHashMap<>();
+    private final Set<String> loadedFirst = new LinkedHashSet<>();
     private final Map<String, CallSite> callSites = new HashMap<>();
     private final Map<String, StoreContent> storeContents = new HashMap<>();
     private GeneratedNames generatedNames = GeneratedNames.NONE;
@@ -450,6 +452,16 @@ public final class TopologyGraph {
         copartitionedSources.add(Set.copyOf(sources));
     }
 
+    /** Declares that the processor {@code join} looks up its records in the table that the node {@code table} updates. */
+    public void declareTableJoin(String join, String table) {
+        tablesByJoin.put(join, table);
+    }
+
+    /** Makes streams wait until a source's topics are read to their end, before they are joined with its tables. */
+    public void loadFirst(String source) {
+        loadedFirst.add(source);
+    }
+
     /**
      * Records a DSL store's window definition and input sources, so that incompatible topology changes can be detected
      * at startup.
@@ -476,13 +488,15 @@ public final class TopologyGraph {
     /**
      * Returns a snapshot of the topology for the engine to run. Later additions do not affect it.
      *
-     * @throws TopologyException if a repartition topic is not both written and read, or if a store is to be restored
-     *     from a topic that no source reads
+     * @throws TopologyException if a repartition topic is not both written and read, if a store is to be restored
+     *     from a topic that no source reads, or if no stream can wait for a source that is to be loaded first
      */
     public Blueprint blueprint() {
+        List<TopologyNode> all = nodesToRun();
+        var joins = new TableJoinAnalysis(all, repartitionTopics.keySet(), tablesByJoin, loadedFirst);
+        joins.requireAwaited(callSites);
         return new BlueprintAssembly(stores, storesOf, repartitionTopics, changelogSources, readOnlyKeepers, callSites)
-                .assemble(
-                        groups(nodesToRun()), Set.copyOf(globalKeepers.values()), copartitionedSources, storeContents);
+                .assemble(groups(all), Set.copyOf(globalKeepers.values()), copartitionedSources, storeContents, joins);
     }
 
     /**

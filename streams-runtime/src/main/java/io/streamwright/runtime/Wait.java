@@ -45,7 +45,9 @@ public record Wait(Kind kind, String sentence) {
         /** The task is assigned but not open yet, or is being handed over. */
         REBALANCE,
         /** The task has failed or is closed. */
-        STOPPED
+        STOPPED,
+        /** Stream records wait for the rows of a table that they are joined with. */
+        TABLE
     }
 
     @Override

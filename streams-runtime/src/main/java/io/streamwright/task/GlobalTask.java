@@ -27,6 +27,7 @@ import io.streamwright.task.graph.TaskEnvironment;
 import io.streamwright.task.time.TimeStatus;
 import io.streamwright.topology.CallSite;
 import io.streamwright.topology.SubTopology;
+import io.streamwright.topology.TableJoins;
 import io.streamwright.topology.TopologyNode;
 import io.streamwright.transaction.TransactionCounters;
 import java.util.ArrayList;
@@ -111,7 +112,7 @@ public final class GlobalTask implements TaskDefinition.GlobalStores, AutoClosea
             stores.addAll(part.stores());
             callSites.putAll(part.callSites());
         }
-        return new SubTopology(TaskEnvironment.GLOBAL.subtopology(), nodes, stores, callSites);
+        return new SubTopology(TaskEnvironment.GLOBAL.subtopology(), nodes, stores, callSites, TableJoins.NONE);
     }
 
     private static String storeOf(SubTopology part) {

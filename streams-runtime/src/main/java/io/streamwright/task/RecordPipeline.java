@@ -25,6 +25,8 @@ import io.streamwright.task.input.InputQueue;
 import io.streamwright.task.input.InputQueues;
 import io.streamwright.task.input.InputRecord;
 import io.streamwright.task.input.SavedTimes;
+import io.streamwright.task.input.TableGate;
+import io.streamwright.task.input.TableWait;
 import io.streamwright.task.input.TaskInputs;
 import io.streamwright.task.rollback.RollbackRegistry;
 import io.streamwright.task.time.EventTime;
@@ -37,6 +39,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.stream.Collectors;
@@ -74,6 +77,7 @@ final class RecordPipeline implements TransactionParticipant {
     private final ProcessorGraph graph;
     private final TaskInputs inputs;
     private final InputQueues queues;
+    private final TableGate tables;
     private final EventTime time;
     private final EmissionBudget emissions;
     private final PoisonSearch search;
@@ -128,6 +132,9 @@ final class RecordPipeline implements TransactionParticipant {
                 new EmissionBudget(settings.transactionTimeoutMs(), context.environment()::monotonicMs, size, limits);
         time.forEachSink(graph::reportTo);
         context.clocks().limitEmissions(emissions::takeResult);
+        this.tables = rollback.register(new TableGate(
+                definition.subTopology().tableJoins(), definition.inputs(), inputs, (stream, table, timestamp) -> false));
+        context.drops().warnOfUnmatchedWhile(tables::hasUnreadRows);
     }
 
     /** Sets up the stores that the topology restores by reprocessing their source topic. */
@@ -204,6 +211,10 @@ final class RecordPipeline implements TransactionParticipant {
         stores.publishMetrics(task);
     }
 
+    Optional<TableWait> tableWait() {
+        return tables.waiting();
+    }
+
     TransactionLimits limits() {
         return limits;
     }
@@ -211,10 +222,11 @@ final class RecordPipeline implements TransactionParticipant {
     /** Returns whether {@link #process} has anything to do. */
     boolean hasWork(long nowMs) {
         time.poll(nowMs, context.punctuations().hasStreamTimeSchedule());
+        tables.poll();
         return commitsStart
                 || hasInitWrites
                 || time.hasWork(nowMs)
-                || (!time.blocksInput() && inputs.mayProcess(nowMs))
+                || (!time.blocksInput() && inputs.mayProcess(nowMs) && tables.mayProcess())
                 || untilPunctuationMs() == 0;
     }
 
@@ -280,8 +292,12 @@ final class RecordPipeline implements TransactionParticipant {
                 return false;
             }
             checkedQueues = nonEmptyQueues;
-            InputQueue queue = queues.earliest();
+            InputQueue queue = tables.next();
             if (queue == null) {
+                return false;
+            }
+            if (tables.takeLoaded()) {
+                flush(graph::flushCaches);
                 return false;
             }
             if (prefetches && !queue.hasLookedAhead()) {

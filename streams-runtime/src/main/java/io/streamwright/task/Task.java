@@ -635,6 +635,7 @@ public final class Task {
                         Math.max(resumeAtMs, transaction.notBeforeMs()),
                         queues.size(),
                         queues.awaited(),
+                        pipeline.tableWait(),
                         pace.lastRecordMs(),
                         pace.slowRecordMs()));
     }

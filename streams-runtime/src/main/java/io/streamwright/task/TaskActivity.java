@@ -1,6 +1,8 @@
 package io.streamwright.task;
 
+import io.streamwright.task.input.TableWait;
 import java.util.List;
+import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -11,6 +13,7 @@ import org.apache.kafka.common.TopicPartition;
  * @param backoffEndMs when the task may continue after an error; in the past if it does not wait
  * @param queued the number of records that are fetched but not processed
  * @param awaitedInputs the empty partitions that keep the queued records from being processed
+ * @param tableWait the table for which the earliest queued record waits, if any
  * @param lastRecordMs when a record was last processed; {@link Long#MIN_VALUE} before the first
  * @param slowRecordMs the average time for a record, if records have recently been slow throughout; otherwise 0
  */
@@ -21,12 +24,13 @@ public record TaskActivity(
         long backoffEndMs,
         int queued,
         List<TopicPartition> awaitedInputs,
+        Optional<TableWait> tableWait,
         long lastRecordMs,
         long slowRecordMs) {
 
     /** The activity of the global stores, which have neither transactions nor input queues. */
     static final TaskActivity NONE =
-            new TaskActivity(Stage.READY, true, 0, Long.MIN_VALUE, 0, List.of(), Long.MIN_VALUE, 0);
+            new TaskActivity(Stage.READY, true, 0, Long.MIN_VALUE, 0, List.of(), Optional.empty(), Long.MIN_VALUE, 0);
 
     public TaskActivity {
         awaitedInputs = List.copyOf(awaitedInputs);

@@ -42,7 +42,11 @@ record DriverTopology(Set<String> declared, boolean singlePartition) implements 
         }
         List<SubTopology> parts = topology.subTopologies().stream()
                 .map(part -> new SubTopology(
-                        part.id(), part.nodes().stream().map(this::adapt).toList(), part.stores(), part.callSites()))
+                        part.id(),
+                        part.nodes().stream().map(this::adapt).toList(),
+                        part.stores(),
+                        part.callSites(),
+                        part.tableJoins()))
                 .toList();
         if (parts.isEmpty() && topology.globals().isEmpty()) {
             var bytes = new ByteArrayDeserializer();

@@ -46,7 +46,7 @@ final class PackageMap {
             task          : PUBLIC topology loop metrics log store transaction task.input task.output task.fault task.time task.rollback task.graph
             task.graph    : PUBLIC topology loop metrics log store transaction task.input task.output task.fault task.time task.rollback
             task.rollback :
-            task.input    : PUBLIC loop log task.rollback
+            task.input    : PUBLIC topology loop log task.rollback
             task.time     : PUBLIC topology loop log assign task.input
             task.output   : PUBLIC log transaction task.rollback
             task.fault    : PUBLIC loop log transaction task.input task.output task.rollback

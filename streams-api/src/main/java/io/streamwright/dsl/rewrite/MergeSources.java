@@ -43,6 +43,7 @@ final class MergeSources {
                 StreamSource first = firstFor(source);
                 if (first != null) {
                     checkSameReset(first, source);
+                    checkSameLoading(first, source);
                     replacements.put(source.id(), first.id());
                 }
             }
@@ -90,6 +91,14 @@ final class MergeSources {
             throw new TopologyException("topic " + topic + " is read by source " + first.name() + " of "
                     + first.topics() + " and by source " + second.name() + " of " + second.topics()
                     + ": sources that share a topic must name the same topics"
+                    + CallSite.ofConflict(callSites.apply(first), callSites.apply(second)));
+        }
+    }
+
+    private void checkSameLoading(StreamSource first, StreamSource second) {
+        if (first.consumption().loadFirst() != second.consumption().loadFirst()) {
+            throw new TopologyException("sources " + first.name() + " and " + second.name()
+                    + " read the same topics, but only one has Consumed.withLoadFirst(): use it for both or neither"
                     + CallSite.ofConflict(callSites.apply(first), callSites.apply(second)));
         }
     }

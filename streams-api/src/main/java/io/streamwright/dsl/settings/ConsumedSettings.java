@@ -22,6 +22,6 @@ public final class ConsumedSettings<K extends @Nullable Object, V extends @Nulla
 
     /** Returns the source settings with the given serdes. */
     public Consumption consumption(SerdePair<K, V> serdes) {
-        return new Consumption(serdes, timestampExtractor, resetPolicy);
+        return new Consumption(serdes, timestampExtractor, resetPolicy, loadFirst);
     }
 }

@@ -8,4 +8,5 @@ import org.jspecify.annotations.Nullable;
 public record Consumption(
         SerdePair<?, ?> serdes,
         @Nullable TimestampExtractor timestampExtractor,
-        @Nullable AutoOffsetReset offsetReset) {}
+        @Nullable AutoOffsetReset offsetReset,
+        boolean loadFirst) {}

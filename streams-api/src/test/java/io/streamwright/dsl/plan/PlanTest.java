@@ -20,7 +20,7 @@ final class PlanTest {
                 "source" + id,
                 List.of("topic" + id),
                 Optional.empty(),
-                new Consumption(new SerdePair<>(null, null), null, null));
+                new Consumption(new SerdePair<>(null, null), null, null, false));
     }
 
     private static StreamStep step(int id, Integer... parents) {

@@ -135,6 +135,7 @@ final class Diagnosis {
                 .or(() -> failedRead(task.thread()))
                 .or(() -> paused(status.activity()))
                 .or(() -> status.time().throttledBy().map(writer -> throttled(id, writer)))
+                .or(() -> table(status.activity(), inputs))
                 .or(() -> queuedRecords(task, status.activity(), inputs))
                 .or(() -> status.time().laggingWriter().map(writer -> upstream(writer, status.time())))
                 .or(() -> openTransaction(inputs))
@@ -280,7 +281,9 @@ final class Diagnosis {
     }
 
     private Optional<Wait> paused(TaskActivity activity) {
-        boolean drains = activity.queued() > 0 && activity.awaitedInputs().isEmpty();
+        boolean drains = activity.queued() > 0
+                && activity.awaitedInputs().isEmpty()
+                && activity.tableWait().isEmpty();
         return sources.supervisor().isPaused() && !drains
                 ? found(Kind.PAUSED, "Fetches no input until the paused application is resumed.")
                 : Optional.empty();
@@ -295,6 +298,27 @@ final class Diagnosis {
     }
 
     // ---- the task has records
+
+    private Optional<Wait> table(TaskActivity activity, List<Input> inputs) {
+        return activity.tableWait()
+                .filter(wait -> wait.isLoading() || isNoticeable(activity.lastRecordMs()))
+                .map(wait -> new Wait(
+                        Kind.TABLE,
+                        "Holds the records of " + wait.stream() + " back until the table in " + wait.table()
+                                + (wait.isLoading() ? " is loaded" : " has the rows that precede them")
+                                + remainingRows(wait.table(), inputs) + "."));
+    }
+
+    private String remainingRows(TopicPartition table, List<Input> inputs) {
+        TimeStatus.Writer writer = busiestWriters.get(table.topic());
+        if (writer != null) {
+            return "; upstream task " + writer.task() + " has " + count(writer.lag(), "offset") + " of "
+                    + writer.input() + " to go";
+        }
+        long lag = lag(
+                inputs.stream().filter(input -> input.partition().equals(table)).toList());
+        return lag > 0 ? ", with " + count(lag, "offset") + " to go" : "";
+    }
 
     private Optional<Wait> queuedRecords(OpenTask task, TaskActivity activity, List<Input> inputs) {
         if (activity.queued() == 0) {

@@ -6,12 +6,13 @@ import io.streamwright.log.LogRecord;
 import io.streamwright.metrics.DropSite;
 import io.streamwright.task.rollback.TransactionalState;
 import io.streamwright.topology.DropReason;
-import java.util.Collections;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
@@ -29,9 +30,9 @@ public final class Drops implements TransactionalState {
 
     private final @Nullable String lateTopic;
     private final LongSupplier clockMs;
-    private final Map<DropSite, Long> counts = new HashMap<>();
-    private final Map<DropSite, Long> warnedAtMs = new HashMap<>();
+    private final Map<String, Map<DropReason, Count>> counts = new HashMap<>();
 
+    private Predicate<String> hasUnreadRows = join -> false;
     private long total;
     private @Nullable LogRecord lastWritten;
 
@@ -40,21 +41,33 @@ public final class Drops implements TransactionalState {
         this.clockMs = clockMs;
     }
 
+    /** Sets the test of whether the table of a stream-table join has unread rows, given the join's name. */
+    public void warnOfUnmatchedWhile(Predicate<String> hasUnreadRows) {
+        this.hasUnreadRows = hasUnreadRows;
+    }
+
     /**
      * Counts a record that the processor {@code node} dropped, and rate-limits the warnings about it.
      *
      * @return the number of drops so far for this processor and reason if the caller should log a warning; otherwise 0
      */
     long count(String node, DropReason reason) {
-        total++;
-        var site = new DropSite(node, reason.name().toLowerCase(Locale.ROOT));
-        long count = counts.merge(site, 1L, Long::sum);
+        Count count = counts.computeIfAbsent(node, any -> new EnumMap<>(DropReason.class))
+                .computeIfAbsent(reason, any -> new Count(node, reason));
+        count.records++;
         long nowMs = clockMs.getAsLong();
-        if (count > FIRST_WARNINGS && nowMs - warnedAtMs.getOrDefault(site, nowMs) < WARNING_INTERVAL_MS) {
+        boolean warns = nowMs >= count.nextWarningMs;
+        if (reason == DropReason.UNMATCHED) {
+            warns = warns && hasUnreadRows.test(node);
+        } else {
+            total++;
+            warns = warns || count.records <= FIRST_WARNINGS;
+        }
+        if (!warns) {
             return 0;
         }
-        warnedAtMs.put(site, nowMs);
-        return count;
+        count.nextWarningMs = nowMs + WARNING_INTERVAL_MS;
+        return count.records;
     }
 
     /**
@@ -101,6 +114,18 @@ public final class Drops implements TransactionalState {
     }
 
     public Map<DropSite, Long> bySite() {
-        return Collections.unmodifiableMap(counts);
+        Map<DropSite, Long> bySite = new HashMap<>();
+        counts.values().forEach(ofNode -> ofNode.values().forEach(count -> bySite.put(count.site, count.records)));
+        return bySite;
+    }
+
+    private static final class Count {
+        private final DropSite site;
+        private long records;
+        private long nextWarningMs = Long.MIN_VALUE;
+
+        Count(String node, DropReason reason) {
+            this.site = new DropSite(node, reason.name().toLowerCase(Locale.ROOT));
+        }
     }
 }

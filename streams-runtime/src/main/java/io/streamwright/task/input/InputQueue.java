@@ -127,6 +127,11 @@ public final class InputQueue {
         return firstBatch.head;
     }
 
+    /** Returns whether {@link #peek} would deserialize nothing, and so call no exception handler. */
+    boolean isPeeked() {
+        return size == 0 || firstBatch.head != null;
+    }
+
     /** Takes the record that {@link #peek} returned. */
     public InputRecord take() {
         InputRecord taken = firstBatch.head;
@@ -171,6 +176,11 @@ public final class InputQueue {
     /** Returns the offset to commit. All records before it are processed. */
     public long consumedOffset() {
         return size > 0 ? first().offset() : fetchedOffset;
+    }
+
+    /** Returns the offset to fetch next. */
+    long fetchedOffset() {
+        return fetchedOffset;
     }
 
     private LogRecord first() {

@@ -43,6 +43,11 @@ public final class InputQueues {
         return byPartition.values();
     }
 
+    /** Returns whether {@code max.task.idle.ms} rules out any wait for another partition. */
+    boolean neverWaits() {
+        return maxIdleMs == NEVER_WAIT;
+    }
+
     /** Returns how many partitions have a queued record. */
     public int nonEmptyCount() {
         int count = 0;
@@ -143,7 +148,7 @@ public final class InputQueues {
         if (nonEmpty == 0) {
             return false;
         }
-        if (nonEmpty == queues.length || maxIdleMs == NEVER_WAIT) {
+        if (nonEmpty == queues.length || neverWaits()) {
             waitingSinceMs = NOT_WAITING;
             return true;
         }

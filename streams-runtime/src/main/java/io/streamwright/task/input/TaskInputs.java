@@ -7,6 +7,7 @@ import io.streamwright.processor.TaskId;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicPartition;
@@ -90,6 +91,11 @@ public final class TaskInputs {
     /** Returns whether a record is queued and no partition has to be waited for. */
     public boolean mayProcess(long nowMs) {
         return queues.mayProcess(nowMs, input::lag);
+    }
+
+    /** Returns how many offsets of a partition are not fetched yet; empty if that is not known. */
+    OptionalLong lag(InputQueue queue) {
+        return input.lag(queue.partition());
     }
 
     /** Drops the queued records of a partition and continues reading at an offset. */

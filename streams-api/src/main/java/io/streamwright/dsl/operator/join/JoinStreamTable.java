@@ -93,7 +93,7 @@ public final class JoinStreamTable<K extends @Nullable Object, V, VTable, VOut e
         GracePeriod.Waiting<K, V> waits = waiting;
         if (waits == null || key == null || waits.isOver(record.timestamp())) {
             if (!join(complete, context().recordMetadata())) {
-                reportLate(complete);
+                reportMissingRow(complete);
             }
             return;
         }
@@ -106,24 +106,34 @@ public final class JoinStreamTable<K extends @Nullable Object, V, VTable, VOut e
         for (Waited<K, V> due = waits.next(); due != null; due = waits.mayContinue() ? waits.next() : null) {
             Record<K, V> record = due.record();
             if (!join(record, due.origin()) && context() instanceof OperatorNotes notes) {
-                notes.withOrigin(due.origin(), record.timestamp(), () -> reportLate(record));
+                notes.withOrigin(due.origin(), record.timestamp(), () -> reportMissingRow(record));
             }
         }
     }
 
-    /** Returns false if the record found no row because it is older than the history of a versioned table. */
+    /** Returns false if the record found no row, and is therefore dropped or late. */
     private boolean join(Record<K, V> record, Optional<RecordMetadata> origin) {
         TableLookup.Rows<K, VTable> opened = Objects.requireNonNull(rows, "rows of a joined table");
         K key = record.key();
         VTable row = key == null ? null : ValueAndTimestamp.getValueOrNull(opened.findAsOf(key, record.timestamp()));
-        boolean isOnTime = row != null || key == null || !opened.hasExpired(key, record.timestamp());
+        boolean isJoined = row != null || (keepsUnmatched && !isLate(record));
         if (row != null || keepsUnmatched) {
             Origins.forward(context(), record.withValue(joiner.apply(key, record.value(), row)), origin);
         }
-        return isOnTime;
+        return isJoined;
     }
 
-    private void reportLate(Record<K, V> record) {
+    /** Returns whether a record is older than the history of a versioned table. */
+    private boolean isLate(Record<K, V> record) {
+        K key = record.key();
+        return key != null && Objects.requireNonNull(rows).hasExpired(key, record.timestamp());
+    }
+
+    private void reportMissingRow(Record<K, V> record) {
+        if (!isLate(record)) {
+            DroppedRecords.unmatched(logger, context());
+            return;
+        }
         DroppedRecords.late(
                 logger,
                 context(),

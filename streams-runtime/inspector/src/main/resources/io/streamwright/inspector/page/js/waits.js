@@ -17,6 +17,7 @@ const KINDS = new Map([
   ['PAUSED', ['Paused', 'warn']],
   ['UPSTREAM', ['Upstream task', 'info']],
   ['THROTTLED', ['Throttled', 'info']],
+  ['TABLE', ['Joined table', 'info']],
   ['EMPTY_PARTITION', ['Empty partition', 'info']],
   ['STREAM_TIME', ['Stream time', 'info']],
   ['NOTHING', ['Processing', 'good']],
