@@ -115,8 +115,11 @@ final class RecordPipeline implements TransactionParticipant {
         this.inputs = inputs;
         this.queues = inputs.queues();
         this.search = rollback.register(new PoisonSearch(context.environment().taskId()));
-        this.size = rollback.register(new TransactionSize(
-                settings.transactionTimeoutMs(), writerBuffers, context.environment()::monotonicMs));
+        this.size = rollback.register(
+                writerBuffers
+                        ? new TransactionSize.Buffered()
+                        : new TransactionSize.Streamed(
+                                settings.transactionTimeoutMs(), context.environment()::monotonicMs));
         this.cacheLimit = new CacheLimit(settings.transactionTimeoutMs(), settings.commitIntervalMs());
         this.limits = new TransactionLimits(context, settings, faults, search, size, cacheLimit, writer);
         this.restoringFeeds = restoringFeeds(definition, settings);
@@ -515,7 +518,7 @@ final class RecordPipeline implements TransactionParticipant {
     @Override
     public void releaseOutput() {
         size.begun();
-        if (size.buffersOutput()) {
+        if (size.holdsOutput()) {
             context.heldOutput().hold();
         } else {
             context.heldOutput().release(faults::send);

@@ -73,7 +73,7 @@ final class TransactionLimits {
      */
     boolean mayOverlap() {
         return !isFull()
-                && !size.buffersOutput()
+                && !size.holdsOutput()
                 && !search.isActive()
                 && !faults.hasFailedSinceCommit()
                 && !context.stores().needsRebuild();

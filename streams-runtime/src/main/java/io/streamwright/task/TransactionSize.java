@@ -6,90 +6,48 @@ import java.util.function.LongSupplier;
 /**
  * Fits a task's transactions into the transaction timeout after one has exceeded it.
  *
- * <p>A timeout has one of two causes:
- *
- * <ul>
- *   <li>Processing was slow. The log's timer starts with the first write, so the lost records are processed again with
- *       their output buffered until the commit. That works even for a single record or punctuation.
- *   <li>Writing was slow, under a quota for example. The records per transaction are limited, and the limit then follows
- *       the duration of the commits. It grows slowly, because a quota lets a burst pass before it throttles.
- * </ul>
+ * <p>If writing was slow, under a quota for example, the records per transaction are limited. The limit grows slowly
+ * again, because a quota lets a burst pass before it throttles.
  *
  * <p>Confined to the task's thread.
  */
-final class TransactionSize implements TransactionalState {
+abstract sealed class TransactionSize implements TransactionalState {
     private static final int SHRINK_FACTOR = 8;
     private static final long MAX_RECORDS_AFTER_REPEATED_TIMEOUT = 16;
-    private static final long NOT_YET = Long.MAX_VALUE;
-
-    private final long timeoutMs;
-    private final boolean writerBuffers;
-    private final LongSupplier clockMs;
 
     private long maxRecords = Long.MAX_VALUE;
     private long openRecords;
     private long sealedRecords;
-    private long recordsToBuffer;
+    private boolean hasCommitStarted;
     private boolean timedOutSinceCommit;
 
-    private long begunAtMs;
-    private long writingSinceMs = NOT_YET;
-    private long commitStartedMs = NOT_YET;
-
-    /**
-     * Creates an instance that does not limit transactions until one has timed out.
-     *
-     * @param timeoutMs the transaction timeout
-     * @param writerBuffers whether no output ever reaches the log before the commit, so that only writing can be slow
-     * @param clockMs a monotonic clock
-     */
-    TransactionSize(long timeoutMs, boolean writerBuffers, LongSupplier clockMs) {
-        this.timeoutMs = timeoutMs;
-        this.writerBuffers = writerBuffers;
-        this.clockMs = clockMs;
-    }
-
+    /** Notes that a transaction has become the open one. */
     void begun() {
-        begunAtMs = clockMs.getAsLong();
-        commitStartedMs = NOT_YET;
-        writingSinceMs = buffersOutput() ? NOT_YET : begunAtMs;
+        hasCommitStarted = false;
     }
 
     /** Counts a record of the open transaction. */
-    void taken() {
+    final void taken() {
         openRecords++;
     }
 
-    boolean isFull() {
+    final boolean isFull() {
         return openRecords >= maxRecords;
     }
 
-    /**
-     * Returns whether output must stay in memory until the commit starts. This applies after a timeout, so that slow
-     * processing does not count against the transaction timeout again.
-     */
-    boolean buffersOutput() {
-        return recordsToBuffer > 0;
-    }
+    /** Returns whether the task must keep its output from the writer until the commit starts. */
+    abstract boolean holdsOutput();
 
-    /**
-     * Returns whether the log may have aborted the transaction because of its age. A buffered commit may have waited for
-     * other tasks, so only its committer can tell.
-     */
-    boolean isOverdue() {
-        return !writerBuffers && writingSinceMs != NOT_YET && clockMs.getAsLong() - writingSinceMs >= timeoutMs;
-    }
+    /** Returns whether the log may have aborted the transaction because of its age. */
+    abstract boolean isOverdue();
 
-    /**
-     * Notes the time at which a commit starts: processing is complete, and the remaining output is about to be written.
-     */
+    /** Notes that processing is complete, and the remaining output is about to be written. */
     void commitStarted() {
-        commitStartedMs = clockMs.getAsLong();
-        writingSinceMs = Math.min(writingSinceMs, commitStartedMs);
+        hasCommitStarted = true;
     }
 
     @Override
-    public void sealed() {
+    public final void sealed() {
         sealedRecords = openRecords;
         openRecords = 0;
     }
@@ -97,48 +55,137 @@ final class TransactionSize implements TransactionalState {
     @Override
     public void committed() {
         if (sealedRecords >= maxRecords) {
-            long commitMs = clockMs.getAsLong() - commitStartedMs;
-            if (writerBuffers || commitMs < timeoutMs / 4) { // a shared commit's duration is not this task's doing
-                maxRecords += maxRecords / 4 + 1;
-            } else if (commitMs > timeoutMs / 2) {
-                maxRecords -= maxRecords / 4;
-            }
-        }
-        if (buffersOutput()) {
-            boolean stillSlow = commitStartedMs - begunAtMs >= timeoutMs;
-            recordsToBuffer = Math.max(stillSlow ? 1 : 0, recordsToBuffer - Math.max(1, sealedRecords));
+            maxRecords = limitAfterFullCommit(maxRecords);
         }
         sealedRecords = 0;
         timedOutSinceCommit = false;
-        writingSinceMs = NOT_YET;
+    }
+
+    /** Returns the new limit of records, after a transaction that had reached {@code limit} has committed. */
+    long limitAfterFullCommit(long limit) {
+        return limit + limit / 4 + 1;
+    }
+
+    /** Returns the records of the transaction that is ending; one if it has only a punctuation. */
+    final long endingRecords() {
+        return Math.max(1, sealedRecords > 0 ? sealedRecords : openRecords);
     }
 
     /**
-     * Handles a transaction timeout: the retry buffers its output until the commit, and takes fewer records if the
-     * commit had already started.
+     * Handles a transaction timeout: the retry takes fewer records if the commit had already started.
      *
      * @return whether the retry differs from the attempt that timed out
      */
     boolean shrink() {
-        long lostRecords = Math.max(1, sealedRecords > 0 ? sealedRecords : openRecords);
-        boolean differs = !writerBuffers && !buffersOutput();
-        if (commitStartedMs != NOT_YET) {
-            long tooMany = Math.min(maxRecords, lostRecords);
-            differs |= tooMany > 1;
+        long tooMany = Math.min(maxRecords, endingRecords());
+        if (hasCommitStarted) {
             maxRecords = Math.max(1, tooMany / SHRINK_FACTOR);
             if (timedOutSinceCommit) {
                 maxRecords = Math.min(maxRecords, MAX_RECORDS_AFTER_REPEATED_TIMEOUT);
             }
         }
-        recordsToBuffer = writerBuffers ? 0 : Math.max(recordsToBuffer, lostRecords);
         timedOutSinceCommit = true;
-        return differs;
+        return hasCommitStarted && tooMany > 1;
     }
 
     @Override
     public void rewound() {
         openRecords = 0;
         sealedRecords = 0;
-        writingSinceMs = NOT_YET;
+    }
+
+    /**
+     * For a writer that buffers all output until the commit, so that only writing can be slow. A commit may wait for
+     * other tasks, so its duration says nothing about this task, and only its committer can tell that it has timed out.
+     */
+    static final class Buffered extends TransactionSize {
+        @Override
+        boolean holdsOutput() {
+            return false;
+        }
+
+        @Override
+        boolean isOverdue() {
+            return false;
+        }
+    }
+
+    /**
+     * For a writer that sends output at once. The log's timer starts with the first write, so slow processing can cause a
+     * timeout too. The lost records are therefore processed again with their output held until the commit, which works
+     * even for a single record or punctuation. The limit of records follows the duration of the commits.
+     */
+    static final class Streamed extends TransactionSize {
+        private static final long NOT_YET = Long.MAX_VALUE;
+
+        private final long timeoutMs;
+        private final LongSupplier clockMs;
+
+        private long recordsToHold;
+        private long begunAtMs;
+        private long writingSinceMs = NOT_YET;
+        private long commitStartedMs;
+
+        /** Creates an instance for a transaction timeout and a monotonic clock. */
+        Streamed(long timeoutMs, LongSupplier clockMs) {
+            this.timeoutMs = timeoutMs;
+            this.clockMs = clockMs;
+        }
+
+        @Override
+        void begun() {
+            super.begun();
+            begunAtMs = clockMs.getAsLong();
+            writingSinceMs = holdsOutput() ? NOT_YET : begunAtMs;
+        }
+
+        @Override
+        boolean holdsOutput() {
+            return recordsToHold > 0;
+        }
+
+        @Override
+        boolean isOverdue() {
+            return writingSinceMs != NOT_YET && clockMs.getAsLong() - writingSinceMs >= timeoutMs;
+        }
+
+        @Override
+        void commitStarted() {
+            super.commitStarted();
+            commitStartedMs = clockMs.getAsLong();
+            writingSinceMs = Math.min(writingSinceMs, commitStartedMs);
+        }
+
+        @Override
+        public void committed() {
+            if (holdsOutput()) {
+                boolean stillSlow = commitStartedMs - begunAtMs >= timeoutMs;
+                recordsToHold = Math.max(stillSlow ? 1 : 0, recordsToHold - endingRecords());
+            }
+            writingSinceMs = NOT_YET;
+            super.committed();
+        }
+
+        @Override
+        long limitAfterFullCommit(long limit) {
+            long commitMs = clockMs.getAsLong() - commitStartedMs;
+            if (commitMs < timeoutMs / 4) {
+                return super.limitAfterFullCommit(limit);
+            }
+            return commitMs > timeoutMs / 2 ? limit - limit / 4 : limit;
+        }
+
+        @Override
+        boolean shrink() {
+            boolean wasStreaming = !holdsOutput();
+            recordsToHold = Math.max(recordsToHold, endingRecords());
+            return super.shrink() || wasStreaming;
+        }
+
+        @Override
+        public void rewound() {
+            super.rewound();
+            writingSinceMs = NOT_YET;
+        }
     }
 }
