@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +52,11 @@ public final class ChunkSpool implements AutoCloseable {
             Channels.newOutputStream(file).write(chunk);
             lengthsInFile.add(chunk.length);
         }
+    }
+
+    /** Returns the chunks that are not in the file. */
+    public List<byte[]> onHeap() {
+        return Collections.unmodifiableList(onHeap);
     }
 
     /** Passes the chunks to {@code consumer} in order. Can be repeated, but no chunk may be added afterwards. */

@@ -1,6 +1,9 @@
 package io.streamwright.transaction.committer;
 
+import java.lang.ref.WeakReference;
 import java.nio.file.Path;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -8,9 +11,11 @@ import java.util.concurrent.atomic.AtomicLong;
  * Limits the heap that an instance's tasks use for records that are not committed yet. A busy task may use more than an
  * equal share while the others leave room.
  *
- * <p>Thread-safe: the counters are atomics, which change once per chunk of records.
+ * <p>Thread-safe: the counters and the queue are concurrent, and change once per chunk of records.
  */
 final class BufferBudget {
+    static final int MAX_CHUNK_BYTES = 64 << 10;
+
     private static final int LARGEST_TRANSACTIONS = 8;
 
     private final long maxBytes;
@@ -18,9 +23,35 @@ final class BufferBudget {
     private final AtomicLong usedBytes = new AtomicLong();
     private final AtomicInteger buffers = new AtomicInteger();
 
+    /**
+     * Chunks of the largest size, for reuse. Under a backlog a chunk lives long enough to be promoted, so allocating each
+     * would fill the old generation. The references are weak, so that the memory returns when the backlog is gone.
+     */
+    private final Queue<WeakReference<byte[]>> spareChunks = new ConcurrentLinkedQueue<>();
+
     BufferBudget(long maxBytes, Path overflowDirectory) {
         this.maxBytes = maxBytes;
         this.overflowDirectory = overflowDirectory;
+    }
+
+    /** Returns an array of this size, with any content. */
+    byte[] allocate(int bytes) {
+        if (bytes == MAX_CHUNK_BYTES) {
+            for (var spare = spareChunks.poll(); spare != null; spare = spareChunks.poll()) {
+                byte[] chunk = spare.get();
+                if (chunk != null) {
+                    return chunk;
+                }
+            }
+        }
+        return new byte[bytes];
+    }
+
+    /** Takes back an array that no thread will read again. */
+    void recycle(byte[] chunk) {
+        if (chunk.length == MAX_CHUNK_BYTES) {
+            spareChunks.add(new WeakReference<>(chunk));
+        }
     }
 
     /** Adds to the heap usage of a buffer that has used {@code ownBytes} so far. */

@@ -146,7 +146,7 @@ final class GroupedWriter implements TaskWriter {
     @Override
     public void committed() {
         if (pending != null) {
-            pending.commit().records().release();
+            pending.commit().records().recycle();
             pending = null;
             suspect = false;
         }

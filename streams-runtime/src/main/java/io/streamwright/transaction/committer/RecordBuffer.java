@@ -1,5 +1,7 @@
 package io.streamwright.transaction.committer;
 
+import static io.streamwright.transaction.committer.BufferBudget.MAX_CHUNK_BYTES;
+
 import com.google.common.primitives.Ints;
 import io.streamwright.log.GroupCommitSupport.RecordCheck;
 import io.streamwright.log.LogRecord;
@@ -28,10 +30,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class RecordBuffer {
     private static final int FIRST_CHUNK_BYTES = 512;
-    private static final int MAX_CHUNK_BYTES = 64 << 10;
     private static final int NULL = -1;
 
-    /** Precedes no record. Partitions are numbered from 1, so the unused end of a chunk reads as this. */
+    /** Follows the last record of a chunk, if there is room for another. Partitions are numbered from 1. */
     private static final int END_OF_CHUNK = 0;
 
     private static final int FIXED_RECORD_BYTES = Long.BYTES + 4 * Integer.BYTES;
@@ -105,7 +106,7 @@ final class RecordBuffer {
     private void startChunk(int minBytes) {
         int bytes = Math.max(minBytes, Ints.constrainToRange(2 * chunk.capacity(), FIRST_CHUNK_BYTES, MAX_CHUNK_BYTES));
         endChunk(heapBytes > MAX_CHUNK_BYTES && budget.mustOverflow(heapBytes));
-        chunk = ByteBuffer.allocate(bytes);
+        chunk = ByteBuffer.wrap(budget.allocate(bytes));
         if (!chunks.hasOverflowed()) {
             budget.grow(heapBytes, bytes);
             heapBytes += bytes;
@@ -116,6 +117,9 @@ final class RecordBuffer {
     private void endChunk(boolean overflows) {
         try {
             if (chunk.position() > 0) {
+                if (chunk.remaining() >= FIXED_RECORD_BYTES) {
+                    chunk.putInt(chunk.position(), END_OF_CHUNK);
+                }
                 chunks.add(chunk.array());
             }
             if (overflows) {
@@ -209,6 +213,12 @@ final class RecordBuffer {
         budget.release(heapBytes);
         heapBytes = 0;
         chunks.close();
+    }
+
+    /** Releases the buffer of a transaction that has committed. No committer reads it again, so its chunks are reused. */
+    void recycle() {
+        chunks.onHeap().forEach(budget::recycle);
+        release();
     }
 
     private record Destination(int number, RecordCheck check) {}

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.reflect.Reflection;
 import io.streamwright.log.TransactionalWriter;
+import java.lang.ref.Reference;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -12,6 +13,7 @@ import java.util.Random;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -50,6 +52,45 @@ class RecordBufferTest {
         buffer.release();
         assertThat(budget.usedBytes()).isZero();
         assertThat(directory).isEmptyDirectory();
+    }
+
+    @Test
+    void reusedChunks_showNoneOfTheirEarlierRecords() {
+        var budget = new BufferBudget(64 * BUDGET_BYTES, directory);
+        RecordBuffer first = filled(budget, 10_000);
+        first.recycle();
+
+        RecordBuffer second = filled(budget, 3_000);
+
+        assertThat(written(second)).hasSize(3_000);
+        Reference.reachabilityFence(first); // keeps the weakly held chunks
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void chunks_areReused_onlyAfterACommit(boolean committed) {
+        var budget = new BufferBudget(64 * BUDGET_BYTES, directory);
+        RecordBuffer buffer = filled(budget, 10_000);
+
+        if (committed) {
+            buffer.recycle();
+        } else {
+            buffer.release(); // a committer may still be reading it
+        }
+
+        byte[] next = budget.allocate(BufferBudget.MAX_CHUNK_BYTES);
+        assertThat(Arrays.equals(next, new byte[next.length])).as("is new").isEqualTo(!committed);
+        assertThat(budget.usedBytes()).isZero();
+        Reference.reachabilityFence(buffer);
+    }
+
+    private static RecordBuffer filled(BufferBudget budget, int records) {
+        var buffer = new RecordBuffer(budget, partition -> (timestamp, key, value, headers) -> {});
+        for (int index = 0; index < records; index++) {
+            buffer.append(new TopicPartition("out", 0), index, null, new byte[10], new Header[0]);
+        }
+        buffer.seal();
+        return buffer;
     }
 
     private static byte[] bytes(Random random) {
