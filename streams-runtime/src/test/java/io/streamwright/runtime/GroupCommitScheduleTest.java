@@ -1,0 +1,159 @@
+package io.streamwright.runtime;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.streamwright.Topology;
+import io.streamwright.log.KeyPartitioner;
+import io.streamwright.task.Task;
+import io.streamwright.transaction.committer.ManualGathering;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The application's clock never reaches its commit interval, so only the schedule under test commits. */
+class GroupCommitScheduleTest {
+    private static final int TASKS = 3;
+    private static final long LONG_INTERVAL_MS = 1_000;
+
+    private final ManualGathering gathering = new ManualGathering();
+    private long nowMs;
+    private int wakeUps;
+    private final CommitSchedule schedule = new GroupCommitSchedule(gathering.attend(() -> wakeUps++), () -> nowMs);
+
+    private AppHarness harness;
+    private ManualCommitApp app;
+    private List<ScheduledTask> tasks;
+
+    @BeforeEach
+    void start(@TempDir Path directory) {
+        harness = new AppHarness(directory);
+        harness.createTopic("in", TASKS);
+        app = new ManualCommitApp(
+                new Topology().addSource("source", "in"),
+                harness.settings("commit.interval.ms", Long.toString(LONG_INTERVAL_MS)),
+                harness.log());
+        app.run();
+        tasks = app.stepped().tasks().stream()
+                .map(task -> new ScheduledTask(task, null))
+                .toList();
+    }
+
+    @AfterEach
+    void close() {
+        app.close();
+        harness.close();
+    }
+
+    @Test
+    void idleTasks_areNeverDue() {
+        assertThat(commitsAt(LONG_INTERVAL_MS)).isZero();
+        assertThat(schedule.nextDueMs()).isEqualTo(Long.MAX_VALUE);
+    }
+
+    @Test
+    void caughtUpWorker_commitsAtOnce_thenAfterAFifthOfTheInterval() {
+        process(0, 1);
+        commitEvery(100);
+        assertThat(commitsAt(0)).isEqualTo(2);
+
+        commitEvery(LONG_INTERVAL_MS);
+        process(2);
+        commitEvery(100);
+
+        assertThat(commitsAt(19)).isEqualTo(2);
+        assertThat(schedule.nextDueMs()).isEqualTo(20);
+        assertThat(commitsAt(20)).isEqualTo(3);
+    }
+
+    @Test
+    void longInterval_isKept_butTasksPastHalfOfItJoinTheGroup() {
+        process(0);
+        app.advance(500);
+        process(1);
+        app.advance(1);
+        process(2);
+
+        assertThat(commitsAt(999)).isZero();
+        assertThat(commitsAt(1_000)).isEqualTo(2);
+        assertThat(commitsAt(1_500)).isEqualTo(2);
+        assertThat(commitsAt(1_501)).isEqualTo(3);
+    }
+
+    @Test
+    void laggingWorker_delaysSmallTransactions_byAnIntervalForEachOtherTask() {
+        process(0, 1, 2);
+        write(0, 100_000);
+        app.stepped().step();
+        commitEvery(100);
+
+        assertThat(commitsAt(TASKS * 100 - 1)).isZero();
+        assertThat(commitsAt(TASKS * 100)).isEqualTo(TASKS);
+    }
+
+    @Test
+    void groupInFlight_delaysDueTasks_untilItsEndWakesTheWorker() {
+        process(0, 1, 2);
+        gathering.send();
+        assertThat(commitsAt(LONG_INTERVAL_MS)).isZero();
+        assertThat(schedule.nextDueMs()).isEqualTo(Long.MAX_VALUE);
+
+        gathering.end();
+
+        assertThat(wakeUps).isEqualTo(1);
+        assertThat(commitsAt(LONG_INTERVAL_MS)).isEqualTo(TASKS);
+    }
+
+    @Test
+    void groupOfAnotherWorker_isJoinedByTasksThatAreNotDueYet() {
+        process(0, 1);
+        assertThat(commitsAt(LONG_INTERVAL_MS / 2)).isZero();
+
+        gathering.start();
+
+        assertThat(gathering.awaitsWorkers()).isTrue();
+        assertThat(commitsAt(LONG_INTERVAL_MS / 2)).isEqualTo(2);
+        assertThat(gathering.awaitsWorkers()).isFalse();
+    }
+
+    @Test
+    void closedSchedule_isNotAwaited() {
+        schedule.close();
+
+        gathering.start();
+
+        assertThat(gathering.awaitsWorkers()).isFalse();
+    }
+
+    private void process(int... partitions) {
+        for (int partition : partitions) {
+            write(partition, 1);
+        }
+        app.run();
+    }
+
+    private void write(int partition, int records) {
+        String key = IntStream.iterate(0, number -> number + 1)
+                .mapToObj(number -> "key" + number)
+                .filter(any -> KeyPartitioner.partition(any.getBytes(UTF_8), TASKS) == partition)
+                .findFirst()
+                .orElseThrow();
+        harness.write("in", Collections.nCopies(records, new ProducerRecord<>("in", null, 0L, key, "x".repeat(50))));
+    }
+
+    private void commitEvery(long intervalMs) {
+        app.stepped().tasks().forEach(task -> task.commitEvery(intervalMs));
+    }
+
+    private long commitsAt(long timeMs) {
+        nowMs = timeMs;
+        schedule.commitDue(tasks);
+        return app.stepped().tasks().stream().filter(Task::isCommitting).count();
+    }
+}
