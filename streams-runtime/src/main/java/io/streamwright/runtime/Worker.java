@@ -1,6 +1,7 @@
 package io.streamwright.runtime;
 
 import com.google.common.collect.Lists;
+import com.google.common.math.LongMath;
 import io.streamwright.assign.TaskSpec;
 import io.streamwright.errors.StreamsException;
 import io.streamwright.log.FetchedRecords;
@@ -70,6 +71,9 @@ final class Worker {
 
     /** The time after which the worker polls again between two tasks, rather than waiting until all tasks have run. */
     private static final long READ_INTERVAL_MS = 50;
+
+    private static final int REFRESHES_PER_POLL = 100;
+    private static final int MAX_POLLS_PER_REFRESH = 10;
 
     private final String name;
     private final Engine engine;
@@ -436,7 +440,7 @@ final class Worker {
     }
 
     private void report(ScheduledTask scheduled, long nowMs) {
-        if (!scheduled.takeReportDue(nowMs, settings.pollMs())) {
+        if (!scheduled.takeReportDue(nowMs, refreshIntervalMs())) {
             return;
         }
         Task task = scheduled.task();
@@ -449,6 +453,12 @@ final class Worker {
             services.board().errors().closed(task.id());
         }
         scheduled.meter().report(status.reading(task.openIterators()), task.drops());
+    }
+
+    /** Returns how often a task that does no work is reported. That would otherwise occupy a worker with many tasks. */
+    private long refreshIntervalMs() {
+        return LongMath.saturatedMultiply(
+                settings.pollMs(), Math.min(MAX_POLLS_PER_REFRESH, 1 + round.size() / REFRESHES_PER_POLL));
     }
 
     /**
