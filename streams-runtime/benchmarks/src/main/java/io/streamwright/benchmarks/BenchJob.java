@@ -76,7 +76,7 @@ public final class BenchJob extends Job {
     @Option(
             names = "--rate",
             paramLabel = "N",
-            description = "Records per second of the workload partitions (default: 2000; 500 from 512 partitions).")
+            description = "Records per second of the workload partitions (default: 2000, 200 and 50 for 8, 128 and 512).")
     @Between(min = 10, max = 100_000)
     Optional<Integer> rate = Optional.empty();
 
@@ -176,8 +176,13 @@ public final class BenchJob extends Job {
     private List<Input> ledgerInputs(int seconds) {
         List<Integer> counts = partitionCounts.isEmpty() ? LEDGER_PARTITIONS : partitionCounts;
         return counts.stream()
-                .map(count -> LedgerRun.input(count, rate.orElse(count < 512 ? 2_000 : 500), seconds))
+                .map(count -> LedgerRun.input(count, rate.orElse(defaultRate(count)), seconds))
                 .toList();
+    }
+
+    /** Returns a rate that Kafka Streams sustains on two cores. A transaction costs in proportion to its partitions. */
+    private static int defaultRate(int partitions) {
+        return Math.min(2_000, 25_600 / partitions);
     }
 
     private static Engine engine(String name) {
