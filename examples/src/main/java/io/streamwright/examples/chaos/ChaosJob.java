@@ -89,6 +89,13 @@ public final class ChaosJob extends Job {
     long pauses;
 
     @Option(
+            names = "--failovers",
+            paramLabel = "N",
+            description = "Kills of a ledger that stays down until the others have taken its tasks (default: 0).")
+    @Between(min = 0, max = MAX_KILLS)
+    long failovers;
+
+    @Option(
             names = "--pause-seconds",
             paramLabel = "N",
             description = "The length of a pause (default: 15, which outlasts the sessions of ledgers and brokers).")
@@ -187,9 +194,9 @@ public final class ChaosJob extends Job {
                         || brokerPauses > 0)) {
             throw new UsageException("--brokers and the --broker-* options need --kafka");
         }
-        if (!usesKafka() && (pauses > 0 || standbys.isPresent() || otherBuild.isPresent())) {
-            throw new UsageException("--pauses, --standbys and --upgrade-from need --kafka or --bootstrap-server:"
-                    + " an embedded log supports one instance");
+        if (!usesKafka() && (pauses > 0 || failovers > 0 || standbys.isPresent() || otherBuild.isPresent())) {
+            throw new UsageException("--failovers, --pauses, --standbys and --upgrade-from need --kafka or"
+                    + " --bootstrap-server: an embedded log supports one instance");
         }
     }
 
@@ -218,6 +225,8 @@ public final class ChaosJob extends Job {
                 pauses,
                 Fault.Kind.BROKER_PAUSE,
                 brokerPauses,
+                Fault.Kind.FAILOVER,
+                failovers,
                 Fault.Kind.REPLACEMENT,
                 otherBuild.isPresent() ? 2L * ledgerLog.ledgers() : 0));
         try (var injector = new FaultInjector(console, ledgerLog, ledgers, Duration.ofSeconds(pauseSeconds), seed)) {
@@ -232,7 +241,7 @@ public final class ChaosJob extends Job {
     }
 
     private String faultSummary() {
-        return kills + " kills"
+        return (kills + failovers) + " kills"
                 + (kafka ? " and " + brokerRestarts() + " restart(s) of the broker" : "")
                 + (pauses + brokerPauses > 0 ? ", with " + (pauses + brokerPauses) + " pause(s)," : "")
                 + (otherBuild.isPresent() ? " during an upgrade and its rollback" : "");

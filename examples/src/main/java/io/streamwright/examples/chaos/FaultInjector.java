@@ -6,6 +6,7 @@ import io.streamwright.examples.broker.LocalCluster;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Injects faults into the running ledgers and their brokers. Confined to the job's thread. */
@@ -35,6 +36,7 @@ final class FaultInjector implements AutoCloseable {
             case BROKER_RESTART -> restartBroker(fault);
             case PAUSE -> pauseLedger(fault);
             case BROKER_PAUSE -> pauseBroker(fault);
+            case FAILOVER -> failOver(fault);
             case REPLACEMENT -> replaceLedger(fault);
         }
     }
@@ -73,8 +75,21 @@ final class FaultInjector implements AutoCloseable {
     }
 
     /** Spares the first ledger, which writes the payments. */
+    private int chooseLedger() {
+        return 1 + random.nextInt(ledgerLog.ledgers() - 1);
+    }
+
+    private void failOver(Fault fault) throws IOException, InterruptedException {
+        int number = chooseLedger();
+        awaitWork();
+        ledgers.kill(number);
+        TimeUnit.MILLISECONDS.sleep(pauseLength.toMillis()); // its last commit must not pass for new output
+        report("failover " + fault.which() + ": ledger " + (number + 1) + " killed with SIGKILL, and not restarted");
+        ledgers.startMissing();
+    }
+
     private void pauseLedger(Fault fault) throws InterruptedException {
-        int number = 1 + random.nextInt(ledgerLog.ledgers() - 1);
+        int number = chooseLedger();
         pause("pause " + fault.which() + ": ledger " + (number + 1), ledgers.pidOf(number));
     }
 

@@ -79,14 +79,18 @@ final class Ledgers implements AutoCloseable {
     /** Ends a ledger, starts it with the same state on the build that it did not use, and returns that build. */
     LedgerBuild switchBuild(int number, boolean kill) throws IOException, InterruptedException {
         if (kill) {
-            process(number).kill();
-            remove(number);
+            kill(number);
         } else {
             stop(number);
         }
         onOtherBuild.flip(number);
         startMissing();
         return buildOf(number);
+    }
+
+    void kill(int number) throws InterruptedException {
+        process(number).kill();
+        remove(number);
     }
 
     long pidOf(int number) {
