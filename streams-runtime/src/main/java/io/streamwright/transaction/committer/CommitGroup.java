@@ -35,12 +35,16 @@ record CommitGroup(List<PendingCommit> commits, Set<TopicPartition> stalled) {
         return offsets;
     }
 
-    /** Returns whether some of its commits write to these partitions, and some do not. */
-    boolean isDividedBy(Set<TopicPartition> partitions) {
-        long writing = commits.stream()
-                .filter(pending -> pending.commit().writesTo(partitions))
-                .count();
-        return writing > 0 && writing < commits.size();
+    /** Returns the commits that wait for these unacknowledged partitions. If there are none, all wait for the offsets. */
+    List<PendingCommit> waitingFor(Set<TopicPartition> unacknowledged) {
+        return commits.stream()
+                .filter(pending -> unacknowledged.isEmpty() || pending.commit().writesTo(unacknowledged))
+                .toList();
+    }
+
+    /** Returns the largest number of stalled transactions that one of its commits has been in. */
+    int stalls() {
+        return commits.stream().mapToInt(PendingCommit::stalls).max().orElse(0);
     }
 
     @Override

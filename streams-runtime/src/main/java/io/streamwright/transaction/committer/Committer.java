@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Predicate;
@@ -42,11 +43,16 @@ import org.slf4j.LoggerFactory;
  * the offsets were sent.</b> The broker checks the generation in which they are sent. {@link #commit} checks the rest,
  * afterwards: the member has missed no rebalance, and no task has withdrawn its commit in order to close.
  *
- * <p>A task hears of a failure only if it concerns that task:
+ * <p><b>Rule for waiting: a commit waits only for what it needs itself.</b> Whenever a transaction has had no
+ * acknowledgement for the {@link StallLimit}, it is given up if it {@linkplain #holdsUpACommit holds up a commit}, and
+ * otherwise waits on, until its timeout. Silence does not tell an unavailable partition from a slow one, so the next
+ * attempt tests that: it waits twice as long, and writes to the silent partitions first. If they respond and it still
+ * times out, it is too large.
+ *
+ * <p>Likewise, a task hears of a failure only if it concerns that task:
  *
  * <ul>
  *   <li>After a rebalance, the group is sent again.
- *   <li>If partitions stall, the commits that do not write to them are sent again.
  *   <li>If the producer or the membership is lost, or the outcome is unknown, all tasks of the group are told.
  *   <li>Any other failure may come from one commit. The group is halved until that commit fails alone.
  * </ul>
@@ -151,7 +157,7 @@ final class Committer implements SteppedLoop {
             write();
         } else {
             // These go first, so that the open transaction does not hold back the readers of other partitions.
-            attempt().probedRecords = append(group.stalled()::contains);
+            append(group.stalled()::contains);
             flush(State.PROBING);
         }
     }
@@ -162,16 +168,18 @@ final class Committer implements SteppedLoop {
 
     private void write() {
         CommitGroup group = attempt().group;
-        if (append(partition -> !group.stalled().contains(partition)) > 0) {
+        long probed = attempt().records;
+        append(partition -> !group.stalled().contains(partition));
+        if (attempt().records > probed) {
             var unused = writer().flush(); // before the offsets, so that a stall shows which of the two it is
         }
         writer().addOffsets(group.offsets(), shared.membership());
         flush(State.WRITING);
     }
 
-    private long append(Predicate<TopicPartition> selected) {
+    private void append(Predicate<TopicPartition> selected) {
         try {
-            return attempt().group.writeTo(writer(), selected);
+            attempt().records += attempt().group.writeTo(writer(), selected);
         } catch (RecordRejectedException | RecordTooLargeException | UnknownTopicOrPartitionException rejection) {
             // The task's own check will reject the record when it is produced again, and call the production handler.
             throw LogCallFailedException.beforeWriting(
@@ -186,7 +194,7 @@ final class Committer implements SteppedLoop {
         long nowMs = shared.nowMs();
         current.flushedMs = Math.min(current.flushedMs, nowMs);
         current.unacknowledged = writer().unacknowledged();
-        await(next, writer().flush(), Math.min(nowMs + stallLimit.ms(), expiryMs()));
+        await(next, writer().flush(), nextCheckMs(nowMs));
     }
 
     private void await(State next, CompletableFuture<?> started, long untilMs) {
@@ -217,55 +225,64 @@ final class Committer implements SteppedLoop {
         }
     }
 
+    private long nextCheckMs(long nowMs) {
+        return Math.min(nowMs + stallLimit.msAfter(attempt().group.stalls()), expiryMs());
+    }
+
     private void checkProgress(long nowMs) {
         Attempt current = attempt();
         Map<TopicPartition, Long> unacknowledged = writer().unacknowledged();
         boolean hasExpired = nowMs >= expiryMs();
         if (hasExpired || unacknowledged.equals(current.unacknowledged)) {
-            queue.stalled(current.group, unacknowledged.keySet());
-            // Otherwise a cluster that is slow everywhere could send the same commits from lane to lane for ever.
-            boolean hasPassedProbe = state == State.WRITING && current.probedRecords > 0;
-            if (!hasPassedProbe && current.group.isDividedBy(unacknowledged.keySet())) {
-                LOG.warn("{} sets apart the tasks that wait for partitions {}", this, unacknowledged.keySet());
+            Set<TopicPartition> silent = unacknowledged.keySet();
+            queue.stalled(current.group, silent);
+            if (hasExpired) {
+                expire(unacknowledged);
+                return;
+            }
+            if (holdsUpACommit(silent)) {
+                LOG.warn("{} sets apart the tasks that wait for {}", this, describe(silent));
+                current.group.commits().forEach(PendingCommit::stalled);
                 closeWriter(); // an abort would wait for the same partitions
                 sendAgain();
                 return;
             }
-            if (unacknowledged.isEmpty() && deletedInputs.areFoundIn(current.group)) {
-                closeWriter();
-                sendAgain();
-                return;
-            }
-        }
-        if (hasExpired) {
-            expire(unacknowledged);
-            return;
         }
         current.unacknowledged = unacknowledged;
-        dueMs = Math.min(nowMs + stallLimit.ms(), expiryMs());
+        dueMs = nextCheckMs(nowMs);
     }
 
     /**
-     * Gives up a transaction that has reached its timeout. If its partitions are unavailable, the same commits may
-     * succeed later. If they do acknowledge records, but too slowly, the transaction must be smaller.
+     * Returns whether a commit would end sooner outside this transaction: it does not write to the silent partitions,
+     * or the transaction waits for offsets that will never be accepted.
      */
+    private boolean holdsUpACommit(Set<TopicPartition> silent) {
+        CommitGroup group = attempt().group;
+        return silent.isEmpty()
+                ? deletedInputs.areFoundIn(group)
+                : group.waitingFor(silent).size() < group.commits().size();
+    }
+
+    /** Gives up a transaction that has reached its timeout. */
     private void expire(Map<TopicPartition, Long> unacknowledged) {
         Attempt current = attempt();
-        var timeout = new TimeoutException(
-                (unacknowledged.isEmpty() ? "the offsets" : "records for " + unacknowledged.keySet())
-                        + " were not acknowledged within producer.transaction.timeout.ms="
-                        + options.transactionTimeout().toMillis());
+        var timeout = new TimeoutException(describe(unacknowledged.keySet())
+                + " were not acknowledged within producer.transaction.timeout.ms="
+                + options.transactionTimeout().toMillis());
         long waiting =
                 unacknowledged.values().stream().mapToLong(Long::longValue).sum();
-        boolean isSlow =
-                waiting > 0 && current.probedRecords > 0 && (state == State.WRITING || waiting < current.probedRecords);
+        boolean isTooLarge = !current.group.stalled().isEmpty() && waiting > 0 && waiting < current.records;
         closeWriter();
-        if (isSlow) {
+        if (isTooLarge) {
             isolate(tooSlow(timeout));
         } else {
-            current.group.commits().forEach(pending -> pending.delayed(timeout));
+            current.group.waitingFor(unacknowledged.keySet()).forEach(pending -> pending.delayed(timeout));
             sendAgain();
         }
+    }
+
+    private static String describe(Set<TopicPartition> unacknowledged) {
+        return unacknowledged.isEmpty() ? "the offsets" : "records for " + unacknowledged;
     }
 
     // ---- committing
@@ -491,7 +508,7 @@ final class Committer implements SteppedLoop {
     private static final class Attempt {
         private final CommitGroup group;
         private final long begunMs;
-        private long probedRecords;
+        private long records;
         private long flushedMs = NEVER;
         private Map<TopicPartition, Long> unacknowledged = Map.of();
         private long commitDeadlineMs = NEVER;

@@ -8,7 +8,7 @@ import org.apache.kafka.common.errors.TransactionAbortableException;
  * A task's commit from its submission to its outcome, which the task and the committers agree on: either the task
  * withdraws it first, or a committer claims it first and may commit.
  *
- * <p>Thread-safe: the two flags change under this object's lock.
+ * <p>Thread-safe: the flags and the count change under this object's lock.
  */
 final class PendingCommit {
     private final TaskCommit commit;
@@ -18,6 +18,8 @@ final class PendingCommit {
 
     /** Whether a request to commit may have been sent, and no abort has followed it. */
     private boolean claimed;
+
+    private int stalls;
 
     // Volatile: replaced by the task's thread, completed by a committer.
     private volatile CompletableFuture<CommitResult> reply = new CompletableFuture<>();
@@ -86,6 +88,15 @@ final class PendingCommit {
             }
         }
         failed(new TransactionAbortableException("task " + commit.task() + " has withdrawn its commit"));
+    }
+
+    /** Notes that its transaction was given up for a lack of acknowledgements. */
+    synchronized void stalled() {
+        stalls++;
+    }
+
+    synchronized int stalls() {
+        return stalls;
     }
 
     /** Tells the task of a retriable error. The committers keep trying. */

@@ -13,6 +13,7 @@ final class StallLimit {
     private static final long MIN_MS = 500;
     private static final long FIRST_MS = 2_000;
     private static final int MARGIN = 3;
+    private static final int MAX_DOUBLINGS = 16;
 
     /** The limit falls by a sixteenth with each fast transaction. */
     private static final int DECAY = 16;
@@ -25,8 +26,12 @@ final class StallLimit {
         this.limitMs = Math.min(FIRST_MS, maxMs);
     }
 
-    synchronized long ms() {
-        return limitMs;
+    /**
+     * Returns the limit for commits that have already been given up {@code stalls} times. It doubles each time, so it
+     * soon exceeds the transaction timeout, and no commit moves from lane to lane for ever.
+     */
+    synchronized long msAfter(int stalls) {
+        return limitMs << Math.min(stalls, MAX_DOUBLINGS);
     }
 
     /** Notes how long a transaction has waited for its acknowledgements. */

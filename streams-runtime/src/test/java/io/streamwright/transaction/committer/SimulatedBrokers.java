@@ -57,7 +57,14 @@ final class SimulatedBrokers implements Clock {
     /** If positive, a partition acknowledges only one record in this time. */
     long msPerRecord;
 
+    /** The time for which the partition of a transaction's last record acknowledges nothing. */
+    long lastPartitionDelayMs;
+
+    /** The topics for which no offsets are accepted; the producer keeps retrying them. */
+    final Set<String> deleted = new HashSet<>();
+
     int largestGroup;
+    int producersOpened;
 
     private final PriorityQueue<Event> events =
             new PriorityQueue<>(Comparator.comparingLong(Event::atMs).thenComparingLong(Event::number));
@@ -109,6 +116,11 @@ final class SimulatedBrokers implements Clock {
                 .toList();
     }
 
+    /** Returns the number of records in a partition, including aborted ones. */
+    int recordsIn(TopicPartition partition) {
+        return partitions.getOrDefault(partition, List.of()).size();
+    }
+
     long committedOffset(TopicPartition input) {
         return offsets.containsKey(input) ? offsets.get(input).offset() : 0;
     }
@@ -130,6 +142,7 @@ final class SimulatedBrokers implements Clock {
         Producer next = new Producer(id, sentOffsets);
         fence(id);
         producers.put(id, next);
+        producersOpened++;
         return next;
     }
 
@@ -147,6 +160,8 @@ final class SimulatedBrokers implements Clock {
         final Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
         final Map<TopicPartition, Long> nextOffsets = new HashMap<>();
         final Map<TopicPartition, List<String>> unsent = new HashMap<>();
+        TopicPartition lastPartition;
+        long lastAppendMs;
         RuntimeException failure;
         boolean committed;
     }
@@ -194,6 +209,8 @@ final class SimulatedBrokers implements Clock {
         @Override
         public void append(TopicPartition partition, long timestamp, byte[] key, byte[] value, Header[] headers) {
             current.unsent.computeIfAbsent(partition, any -> new ArrayList<>()).add(new String(value, UTF_8));
+            current.lastPartition = partition;
+            current.lastAppendMs = nowMs;
         }
 
         @Override
@@ -218,6 +235,10 @@ final class SimulatedBrokers implements Clock {
                 return;
             }
             for (TopicPartition partition : Set.copyOf(Sets.difference(transaction.unsent.keySet(), offline))) {
+                if (partition.equals(transaction.lastPartition)
+                        && nowMs < transaction.lastAppendMs + lastPartitionDelayMs) {
+                    continue;
+                }
                 List<Entry> log = partitions.computeIfAbsent(partition, any -> new ArrayList<>());
                 List<String> unsent = transaction.unsent.get(partition);
                 do {
@@ -242,6 +263,9 @@ final class SimulatedBrokers implements Clock {
             int sentGeneration = membership.generation();
             largestGroup = Math.max(largestGroup, added.size());
             var unused = request(reply -> {
+                if (added.keySet().stream().anyMatch(input -> deleted.contains(input.topic()))) {
+                    return;
+                }
                 if (!members.contains(member)) {
                     transaction.failure = new CommitFailedException("unknown member " + member);
                 } else if (sentGeneration != generation) {

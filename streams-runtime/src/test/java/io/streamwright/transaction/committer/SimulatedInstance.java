@@ -71,9 +71,12 @@ final class SimulatedInstance implements GroupMembership, GroupCommitSupport {
                 1 << 20,
                 directory,
                 ERRORS);
-        @SuppressWarnings("unchecked") // the parameter of committedOffsets
-        LogTopics topics = SimulatedTask.stub(
-                LogTopics.class, "committedOffsets", args -> brokers.stableOffsets((List<TopicPartition>) args[1]));
+        @SuppressWarnings("unchecked") // the parameters of these methods
+        LogTopics topics = Reflection.newProxy(LogTopics.class, (proxy, method, args) -> switch (method.getName()) {
+            case "committedOffsets" -> brokers.stableOffsets((List<TopicPartition>) args[1]);
+            case "partitionCounts" -> Maps.toMap(Sets.difference((Set<String>) args[0], brokers.deleted), topic -> 1);
+            default -> throw new UnsupportedOperationException(method.getName());
+        });
         this.committers = new Committers(new CommitterResources(this, topics, this, settings, brokers));
     }
 

@@ -58,10 +58,7 @@ final class SimulatedTask implements TransactionParticipant {
     /** Implements the one method of an interface that the simulation needs. */
     static <T> T stub(Class<T> type, String name, Function<Object[], Object> body) {
         return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (proxy, method, args) -> {
-            if (method.getName().equals(name)) {
-                return body.apply(args);
-            }
-            return method.getName().equals("partitionCounts") ? Map.of("in", 1) : null;
+            return method.getName().equals(name) ? body.apply(args) : null;
         }));
     }
 
