@@ -38,6 +38,12 @@ record KafkaLogSettings(String address, Map<String, ?> config) {
      */
     private static final int REQUEST_TIMEOUT_MS = 5_000;
 
+    /**
+     * The default {@code metadata.max.age.ms} of the admin client, whose metadata is only the list of brokers. A call
+     * that waits for a connection to a frozen broker looks for another only once that broker has left the list.
+     */
+    private static final long BROKER_LIST_MAX_AGE_MS = 2_000;
+
     /** The default {@code session.timeout.ms}: how long the tasks of a crashed instance have no owner. */
     private static final long SESSION_TIMEOUT_MS = 10_000;
 
@@ -75,6 +81,7 @@ record KafkaLogSettings(String address, Map<String, ?> config) {
     Map<String, Object> admin() {
         Map<String, Object> settings = clients().admin(clientName() + "-admin");
         settings.putIfAbsent(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, REQUEST_TIMEOUT_MS);
+        settings.putIfAbsent(AdminClientConfig.METADATA_MAX_AGE_CONFIG, BROKER_LIST_MAX_AGE_MS);
         return settings;
     }
 

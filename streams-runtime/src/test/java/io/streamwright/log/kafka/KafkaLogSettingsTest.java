@@ -115,6 +115,13 @@ final class KafkaLogSettingsTest {
     }
 
     @Test
+    void metadataAgeNotConfigured_isShortOnlyForTheAdminClient() {
+        assertThat(settings(Map.of()).admin()).containsEntry("metadata.max.age.ms", 2_000L);
+        assertThat(settings(Map.of()).producer(WRITER, ANY_SIZE)).doesNotContainKey("metadata.max.age.ms");
+        assertThat(settings(Map.of("admin.metadata.max.age.ms", 7)).admin()).containsEntry("metadata.max.age.ms", 7);
+    }
+
+    @Test
     void openTimeout_boundsHowLongAProducerBlocks() {
         assertThat(settings(Map.of()).producer(WRITER, ANY_SIZE)).containsEntry("max.block.ms", 5_000L);
         assertThat(settings(Map.of("producer.max.block.ms", "100")).producer(WRITER, ANY_SIZE))
