@@ -44,6 +44,15 @@ record KafkaLogSettings(String address, Map<String, ?> config) {
      */
     private static final long BROKER_LIST_MAX_AGE_MS = 2_000;
 
+    /**
+     * The default {@code metadata.max.age.ms} of producers. Otherwise each one that was idle would wait for a frozen
+     * broker in its turn, long after the cluster has replaced it. With many producers it grows, so that together they
+     * send one request in {@link #METADATA_REQUEST_INTERVAL_MS}.
+     */
+    private static final long PRODUCER_METADATA_MAX_AGE_MS = 5_000;
+
+    private static final long METADATA_REQUEST_INTERVAL_MS = 1_000;
+
     /** The default {@code session.timeout.ms}: how long the tasks of a crashed instance have no owner. */
     private static final long SESSION_TIMEOUT_MS = 10_000;
 
@@ -157,6 +166,9 @@ record KafkaLogSettings(String address, Map<String, ?> config) {
                 ProducerConfig.MAX_BLOCK_MS_CONFIG,
                 Math.min(maxBlockMs(settings), Math.max(1, options.openTimeout().toMillis())));
         settings.putIfAbsent(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, REQUEST_TIMEOUT_MS);
+        settings.putIfAbsent(
+                ProducerConfig.METADATA_MAX_AGE_CONFIG,
+                Math.max(PRODUCER_METADATA_MAX_AGE_MS, options.load().writers() * METADATA_REQUEST_INTERVAL_MS));
         settings.putIfAbsent(ProducerConfig.RETRY_BACKOFF_MS_CONFIG, RETRY_BACKOFF_MS);
         settings.putIfAbsent(ProducerConfig.SEND_BUFFER_CONFIG, AUTOMATIC_SOCKET_BUFFER);
         // A send window must not wait for a lingering batch, and the client refuses a delivery timeout without room for

@@ -115,9 +115,9 @@ final class KafkaLogSettingsTest {
     }
 
     @Test
-    void metadataAgeNotConfigured_isShortOnlyForTheAdminClient() {
+    void metadataAgeNotConfigured_isShortForTheAdminClientAndProducers() {
         assertThat(settings(Map.of()).admin()).containsEntry("metadata.max.age.ms", 2_000L);
-        assertThat(settings(Map.of()).producer(WRITER, ANY_SIZE)).doesNotContainKey("metadata.max.age.ms");
+        assertThat(settings(Map.of()).producer(WRITER, ANY_SIZE)).containsEntry("metadata.max.age.ms", 5_000L);
         assertThat(settings(Map.of("admin.metadata.max.age.ms", 7)).admin()).containsEntry("metadata.max.age.ms", 7);
     }
 
