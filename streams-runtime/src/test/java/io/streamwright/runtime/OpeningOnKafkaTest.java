@@ -11,6 +11,7 @@ import io.streamwright.kstream.Materialized;
 import io.streamwright.log.KeyPartitioner;
 import io.streamwright.log.Logs;
 import io.streamwright.log.kafka.KafkaBroker;
+import io.streamwright.runtime.deployment.DeploymentTopic;
 import io.streamwright.state.Stores;
 import java.lang.reflect.Proxy;
 import java.util.List;
@@ -27,6 +28,8 @@ import org.apache.kafka.common.utils.Time;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What opening tasks costs their worker. */
 @Tag("broker")
@@ -52,9 +55,10 @@ final class OpeningOnKafkaTest extends RestoreFixture {
         assertThat(second.restoreConsumers).hasValue(1);
     }
 
-    @Test
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
     @EnabledIfSystemProperty(named = "twoBrokers", matches = "true", disabledReason = "starts two brokers")
-    void changelogWithoutALeader_delaysOnlyItsTask() throws Exception {
+    void changelogWithoutALeader_delaysOnlyItsTask(boolean hasCommitted) throws Exception {
         try (KafkaBroker first = KafkaBroker.start(Map.of())) {
             connect(first.address(), 2);
             writeTo(0);
@@ -64,17 +68,21 @@ final class OpeningOnKafkaTest extends RestoreFixture {
                 await().atMost(AppHarness.LONG)
                         .until(() -> admin.describeCluster().nodes().get().size() == 2);
                 NewTopic topic = new NewTopic(changelog.topic(), Map.of(0, List.of(1), 1, List.of(2)));
-                admin.createTopics(Set.of(topic.configs(Map.of("cleanup.policy", "compact"))))
+                // start() must read the deployment topic, so it may not be on the second broker.
+                NewTopic deployment = new NewTopic(DeploymentTopic.nameFor(id), Map.of(0, List.of(1)));
+                Map<String, String> compacted = Map.of("cleanup.policy", "compact");
+                admin.createTopics(Set.of(topic.configs(compacted), deployment.configs(compacted)))
                         .all()
                         .get();
-                writeTo(1);
+                writeTo(hasCommitted ? 1 : 0);
                 runWith(new Watching());
+                int before = harness.read(output).size();
                 second.stop();
 
-                try (StreamsApp app = app(lastValues(), "disk", "num.stream.threads", "1")) {
+                try (StreamsApp app = app(lastValues(), "disk", "num.stream.threads", "1", "task.timeout.ms", "30000")) {
                     app.start();
-                    for (int written = 4; written < 8; written++) {
-                        int expected = written;
+                    for (int written = 1; written <= 4; written++) {
+                        int expected = before + written;
                         writeTo(0);
                         await().atMost(AppHarness.LONG)
                                 .until(() -> harness.read(output).size() == expected);

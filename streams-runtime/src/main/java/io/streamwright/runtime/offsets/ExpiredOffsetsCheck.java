@@ -3,6 +3,7 @@ package io.streamwright.runtime.offsets;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.streamwright.log.LogClient;
+import io.streamwright.log.OffsetQuery;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.client.CommittedScan;
 import io.streamwright.processor.assignment.TaskInfo;
@@ -13,11 +14,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.UnstableOffsetCommitException;
 
 /**
@@ -65,18 +70,38 @@ public record ExpiredOffsetsCheck(LogClient log, String groupId, OffsetHistory h
         history.saveIfDue();
     }
 
-    /** Looks up the offsets for all candidates together, since every task that was idle so far is one. */
+    /**
+     * Looks up the offsets for all candidates together, since every task that was idle so far is one. Either empty
+     * inputs or empty internal partitions clear a candidate, so it need not wait for a leader of the others.
+     */
     private void requireUnwritten(List<Uncommitted> candidates) {
-        Map<TopicPartition, Long> written =
-                Maps.filterValues(log.topics().stableOffsets(union(candidates, Uncommitted::internal)), end -> end > 0);
-        if (written.isEmpty()) {
+        Set<TopicPartition> internal = union(candidates, Uncommitted::internal);
+        if (internal.isEmpty()) {
             return;
         }
-        Map<TopicPartition, Long> inputEnds = log.topics().endOffsets(union(candidates, Uncommitted::inputs));
+        var internalEnds = log.topics().requestOffsets(internal, OffsetQuery.STABLE);
+        var inputEnds = log.topics().requestOffsets(union(candidates, Uncommitted::inputs), OffsetQuery.END);
         for (Uncommitted candidate : candidates) {
-            requireUnwritten(
-                    Maps.filterKeys(inputEnds, candidate.inputs()::contains),
-                    Maps.filterKeys(written, candidate.internal()::contains));
+            var written = all(Maps.filterKeys(internalEnds, candidate.internal()::contains));
+            var read = all(Maps.filterKeys(inputEnds, candidate.inputs()::contains));
+            if (await(written.applyToEither(read, Map::values)).stream().anyMatch(end -> end > 0)) {
+                requireUnwritten(await(read), Maps.filterValues(await(written), end -> end > 0));
+            }
+        }
+    }
+
+    private static CompletableFuture<Map<TopicPartition, Long>> all(Map<TopicPartition, CompletableFuture<Long>> ends) {
+        return CompletableFuture.allOf(ends.values().toArray(CompletableFuture<?>[]::new))
+                .thenApply(done -> Maps.transformValues(ends, CompletableFuture::join));
+    }
+
+    private static <T> T await(CompletableFuture<T> response) {
+        try {
+            return response.get();
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof RuntimeException cause ? cause : new KafkaException(e.getCause());
+        } catch (InterruptedException e) {
+            throw new InterruptException(e);
         }
     }
 
