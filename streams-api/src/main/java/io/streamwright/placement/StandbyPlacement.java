@@ -9,6 +9,7 @@ import io.streamwright.processor.assignment.ProcessId;
 import io.streamwright.processor.assignment.TaskAssignmentUtils.MoveStandbyTaskPredicate;
 import io.streamwright.processor.assignment.TaskInfo;
 import io.streamwright.processor.assignment.TaskTopicPartition;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -95,19 +96,19 @@ public final class StandbyPlacement {
         if (!tags.isEmpty()) {
             open.replaceAll((task, count) -> placeApart(task, count, tags));
         }
+        List<TaskId> lacking = new ArrayList<>();
         open.forEach((task, count) -> {
             int left = placeAnywhere(task, count);
             if (!tags.isEmpty()) {
                 keepNearest(task, tags);
             }
             if (left > 0) {
-                LOG.warn(
-                        "task {} has {} of {} standbys: there are too few processes without it",
-                        task,
-                        wanted - left,
-                        wanted);
+                lacking.add(task);
             }
         });
+        if (!lacking.isEmpty()) {
+            LOG.warn("there are too few processes for {} standbys of tasks {}", wanted, lacking);
+        }
     }
 
     /**
