@@ -16,8 +16,8 @@ import io.streamwright.kstream.Produced;
 import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.WriterOptions;
-import io.streamwright.log.embedded.simulation.cluster.Response;
 import io.streamwright.log.kafka.KafkaBroker;
+import io.streamwright.transaction.committer.Committers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -30,6 +30,8 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.RemoveMembersFromConsumerGroupOptions;
 import org.apache.kafka.clients.consumer.CommitFailedException;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.InvalidPidMappingException;
 import org.apache.kafka.common.errors.InvalidProducerEpochException;
@@ -37,6 +39,7 @@ import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.serialization.LongDeserializer;
 import org.apache.kafka.common.serialization.Serdes;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -53,6 +56,7 @@ final class KafkaErrorsTest {
     private final RecordingErrorHandler handler = new RecordingErrorHandler();
     private String id;
     private AppHarness harness;
+    private String scope = "instance";
     private int written;
 
     @BeforeEach
@@ -67,18 +71,53 @@ final class KafkaErrorsTest {
 
     /** KIP-98: opening a transactional id fences its previous producer. */
     @Test
-    void transactionalIdsOpenedByAnotherClient_areReopened() throws Exception {
+    void taskIdOpenedByAnotherClient_isReopened() throws Exception {
+        scope = "task";
         run(KafkaBroker.shared(), (app, admin) -> {
-            for (String used : app.metadataForLocalThreads().iterator().next().producerClientIds()) {
-                harness.log()
-                        .openWriter(new WriterOptions(used, Duration.ofSeconds(10), AppHarness.LONG))
-                        .close();
-            }
+            fence(id + "-0_0");
             processOne(app);
             assertThat(told(ErrorCategory.APPLICATION_RECOVERABLE))
-                    .isNotEmpty()
-                    .hasOnlyElementsOfTypes(ProducerFencedException.class, InvalidProducerEpochException.class);
+                    .hasOnlyElementsOfType(ProducerFencedException.class)
+                    .hasSize(1);
         });
+    }
+
+    /** One task, and input without markers: every transaction begins with a record, which meets the error. */
+    @Test
+    void committerIdOpenedByAnotherClient_isReopened_andTheTaskIsToldOnce() throws Exception {
+        open(KafkaBroker.shared());
+        StreamsBuilder builder = new StreamsBuilder();
+        builder.stream(id + "-in").to(id + "-out");
+        Map<String, Object> client = Map.of("bootstrap.servers", harness.address());
+        try (var input = new KafkaProducer<>(client, new StringSerializer(), new StringSerializer());
+                StreamsApp app = new StreamsApp(
+                        builder.build(), harness.settings("application.id", id, "group.instance.id", "i"))) {
+            app.setTransactionErrorHandler(handler);
+            app.start();
+            String fenced = id + "-i-committer-0";
+            await().atMost(AppHarness.LONG).until(() -> {
+                processOne(app, input);
+                return harness.log().topics().transactions().stream()
+                        .anyMatch(listed ->
+                                listed.transactionalId().equals(fenced) && listed.state().endsWith("Commit"));
+            });
+
+            fence(fenced);
+            for (int record = 0; record < Committers.COUNT; record++) { // the committers take turns
+                processOne(app, input);
+            }
+        }
+        assertThat(handler.told()).singleElement().satisfies(context -> {
+            assertThat(context.category()).isEqualTo(ErrorCategory.APPLICATION_RECOVERABLE);
+            assertThat(context.cause()).isExactlyInstanceOf(InvalidProducerEpochException.class);
+        });
+        assertThat(harness.read(id + "-out")).hasSize(written).doesNotHaveDuplicates();
+    }
+
+    private void fence(String transactionalId) {
+        harness.log()
+                .openWriter(new WriterOptions(transactionalId, Duration.ofSeconds(10), AppHarness.LONG))
+                .close();
     }
 
     @Test
@@ -247,6 +286,8 @@ final class KafkaErrorsTest {
                         harness.settings(
                                 "application.id",
                                 id,
+                                "transaction.scope",
+                                scope,
                                 "statestore.cache.max.bytes",
                                 "0",
                                 "producer.linger.ms",
@@ -270,6 +311,14 @@ final class KafkaErrorsTest {
 
     private void processOne(StreamsApp app) throws InterruptedException {
         writeOne();
+        assertThat(app.awaitCaughtUp(AppHarness.LONG)).isTrue();
+    }
+
+    private void processOne(StreamsApp app, Producer<String, String> input)
+            throws InterruptedException, ExecutionException {
+        written++;
+        input.send(new ProducerRecord<>(id + "-in", Integer.toString(written), "word"))
+                .get();
         assertThat(app.awaitCaughtUp(AppHarness.LONG)).isTrue();
     }
 

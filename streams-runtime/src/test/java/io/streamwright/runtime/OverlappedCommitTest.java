@@ -310,6 +310,23 @@ class OverlappedCommitTest {
     }
 
     @Test
+    void closeWhileCommitsKeepTimingOut_retriesForOneTransactionTimeout() {
+        long timeoutMs = 20_000;
+        startWithCommitInFlight("transaction.timeout.ms", Long.toString(timeoutMs));
+        Fault timeouts = faults.at(LogCall.COMMIT).always().fail(() -> new TimeoutException("injected"));
+        long requestedMs = app.nowMs();
+
+        app.task().requestClose();
+        app.finish();
+
+        assertThat(app.task().isClosed()).isTrue();
+        assertThat(app.stepped().takeFailure()).isEmpty();
+        assertThat(timeouts.fired()).isGreaterThan(1);
+        assertThat(app.nowMs() - requestedMs).as("simulated time").isBetween(timeoutMs / 2, timeoutMs);
+        assertThat(values("out")).isEmpty();
+    }
+
+    @Test
     void closeAfterAFailingRecord_commitsOnlyTheOlderTransaction() {
         startWithCommitInFlight();
         overlap("b", "throw");

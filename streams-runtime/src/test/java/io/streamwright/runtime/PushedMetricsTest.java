@@ -2,12 +2,14 @@ package io.streamwright.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.streamwright.ClientInstanceIds;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.log.Logs;
 import io.streamwright.log.kafka.KafkaBroker;
 import io.streamwright.log.kafka.MetricsReceiver;
+import io.streamwright.transaction.committer.Committers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -32,7 +34,7 @@ final class PushedMetricsTest {
             harness.createTopic("out", 1);
             StreamsBuilder builder = new StreamsBuilder();
             builder.stream("in").to("out");
-            Properties settings = harness.settings("application.id", "pushing");
+            Properties settings = harness.settings("application.id", "pushing", "group.instance.id", "i");
             try (StreamsApp app = new StreamsApp(builder.build(), settings)) {
                 assertThatThrownBy(() -> app.clientInstanceIds(LIMIT))
                         .isInstanceOf(IllegalStateException.class)
@@ -40,12 +42,18 @@ final class PushedMetricsTest {
                 app.start();
                 assertThat(app.awaitCaughtUp(LIMIT)).isTrue();
 
-                ClientInstanceIds ids = app.clientInstanceIds(LIMIT);
+                // Tasks start as soon as one of the producers is open.
+                ClientInstanceIds ids = await().atMost(LIMIT)
+                        .until(
+                                () -> app.clientInstanceIds(LIMIT),
+                                found -> found.producerInstanceIds().size() >= Committers.COUNT);
 
-                assertThat(ids.producerInstanceIds().keySet())
-                        .isNotEmpty()
-                        .isSubsetOf(
-                                app.metadataForLocalThreads().iterator().next().producerClientIds());
+                assertThat(ids.producerInstanceIds())
+                        .containsOnlyKeys(
+                                "pushing-i-committer-0",
+                                "pushing-i-committer-1",
+                                "pushing-i-committer-2",
+                                "pushing-i-committer-3");
                 assertThat(ids.consumerInstanceIds()).isNotEmpty();
                 assertThat(ids.adminInstanceId())
                         .isNotIn(ids.consumerInstanceIds().values())
