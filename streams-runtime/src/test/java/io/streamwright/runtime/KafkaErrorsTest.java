@@ -98,8 +98,8 @@ final class KafkaErrorsTest {
             await().atMost(AppHarness.LONG).until(() -> {
                 processOne(app, input);
                 return harness.log().topics().transactions().stream()
-                        .anyMatch(listed ->
-                                listed.transactionalId().equals(fenced) && listed.state().endsWith("Commit"));
+                        .anyMatch(listed -> listed.transactionalId().equals(fenced)
+                                && listed.state().endsWith("Commit"));
             });
 
             fence(fenced);

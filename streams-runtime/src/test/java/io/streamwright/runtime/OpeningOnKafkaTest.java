@@ -79,7 +79,8 @@ final class OpeningOnKafkaTest extends RestoreFixture {
                 int before = harness.read(output).size();
                 second.stop();
 
-                try (StreamsApp app = app(lastValues(), "disk", "num.stream.threads", "1", "task.timeout.ms", "30000")) {
+                try (StreamsApp app =
+                        app(lastValues(), "disk", "num.stream.threads", "1", "task.timeout.ms", "30000")) {
                     app.start();
                     for (int written = 1; written <= 4; written++) {
                         int expected = before + written;

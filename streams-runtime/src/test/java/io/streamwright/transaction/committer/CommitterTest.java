@@ -78,7 +78,9 @@ class CommitterTest {
 
         assertThat(failureOf(first, instance)).isInstanceOf(TimeoutException.class);
         assertThat(failureOf(waiting.commit(), instance)).isInstanceOf(TimeoutException.class);
-        assertThat(brokers.recordsIn(OUTPUT)).as("records that hold back readers").isEqualTo(records);
+        assertThat(brokers.recordsIn(OUTPUT))
+                .as("records that hold back readers")
+                .isEqualTo(records);
 
         brokers.offline.clear();
         runUntil(retried(waiting)::isDone, instance);
@@ -142,7 +144,8 @@ class CommitterTest {
     void inputDeleted_onlyItsTaskIsTold() {
         SimulatedInstance instance = join(0);
         brokers.deleted.add("gone");
-        CompletableFuture<?> orphan = sealed(instance, 0, "gone", List.of(OUTPUT)).commit();
+        CompletableFuture<?> orphan =
+                sealed(instance, 0, "gone", List.of(OUTPUT)).commit();
         CompletableFuture<?> other = sealed(instance, 1).commit();
 
         assertThat(failureOf(orphan, instance)).isInstanceOf(UnknownTopicOrPartitionException.class);
