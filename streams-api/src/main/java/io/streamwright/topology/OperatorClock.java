@@ -44,6 +44,12 @@ public interface OperatorClock {
     default void holdsResultsUntil(LongUnaryOperator dueMs) {}
 
     /**
+     * Announces that an old record changes nothing that the operator has emitted as final, and is not dropped. Its time then
+     * does not wait for results that other operators of the task hold back.
+     */
+    default void acceptsOldRecords() {}
+
+    /**
      * Returns the number that the operator saved under {@code key} with {@link #setNote}, possibly before a restart, or
      * {@link #NONE}. Read it in the processor's {@code init}, because a commit discards the saved numbers that have
      * been neither read nor set since then.

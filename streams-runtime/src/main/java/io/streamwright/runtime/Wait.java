@@ -18,7 +18,7 @@ public record Wait(Kind kind, String sentence) {
         STREAM_TIME,
         /** An upstream task has unread input, or is silent and holds the watermark back. */
         UPSTREAM,
-        /** The task pauses because it is too far ahead of other tasks in event time. */
+        /** Not reported: no task pauses for being ahead of others in event time. */
         THROTTLED,
         /** Queued records wait for an empty input partition; see {@code max.task.idle.ms}. */
         EMPTY_PARTITION,

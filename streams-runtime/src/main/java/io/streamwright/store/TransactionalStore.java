@@ -157,8 +157,8 @@ public class TransactionalStore implements StoreBytes {
     }
 
     @Override
-    public long currentLeadMs() {
-        return current.leadMs();
+    public long expiryLimitMs() {
+        return current.expiryLimitMs();
     }
 
     @Override

@@ -136,7 +136,10 @@ final class RecordPipeline implements TransactionParticipant {
         time.forEachSink(graph::reportTo);
         context.clocks().limitEmissions(emissions::takeResult);
         this.tables = rollback.register(new TableGate(
-                definition.subTopology().tableJoins(), definition.inputs(), inputs, (stream, table, timestamp) -> false));
+                definition.subTopology().tableJoins(),
+                definition.inputs(),
+                inputs,
+                (stream, table, timestamp) -> false));
         context.drops().warnOfUnmatchedWhile(tables::hasUnreadRows);
     }
 
@@ -229,7 +232,7 @@ final class RecordPipeline implements TransactionParticipant {
         return commitsStart
                 || hasInitWrites
                 || time.hasWork(nowMs)
-                || (!time.blocksInput() && inputs.mayProcess(nowMs) && tables.mayProcess())
+                || (!context.clocks().isPaused() && inputs.mayProcess(nowMs) && tables.mayProcess())
                 || untilPunctuationMs() == 0;
     }
 
@@ -269,7 +272,7 @@ final class RecordPipeline implements TransactionParticipant {
                             this::punctuate);
         }
         int clockStride = 1;
-        while (!time.blocksInput() && processBatch(nowMs, deadlineMs, clockStride) && !limits.isFull()) {
+        while (!context.clocks().isPaused() && processBatch(nowMs, deadlineMs, clockStride) && !limits.isFull()) {
             clockStride = FAST_CLOCK_STRIDE;
         }
         if (context.clocks().isPaused()) {

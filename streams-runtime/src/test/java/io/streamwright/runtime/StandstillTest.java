@@ -587,50 +587,6 @@ final class StandstillTest extends StandstillFixture {
         }
     }
 
-    @Test
-    void writerFarAheadOfAStuckOne_isThrottled() {
-        String other = id + "-other";
-        harness.createTopic(other, 2);
-        var gate = new Gate();
-        StreamsBuilder builder = new StreamsBuilder();
-        builder.<String, String>stream(other)
-                .peek((key, value) -> {
-                    if (key.equals("d")) {
-                        gate.pass();
-                    }
-                })
-                .groupBy((key, value) -> "all", Grouped.as("all"))
-                .windowedBy(MINUTES)
-                .count()
-                .suppress(Suppressed.untilWindowCloses(Suppressed.BufferConfig.unbounded()));
-        harness.write(other, "d", "1");
-        try (StreamsApp app =
-                        app(builder.build(), "disk", "num.stream.threads", "4", "transaction.timeout.ms", "120000");
-                gate) {
-            app.start();
-            var timeMs = new AtomicInteger();
-
-            // How much the task writes before the first reading of its progress depends on timing.
-            soon().until(() -> {
-                if (app.status().task(FIRST).orElseThrow().records() == timeMs.get()) {
-                    harness.write(
-                            other,
-                            IntStream.range(0, 30_000)
-                                    .mapToObj(any -> record(other, "a", "1", timeMs.incrementAndGet()))
-                                    .toList());
-                }
-                return app.status().task(FIRST).orElseThrow().waitingFor().kind() == Kind.THROTTLED;
-            });
-
-            awaitWait(
-                    app,
-                    FIRST,
-                    Kind.THROTTLED,
-                    "Is throttled until task 0_1, whose event time is unknown, and the tasks that read " + id
-                            + "-all-repartition catch up\\.");
-        }
-    }
-
     private void writeAt(String topic, long timestampMs) {
         harness.write(topic, List.of(record(topic, "key-" + timestampMs, "1", timestampMs)));
     }

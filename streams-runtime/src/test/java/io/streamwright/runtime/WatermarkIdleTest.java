@@ -21,7 +21,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
-import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -178,7 +177,7 @@ class WatermarkIdleTest {
 
     @ParameterizedTest
     @EnumSource
-    void timestampInMicroseconds_ruinsOnlyThePartitionThatGetsIt(Route route) {
+    void timestampInMicroseconds_makesNoRecordLateBehindARepartition(Route route) {
         var builder = new StreamsBuilder();
         countByHour(routed(route, builder.stream(orders.in()), builder));
         try (ManualCommitApp app = start(builder)) {
@@ -191,18 +190,7 @@ class WatermarkIdleTest {
             orders.write(30, 61);
 
             runUntil(app, () -> app.nowMs() >= 5 * IDLE_MS);
-            int partitions = harness.log()
-                    .topics()
-                    .describe("app-customers-repartition")
-                    .orElseThrow()
-                    .partitions();
-            IntUnaryOperator partitionOf =
-                    minute -> KeyPartitioner.partition(("customer-" + minute % 7).getBytes(UTF_8), partitions);
-            long elsewhere = IntStream.range(30, 60)
-                    .filter(minute -> partitionOf.applyAsInt(minute) != partitionOf.applyAsInt(0))
-                    .count();
-            assertThat(elsewhere).isPositive();
-            assertThat(orders.counted()).isEqualTo(30 + elsewhere);
+            assertThat(orders.counted()).isEqualTo(60);
             assertThat(app.stepped().tasks()).allMatch(task -> task.status().settled());
         }
     }

@@ -134,9 +134,9 @@ final class Diagnosis {
                 .or(() -> transaction(id, status.activity()))
                 .or(() -> failedRead(task.thread()))
                 .or(() -> paused(status.activity()))
-                .or(() -> status.time().throttledBy().map(writer -> throttled(id, writer)))
                 .or(() -> table(status.activity(), inputs))
                 .or(() -> queuedRecords(task, status.activity(), inputs))
+                .or(() -> status.time().failure().map(Diagnosis::unreadableProgress))
                 .or(() -> status.time().laggingWriter().map(writer -> upstream(writer, status.time())))
                 .or(() -> openTransaction(inputs))
                 .or(() -> status.time().silentWriter().map(writer -> silentUpstream(writer, status.time())))
@@ -289,14 +289,6 @@ final class Diagnosis {
                 : Optional.empty();
     }
 
-    private static Wait throttled(TaskId id, TimeStatus.Writer slowest) {
-        String cause = slowest.task().equals(id)
-                ? "the tasks that read " + slowest.topic() + " catch up"
-                : "task " + slowest.task() + ", whose event time is " + time(slowest.timeMs())
-                        + ", and the tasks that read " + slowest.topic() + " catch up";
-        return new Wait(Kind.THROTTLED, "Is throttled until " + cause + ".");
-    }
-
     // ---- the task has records
 
     private Optional<Wait> table(TaskActivity activity, List<Input> inputs) {
@@ -356,6 +348,10 @@ final class Diagnosis {
     }
 
     // ---- the task needs other records
+
+    private static Wait unreadableProgress(String cause) {
+        return new Wait(Kind.UPSTREAM, "Its event time waits until the group's offsets can be read: " + cause + ".");
+    }
 
     private static Wait upstream(TimeStatus.Writer writer, TimeStatus time) {
         String reason = writer.lag() > 0

@@ -15,11 +15,8 @@ public interface CurrentRecord {
         return new RecordHeaders();
     }
 
-    /**
-     * Returns the milliseconds to subtract from the record's timestamp when expiring state, so that state needed by
-     * lagging inputs is kept.
-     */
-    default long leadMs() {
-        return 0;
+    /** Returns the time beyond which a store must not advance when it expires state that lagging inputs may need. */
+    default long expiryLimitMs() {
+        return Long.MAX_VALUE;
     }
 }

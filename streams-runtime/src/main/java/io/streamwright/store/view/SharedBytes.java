@@ -97,7 +97,7 @@ public record SharedBytes(String name, StoreBytes transactional, Owner owner, Ta
     }
 
     @Override
-    public long currentLeadMs() {
-        return transactional.currentLeadMs();
+    public long expiryLimitMs() {
+        return transactional.expiryLimitMs();
     }
 }

@@ -82,11 +82,8 @@ public interface StoreBytes {
         return StoreMeter.unpublished();
     }
 
-    /**
-     * Returns the milliseconds to subtract from the current record's timestamp when expiring state; see {@link
-     * CurrentRecord#leadMs}.
-     */
-    default long currentLeadMs() {
-        return 0;
+    /** See {@link CurrentRecord#expiryLimitMs}. */
+    default long expiryLimitMs() {
+        return Long.MAX_VALUE;
     }
 }

@@ -79,9 +79,9 @@ public final class Cursor implements CurrentRecord {
     }
 
     @Override
-    public long leadMs() {
+    public long expiryLimitMs() {
         GraphNode node = frame.node;
-        return node == null ? 0 : node.time().leadMs();
+        return node == null ? Long.MAX_VALUE : node.time().expiryLimitMs();
     }
 
     void timestamp(long timestamp) {

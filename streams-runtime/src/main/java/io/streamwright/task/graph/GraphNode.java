@@ -5,7 +5,7 @@ import io.streamwright.metrics.MetricGroup;
 import io.streamwright.metrics.Sampler;
 import io.streamwright.metrics.Samples;
 import io.streamwright.processor.api.Record;
-import io.streamwright.task.time.OperatorClocks;
+import io.streamwright.task.time.NodeTime;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -16,20 +16,20 @@ import org.jspecify.annotations.Nullable;
  */
 public abstract class GraphNode {
     private final String name;
-    private final OperatorClocks.Node time;
+    private final NodeTime time;
     private final Clock clock;
     private final ForwardCall forwardCall = new ForwardCall();
     private final Sampler received = new Sampler();
     private final Samples ageMs = new Samples();
     private GraphNode[] children = new GraphNode[0];
 
-    GraphNode(String name, OperatorClocks.Node time, Clock clock) {
+    GraphNode(String name, NodeTime time, Clock clock) {
         this.clock = clock;
         this.time = time;
         this.name = name;
     }
 
-    final OperatorClocks.Node time() {
+    final NodeTime time() {
         return time;
     }
 
@@ -68,6 +68,7 @@ public abstract class GraphNode {
 
     /** Counts a record that has reached this node. */
     final void receive(Record<?, ?> record) {
+        time.received(record.timestamp());
         if (received.next()) {
             ageMs.record((double) (clock.nowMs() - record.timestamp()));
         }

@@ -158,6 +158,7 @@ final class NodeContext
         Cursor cursor = task.cursor();
         long timestamp = cursor.timestamp();
         Record<?, ?> before = cursor.record();
+        node.time().forwarded(record.timestamp(), timestamp);
         cursor.timestamp(record.timestamp());
         cursor.record(record);
         ForwardCall call = node.forwardCall();
@@ -321,6 +322,7 @@ final class NodeContext
     public Cancellable schedule(Duration interval, PunctuationType type, Punctuator punctuator) {
         checkThread();
         requireTask("punctuations");
+        node.time().schedulesPunctuation();
         long intervalMs = positiveMs(interval);
         long first = switch (type) {
             // due at the first record, then at multiples of the interval
@@ -334,6 +336,7 @@ final class NodeContext
     public Cancellable schedule(Instant startTime, Duration interval, PunctuationType type, Punctuator punctuator) {
         checkThread();
         requireTask("punctuations");
+        node.time().schedulesPunctuation();
         long intervalMs = positiveMs(interval);
         long first = startTime.toEpochMilli();
         if (first < 0) {

@@ -1,7 +1,9 @@
 package io.streamwright.task.time;
 
+import com.google.common.collect.Maps;
 import io.streamwright.log.LogTopics;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Notices input partitions that have no task yet. Their records would be late if watermarks advanced until the
@@ -27,19 +29,25 @@ final class AddedPartitions {
         this.requestRebalance = requestRebalance;
     }
 
-    /** Returns whether a source topic has more partitions than the layout reads, and if so requests a rebalance. */
-    boolean check(WatermarkLayout layout, long nowMs) {
-        Map<String, Integer> read = layout.sourcePartitionCounts();
-        if (nowMs >= nextCheckMs) {
-            counts = topics.partitionCounts(read.keySet());
+    /**
+     * Returns the source topics that have more partitions than the layout reads, and if there are any requests a rebalance.
+     *
+     * @param unreadable topics that are not to be described
+     */
+    Set<String> check(WatermarkLayout layout, Set<String> unreadable, long nowMs) {
+        Map<String, Integer> read =
+                Maps.filterKeys(layout.sourcePartitionCounts(), topic -> !unreadable.contains(topic));
+        if (nowMs >= nextCheckMs && !read.isEmpty()) {
+            counts = topics.partitionCounts(Set.copyOf(read.keySet()));
             nextCheckMs = nowMs + CHECK_INTERVAL_MS;
         }
-        boolean found =
-                read.entrySet().stream().anyMatch(topic -> counts.getOrDefault(topic.getKey(), 0) > topic.getValue());
-        if (found && nowMs >= nextRebalanceMs) {
+        Set<String> grown =
+                Set.copyOf(Maps.filterEntries(read, topic -> counts.getOrDefault(topic.getKey(), 0) > topic.getValue())
+                        .keySet());
+        if (!grown.isEmpty() && nowMs >= nextRebalanceMs) {
             nextRebalanceMs = nowMs + REBALANCE_INTERVAL_MS;
             requestRebalance.run();
         }
-        return found;
+        return grown;
     }
 }

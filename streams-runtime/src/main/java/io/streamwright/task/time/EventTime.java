@@ -5,44 +5,42 @@ import io.streamwright.processor.TaskId;
 import io.streamwright.task.input.InputQueue;
 import io.streamwright.task.input.SavedTimes;
 import io.streamwright.task.input.TaskTime;
-import io.streamwright.task.time.UpstreamSample.WriterState;
 import io.streamwright.topology.SubTopology;
-import io.streamwright.topology.TopologyNode;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
 import java.util.function.ObjLongConsumer;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Propagates event time through one task: from its input partitions to its operators, and on to the repartition topics
  * that it writes.
  *
+ * <p><b>Invariant:</b> a node's time never decreases, and never exceeds the stream time that a record still to come would
+ * have met there with one partition, unless that record's source was idle.
+ *
  * <p>Confined to the task's thread. All of its state commits with the offsets.
  */
 public final class EventTime {
-    /**
-     * How often a task that depends on the event-time progress of upstream tasks must check the {@link UpstreamMonitor}
-     * for updates.
-     */
+    /** How often a task that needs samples must check the {@link UpstreamMonitor} for a new one. */
     public static final long POLL_INTERVAL_MS = UpstreamMonitor.SAMPLE_INTERVAL_MS / 2;
 
     private static final String STREAM_TIME = "stream-time";
     private static final String PUNCTUATION_OWED = "punctuation-owed";
 
-    /**
-     * The minimum time between the commits of a task that has no records to process and commits only to advance event
-     * time. A shorter watermark idle time overrides it.
-     */
+    /** The minimum time between commits that only advance event time. A shorter idle time overrides it. */
     private static final long EMPTY_COMMIT_INTERVAL_MS = 250;
 
     private final TaskId task;
@@ -52,22 +50,30 @@ public final class EventTime {
     private final TaskTime taskTime;
     private final OperatorClocks clocks;
     private final UpstreamMonitor monitor;
+    private final TimeFlow flow;
     private final Map<String, OutputProgress> outputs = new HashMap<>();
+
+    /** For each input that the outputs wait for, the {@link InputProgress#idleAt} of the last complete pass. */
+    private final Map<InputQueue, Long> confirmedIdleAt = new HashMap<>();
 
     private WatermarkLayout layout;
     private InputTimes inputs;
-    private InputFloors floors;
-    private boolean mayBeThrottled;
-    private boolean hasOneWriter;
-    private long observedMs;
+    /** Null until the operators are initialized, since only they know what they hold. */
+    private @Nullable Needs needs;
+
     private UpstreamSample sample = UpstreamSample.NONE;
+    /** The watermark of the last pass, up to which records advance stream time. */
+    private long streamTimeLimitMs;
+
+    private long newestMs;
     private long savedOffsetSum;
     private long nextEmptyCommitMs = Long.MIN_VALUE;
+    private boolean canAdvance;
     private boolean transactionOpen;
     private boolean punctuationOwed;
 
     /**
-     * Creates the event-time tracking of a task. Call {@link #rewind} to load the committed times before using it.
+     * Creates the event time of a task. Call {@link #rewind} to load the committed times before using it.
      *
      * @param sources by input partition, the name of the node that reads it
      */
@@ -87,125 +93,128 @@ public final class EventTime {
         this.clocks = clocks;
         this.monitor = monitor;
         this.layout = monitor.layout();
-        this.inputs = new InputTimes(task, this.queues, layout, monitor.settings(), new SavedTimes());
-        this.floors = new InputFloors(layout.flow(task), inputs, clocks, this::inputsOf);
-        Sets.intersection(layout.flow(task).outputTopics(), layout.trackedTopics())
+        this.flow = layout.flow(task);
+        this.inputs = new InputTimes(task, this.queues, sources, layout, new SavedTimes());
+        Sets.intersection(flow.outputTopics(), layout.trackedTopics())
                 .forEach(topic -> outputs.put(topic, new OutputProgress(topic)));
     }
 
-    /**
-     * Calls {@code action} for each repartition sink whose event-time progress downstream tasks need, with the sink's
-     * name and the tracker to which it must report the timestamps that it writes.
-     */
+    /** Calls {@code action} with each sink whose progress downstream tasks need, and with that progress. */
     public void forEachSink(BiConsumer<String, OutputProgress> action) {
-        outputs.forEach(
-                (topic, output) -> layout.flow(task).sinksOf(topic).forEach(sink -> action.accept(sink, output)));
+        outputs.forEach((topic, output) -> flow.sinksOf(topic).forEach(sink -> action.accept(sink, output)));
     }
 
-    /**
-     * Resets stream time, watermarks and operator clocks to their committed values. The input queues must have been
-     * reset first.
-     */
+    /** Resets all times to their committed values. The input queues must have been reset first. */
     public void rewind(SavedTimes saved) {
         followLayout(saved);
         clocks.rewind(saved);
-        outputs.values().forEach(output -> output.load(saved));
-        observedMs = highestPartitionTime();
-        taskTime.advance(saved.get(STREAM_TIME, observedMs));
+        newestMs = inputs.partitionTimeMs();
+        outputs.values().forEach(output -> output.load(saved, Watermark.UNKNOWN));
+        queues.forEach(queue -> confirmedIdleAt.put(queue, saved.get(idleKey(queue))));
+        taskTime.advance(saved.get(STREAM_TIME, newestMs));
         punctuationOwed = saved.get(PUNCTUATION_OWED) != SavedTimes.NONE;
-        savedOffsetSum = offsetSum();
+        savedOffsetSum = inputs.offsetSum();
         transactionOpen = false;
     }
 
     private void followLayout(SavedTimes saved) {
         layout = monitor.layout();
-        inputs = new InputTimes(task, queues, layout, monitor.settings(), saved);
-        floors = new InputFloors(layout.flow(task), inputs, clocks, this::inputsOf);
+        inputs = new InputTimes(task, queues, sources, layout, saved);
+        clocks.follow(flow, inputs.watermarkedSources(), layout.settings());
+        streamTimeLimitMs = inputs.watermarkMs().isPresent() ? Watermark.UNKNOWN : Long.MAX_VALUE;
         sample = UpstreamSample.NONE;
-        hasOneWriter = queues.stream()
-                .map(queue -> queue.partition().topic())
-                .filter(layout::hasWatermark)
-                .allMatch(topic -> layout.writers(topic).size() == 1);
-        mayBeThrottled = outputs.keySet().stream()
-                .flatMap(topic -> layout.writers(topic).stream())
-                .anyMatch(writer -> writer.task().equals(task) && layout.mayThrottle(writer));
-        if (inputs.hasWatermarks()) {
-            for (TopologyNode node : subTopology.nodes()) {
-                TimeFlow flow = layout.flow(task);
-                Set<String> scope = flow.clockScope(node.name());
-                Set<String> upstream = flow.upstreamSources(node.name());
-                int[] ofStores = inputsOf(flow.scope(node.name()));
-                int[] ofClocks = inputsOf(scope);
-                int[] own = inputsOf(upstream);
-                int[] shared = inputsOf(Sets.difference(scope, upstream));
-                clocks.node(node.name())
-                        .follow(
-                                () -> inputs.leadMs(ofStores),
-                                () -> inputs.leadMs(ofClocks),
-                                () -> inputs.leadMs(own, shared) > 0);
+        needs = null;
+        canAdvance = false;
+    }
+
+    private Needs needs() {
+        if (needs == null) {
+            Set<InputWatermark> awaited = new HashSet<>(inputs.readBy(inputs.watermarkedSources()));
+            Stream.concat(
+                            clocks.waitingNodes().stream().map(flow::upstreamSources),
+                            outputs.keySet().stream().map(flow::sourcesOf))
+                    .map(inputs::readBy)
+                    .filter(merged -> merged.size() > 1)
+                    .forEach(awaited::addAll);
+            boolean passes = clocks.sharesNewest() || !clocks.waitingNodes().isEmpty() || inputs.advancesWhenIdle();
+            boolean needsShifts = !outputs.isEmpty() && !flow.userProcessors().isEmpty();
+            needs = new Needs(
+                    awaited,
+                    passes,
+                    !awaited.isEmpty() || inputs.advancesWhenIdle() || needsShifts,
+                    // Operators that emit every update need time only to drop late records and to expire state on disk.
+                    clocks.holdsResults() || flow.buffersInMemory() || !outputs.isEmpty());
+            if (needs.samples) {
+                monitor.watch(sources.keySet());
             }
         }
+        return needs;
     }
 
-    private int[] inputsOf(Collection<String> sourceNodes) {
-        return IntStream.range(0, queues.size())
-                .filter(input ->
-                        sourceNodes.contains(sources.get(queues.get(input).partition())))
-                .toArray();
-    }
-
+    /** Returns whether the task depends on the {@link UpstreamMonitor}; false until it has first polled. */
     public boolean needsSamples() {
-        return mayBeThrottled || inputs.needsSamples();
+        return needs != null && needs.samples;
     }
 
     /**
-     * Picks up how far in event time the upstream tasks, including newly added ones, have written this task's input. It
-     * does not block, and the new times take effect at a later commit.
+     * Picks up the latest progress of the task's inputs without blocking. It takes effect in the next commit.
      *
-     * @param punctuates whether the task has a stream-time punctuation
+     * @param isUrgent whether something else than an operator's clock waits for time, such as a punctuation
      */
-    public void poll(long nowMs, boolean punctuates) {
+    public void poll(long nowMs, boolean isUrgent) {
         if (monitor.layout() != layout) {
             SavedTimes current = new SavedTimes();
-            IntStream.range(0, queues.size()).forEach(input -> inputs.save(input, current));
+            inputs.saveAll(current);
             followLayout(current);
         }
-        UpstreamSample latest = needsSamples() ? monitor.latest(nowMs, punctuates || isTimeAwaited()) : sample;
-        if (latest.timeMs() > sample.timeMs()) {
-            sample = latest;
+        if (!needs().samples) {
+            return;
+        }
+        UpstreamSample latest = monitor.latest(nowMs, isUrgent || needs().urgently);
+        boolean isNew = latest.reading() != sample.reading();
+        boolean changed = latest.version() != sample.version() || (isNew && inputs.advancesWhenIdle());
+        sample = latest;
+        if (isNew) {
             inputs.update(sample);
-            floors.update(sample);
+            clocks.share(sample.shared());
+        }
+        boolean applied = inputs.apply();
+        if (changed || (applied && hasMovedOffsets())) {
+            canAdvance = wouldAdvance();
         }
     }
 
-    /**
-     * Returns whether results, memory or downstream tasks wait for this task's time. Operators that emit every update
-     * need it only to drop late records and to expire state on disk.
-     */
-    private boolean isTimeAwaited() {
-        return clocks.holdsResults() || layout.flow(task).buffersInMemory() || !outputs.isEmpty();
+    /** Returns whether a pass would advance a time, or tell downstream tasks anything new. */
+    private boolean wouldAdvance() {
+        inputs.feed(clocks);
+        return (clocks.readSources() && needs().passes)
+                || inputs.streamTimeMs() > taskTime.streamTime()
+                || outputs.keySet().stream().anyMatch(topic -> visitOutput(topic, OutputProgress::canAdvance))
+                || confirming()
+                        .anyMatch(input -> input.idleAt().isPresent()
+                                && input.idleAt().getAsLong()
+                                        != confirmedIdleAt.getOrDefault(input.queue(), SavedTimes.NONE));
     }
 
     /**
-     * Returns whether the task must take no input, because an operator still has results to emit or the task is too far
-     * ahead of the other writers of its repartition topic.
+     * Returns whether a stream record must wait for a table that is read from a repartition topic: upstream tasks may still
+     * have earlier rows that existed when the record was written.
+     *
+     * @param timestamp the timestamp of the stream's next record
      */
-    public boolean blocksInput() {
-        return clocks.isPaused() || sample.throttled().contains(task);
+    public boolean isAhead(InputQueue stream, InputQueue table, long timestamp) {
+        InputWatermark rows = inputs.of(table);
+        canAdvance |= rows.apply();
+        return layout.trackedTopics().contains(table.partition().topic())
+                && rows.timeMs() < timestamp
+                && stream.consumedOffset() >= rows.complete().endOffsets().getOrDefault(stream.partition(), 0L);
     }
 
-    /**
-     * Returns whether a transaction is needed even without input: to emit remaining results, run a punctuation, or
-     * commit a new watermark or offset.
-     */
+    /** Returns whether a transaction is needed even without input: to emit results, punctuate or commit progress. */
     public boolean hasWork(long nowMs) {
         return clocks.isPaused()
                 || punctuationOwed
-                || (!transactionOpen && nowMs >= nextEmptyCommitMs && needsCommit());
-    }
-
-    private boolean needsCommit() {
-        return canAdvance() || hasMovedOffsets();
+                || (!transactionOpen && nowMs >= nextEmptyCommitMs && (canAdvance || hasMovedOffsets()));
     }
 
     /**
@@ -214,11 +223,7 @@ public final class EventTime {
      * restart would take them for lost input once retention has deleted them.
      */
     public boolean hasMovedOffsets() {
-        return offsetSum() != savedOffsetSum;
-    }
-
-    private boolean canAdvance() {
-        return inputs.canAdvance() || floors.canAdvance();
+        return inputs.offsetSum() != savedOffsetSum;
     }
 
     /** Notes that a transaction is open, whose commit will advance time. */
@@ -228,38 +233,38 @@ public final class EventTime {
         }
         transactionOpen = true;
         nextEmptyCommitMs =
-                nowMs + Math.min(EMPTY_COMMIT_INTERVAL_MS, monitor.settings().idleMs());
+                nowMs + Math.min(EMPTY_COMMIT_INTERVAL_MS, layout.settings().idleMs());
     }
 
     /** Advances the task's stream time for a record that was just taken. */
     public void onRecord(long timestamp) {
-        if (!inputs.hasWatermarks()) {
-            taskTime.advance(timestamp);
-        } else if (timestamp > taskTime.streamTime()) {
-            if (hasOneWriter || (observedMs <= taskTime.streamTime() && !hasBacklog())) {
+        if (timestamp > streamTimeLimitMs) {
+            if (timestamp > taskTime.inOrderTime() && isInOrder()) {
                 taskTime.advanceInOrder(timestamp);
             }
-            observedMs = Math.max(observedMs, timestamp);
-            taskTime.advance(inputs.streamTimeMs());
+            newestMs = Math.max(newestMs, timestamp);
         }
+        taskTime.advance(Math.min(timestamp, streamTimeLimitMs));
     }
 
     /**
-     * Returns whether older records may follow the first one that arrives after the watermark has caught up. A live
-     * record arrives alone, and only the task that forwards it can have had unread input.
+     * Returns whether no older record is expected behind one that is ahead of the watermark: it has the only writer, or it
+     * is live. A live record arrives alone after the watermark has caught up, and only its own writer had unread input.
      */
-    private boolean hasBacklog() {
-        return sample.writers().isEmpty()
-                || queues.stream()
-                        .anyMatch(queue -> queue.size() > 0
-                                && layout.hasWatermark(queue.partition().topic()))
-                || watermarkedTopics().anyMatch(topic -> sample.writersOf(topic).tasksWithUnreadInput() > 1);
+    private boolean isInOrder() {
+        boolean isFirst = newestMs <= taskTime.streamTime() && !sample.topics().isEmpty();
+        for (InputQueue queue : queues) {
+            String topic = queue.partition().topic();
+            if (layout.hasWatermark(topic)
+                    && layout.writers(topic).size() > 1
+                    && !(isFirst && queue.size() == 0 && sample.topic(topic).writersWithUnreadInput() <= 1)) {
+                return false;
+            }
+        }
+        return true;
     }
 
-    /**
-     * Returns whether the last commit advanced stream time so that a punctuation is due but has not run yet, and clears
-     * that flag.
-     */
+    /** Returns whether the last commit made a punctuation due that has not run yet, and clears that flag. */
     public boolean takeOwedPunctuation() {
         boolean owed = punctuationOwed;
         punctuationOwed = false;
@@ -275,64 +280,79 @@ public final class EventTime {
      * @param isPunctuationDue tells whether a punctuation is due at a stream time
      */
     public void advance(Runnable visitNodes, ObjLongConsumer<String> punctuateNode, LongPredicate isPunctuationDue) {
-        if (clocks.isPaused() || canAdvance()) {
-            if (!clocks.isPaused()) {
-                inputs.advance();
-            }
-            floors.advance();
-            long nextMs = nextStreamTimeMs();
+        inputs.apply();
+        if (needs().passes || clocks.isPaused()) {
+            inputs.feed(clocks);
+            long nextMs = Math.max(taskTime.streamTime(), inputs.streamTimeMs());
             clocks.pass(nextMs, visitNodes, node -> punctuateNode.accept(node, nextMs));
             if (!clocks.isPaused()) {
                 // Only now, or tables with a time to live would drop the results of the pass.
                 taskTime.advance(nextMs);
+                streamTimeLimitMs = inputs.watermarkMs().orElse(Long.MAX_VALUE);
             }
             punctuationOwed = isPunctuationDue.test(taskTime.streamTime());
         } else {
             visitNodes.run();
         }
-        if (!clocks.isPaused()) {
-            outputs.forEach(this::advanceOutput);
+        if (!clocks.isPaused() && !outputs.isEmpty()) {
+            advanceOutputs();
         }
-        savedOffsetSum = offsetSum();
+        canAdvance = false;
+        savedOffsetSum = inputs.offsetSum();
         transactionOpen = false;
     }
 
-    private long nextStreamTimeMs() {
-        long timeMs = Math.max(taskTime.streamTime(), inputs.streamTimeMs());
-        long floorMs = inputs.taskFloorMs();
-        return floorMs == Long.MAX_VALUE ? timeMs : Math.max(timeMs, floorMs);
+    private void advanceOutputs() {
+        inputs.feed(clocks);
+        clocks.readSources();
+        outputs.keySet()
+                .forEach(topic -> visitOutput(topic, (output, sinks, timeMs) -> {
+                    output.advance(sinks, timeMs);
+                    return true;
+                }));
+        confirming()
+                .forEach(input ->
+                        confirmedIdleAt.put(input.queue(), input.idleAt().orElse(SavedTimes.NONE)));
     }
 
-    private void advanceOutput(String topic, OutputProgress output) {
-        TimeFlow flow = layout.flow(task);
-        int[] feeding = inputsOf(flow.sourcesOf(topic));
-        long belowWrittenMs = 0;
-        long belowReceivedMs = 0;
-        long floorMs = Long.MAX_VALUE;
+    /** Calls a visitor with the time of a topic's sinks, and returns its result; false if no input reaches them. */
+    private boolean visitOutput(String topic, OutputVisitor visitor) {
+        OutputProgress output = Objects.requireNonNull(outputs.get(topic));
+        Watermark sinks = null;
+        long parentMs = Watermark.UNKNOWN;
         for (String name : flow.sinksOf(topic)) {
-            OperatorClocks.Node sink = clocks.node(name);
-            belowWrittenMs = Math.max(belowWrittenMs, sink.heldBackMs(output.maxTimestamp()));
-            belowReceivedMs = Math.max(belowReceivedMs, sink.heldBackMs(Long.MAX_VALUE));
-            floorMs = Math.min(floorMs, sink.floorMs());
+            sinks = NodeTime.both(sinks, clocks.node(name).input());
+            parentMs = Math.max(parentMs, clocks.node(name).parentMs());
         }
-        output.advance(inputs.leadMs(feeding), belowWrittenMs, belowReceivedMs, floorMs, inputs.watermarkMs(feeding));
+        long sharedMs = clocks.sharesNewest() ? sample.topic(topic).input().newestMs() : Watermark.UNKNOWN;
+        return sinks != null && visitor.visit(output, sinks, sinks.timeOf(output.newestMs(), sharedMs, parentMs));
     }
 
-    /**
-     * Returns the event-time state to save in the committed offset metadata of the partition that {@code queue}
-     * buffers.
-     */
+    /** Returns the inputs whose idleness the task must confirm before downstream tasks stop waiting for it. */
+    private Stream<InputWatermark> confirming() {
+        return outputs.isEmpty() ? Stream.empty() : needs().awaited.stream();
+    }
+
+    private static String idleKey(InputQueue queue) {
+        return InputProgress.idleKey(queue.partition().topic());
+    }
+
+    /** Returns the times to save in the offset metadata of the partition that {@code queue} buffers. */
     public SavedTimes save(InputQueue queue, SavedDetail detail) {
         SavedTimes saved = new SavedTimes();
-        inputs.save(queues.indexOf(queue), saved);
+        inputs.of(queue).save(saved);
         clocks.save(saved, detail == SavedDetail.ALL);
-        if (detail == SavedDetail.ALL) {
-            floors.save(saved);
+        if (detail == SavedDetail.ALL && (needs().passes || !outputs.isEmpty())) {
+            clocks.saveShifts(saved);
         }
         if (detail != SavedDetail.INPUTS_ONLY) {
-            outputs.values().forEach(output -> output.save(saved));
+            OptionalLong inputMs = inputs.watermarkMs();
+            outputs.values().forEach(output -> output.save(saved, inputMs));
         }
-        if (taskTime.streamTime() != highestPartitionTime()) {
+        if (confirming().anyMatch(inputs.of(queue)::equals)) {
+            saved.put(idleKey(queue), confirmedIdleAt.getOrDefault(queue, SavedTimes.NONE));
+        }
+        if (taskTime.streamTime() != inputs.partitionTimeMs()) {
             saved.put(STREAM_TIME, taskTime.streamTime());
         }
         if (punctuationOwed) {
@@ -342,55 +362,48 @@ public final class EventTime {
     }
 
     /**
-     * Returns whether event time has caught up with all records that upstream tasks are known to have written, and no
-     * due result or punctuation is outstanding. {@link #sampleVersion} tells how recent that knowledge is.
+     * Returns whether time cannot advance without new records, and no due result or punctuation is outstanding. {@link
+     * #sampleVersion} tells how recent that knowledge is.
      */
     public boolean isSettled() {
-        return !clocks.isPaused() && !punctuationOwed && inputs.isSettled() && !floors.canAdvance();
+        return !clocks.isPaused() && !punctuationOwed && !canAdvance && inputs.areSettled(needs().awaited);
     }
 
-    /**
-     * Returns the sequence number of the last reading of upstream tasks' event-time progress ({@link UpstreamSample})
-     * that this task has seen; {@link Long#MAX_VALUE} if its time does not depend on upstream tasks.
-     */
+    /** Returns the version of the last sample that this task has seen; {@link Long#MAX_VALUE} if its time needs none. */
     public long sampleVersion() {
-        return inputs.hasWatermarks() ? sample.version() : Long.MAX_VALUE;
+        return needs().awaited.isEmpty() ? Long.MAX_VALUE : sample.version();
     }
 
     /** Returns the current times and what holds them back. */
     public TimeStatus status() {
-        long watermarkMs = inputs.watermarkMs(IntStream.range(0, queues.size()).toArray());
         return new TimeStatus(
                 taskTime.streamTime(),
-                watermarkMs == Long.MAX_VALUE ? SavedTimes.NONE : watermarkMs,
+                inputs.watermarkMs().orElse(Watermark.UNKNOWN),
                 clocks.firstPending(subTopology::label),
-                slowestWriter(watermarkedTopics(), TopicWriters::lagging),
-                slowestWriter(watermarkedTopics(), TopicWriters::silent).filter(writer -> !inputs.isSettled()),
-                sample.throttled().contains(task)
-                        ? slowestWriter(outputs.keySet().stream(), TopicWriters::slowestOfAll)
-                        : Optional.empty());
+                slowestWriter(TopicProgress::lagging),
+                slowestWriter(TopicProgress::silent).filter(writer -> !inputs.areSettled(needs().awaited)),
+                sample.failure());
     }
 
-    private Stream<String> watermarkedTopics() {
-        return queues.stream().map(queue -> queue.partition().topic()).filter(layout::hasWatermark);
-    }
-
-    private Optional<TimeStatus.Writer> slowestWriter(
-            Stream<String> topics, Function<TopicWriters, Optional<WriterState>> slowestOfTopic) {
-        return topics.flatMap(
-                        topic -> slowestOfTopic.apply(sample.writersOf(topic)).map(writer -> writer.of(topic)).stream())
+    private Optional<TimeStatus.Writer> slowestWriter(Function<TopicProgress, Optional<TimeStatus.Writer>> ofTopic) {
+        return queues.stream()
+                .map(queue -> queue.partition().topic())
+                .filter(layout::hasWatermark)
+                .flatMap(topic -> ofTopic.apply(sample.topic(topic)).stream())
                 .min(Comparator.comparingLong(TimeStatus.Writer::timeMs));
     }
 
-    private long highestPartitionTime() {
-        return queues.stream().mapToLong(InputQueue::partitionTime).max().orElse(TaskTime.UNKNOWN);
-    }
+    /**
+     * The parts of the mechanism that a task uses. A task without any pays nothing.
+     *
+     * @param awaited the inputs that hold time back until they advance or are idle
+     * @param passes whether each commit runs a pass
+     * @param samples whether it needs samples
+     * @param urgently whether results, memory or downstream tasks wait for those
+     */
+    private record Needs(Set<InputWatermark> awaited, boolean passes, boolean samples, boolean urgently) {}
 
-    private long offsetSum() {
-        long sum = 0;
-        for (InputQueue queue : queues) { // no stream: every idle task calls this in each round
-            sum += queue.consumedOffset();
-        }
-        return sum;
+    private interface OutputVisitor {
+        boolean visit(OutputProgress output, Watermark sinks, long sinksMs);
     }
 }

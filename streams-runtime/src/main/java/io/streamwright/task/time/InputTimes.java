@@ -1,201 +1,147 @@
 package io.streamwright.task.time;
 
-import com.google.common.math.LongMath;
+import static io.streamwright.task.time.Watermark.UNKNOWN;
+
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Multimaps;
 import io.streamwright.processor.TaskId;
 import io.streamwright.task.input.InputQueue;
 import io.streamwright.task.input.SavedTimes;
-import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.ToLongFunction;
+import org.apache.kafka.common.TopicPartition;
 
 /**
- * Tracks how far event time has advanced on a task's input partitions, which are addressed by index. Repartition topics
- * follow their watermark, the time that all upstream tasks have reached, and idle source topics may follow the wall
- * clock.
+ * The times of all input partitions of a task, from which its source nodes and its stream time are derived.
  *
  * <p>Confined to the task's thread.
  */
 final class InputTimes {
-    private final List<InputQueue> queues;
+    private final Map<InputQueue, InputWatermark> byQueue = new LinkedHashMap<>();
+    private final ListMultimap<String, InputWatermark> bySource = ArrayListMultimap.create();
+    private final List<InputWatermark> all;
     private final boolean advancesWhenIdle;
 
     /**
-     * By index of the input partition, the event time up to which all upstream tasks have written it; null where that
-     * is not tracked.
-     */
-    private final @Nullable InputWatermark[] watermarks;
-
-    private final @Nullable IdleAdvance[] idleAdvances;
-    private final List<InputWatermark> allWatermarks = new ArrayList<>();
-    private final List<IdleAdvance> allIdleAdvances = new ArrayList<>();
-
-    InputTimes(TaskId task, List<InputQueue> queues, WatermarkLayout layout, TimeSettings settings, SavedTimes saved) {
-        this.queues = queues;
-        this.advancesWhenIdle = settings.advancesWhenIdle();
-        this.watermarks = new InputWatermark[queues.size()];
-        this.idleAdvances = new IdleAdvance[queues.size()];
-        for (int input = 0; input < queues.size(); input++) {
-            String topic = queues.get(input).partition().topic();
-            if (layout.hasWatermark(topic)) {
-                var watermark = new InputWatermark(queues, input, layout.mayShiftTimestamps(topic), saved);
-                watermarks[input] = watermark;
-                allWatermarks.add(watermark);
-            } else if (settings.advancesWhenIdle() && layout.needsTime(task)) {
-                var idle = new IdleAdvance(queues.get(input), settings.idleAdvanceMs(), saved);
-                idleAdvances[input] = idle;
-                allIdleAdvances.add(idle);
-            }
-        }
-    }
-
-    boolean needsSamples() {
-        return !allWatermarks.isEmpty() || !allIdleAdvances.isEmpty();
-    }
-
-    void update(UpstreamSample sample) {
-        allWatermarks.forEach(watermark -> watermark.update(sample));
-        allIdleAdvances.forEach(idle -> idle.update(sample));
-    }
-
-    boolean canAdvance() {
-        return needsSamples()
-                && (allWatermarks.stream().anyMatch(InputWatermark::canAdvance)
-                        || allIdleAdvances.stream().anyMatch(IdleAdvance::canAdvance));
-    }
-
-    void advance() {
-        allWatermarks.forEach(InputWatermark::advance);
-        allIdleAdvances.forEach(IdleAdvance::advance);
-    }
-
-    boolean isSettled() {
-        return allWatermarks.stream().allMatch(InputWatermark::isSettled);
-    }
-
-    /**
-     * Returns the most by which the partition time of a given input exceeds the event time that the upstream tasks of
-     * those inputs have reached; 0 if none is ahead.
+     * Restores the times from committed offset metadata.
      *
-     * @param inputs indexes of the task's input partitions
+     * @param sources by input partition, the name of the node that reads it
      */
-    long leadMs(int[] inputs) {
-        return leadMs(inputs, inputs);
-    }
-
-    /** Like {@link #leadMs(int[])}, but compares {@code inputs} with the upstream tasks of {@code others}. */
-    long leadMs(int[] inputs, int[] others) {
-        long leadMs = 0;
-        for (int held : others) {
-            InputWatermark watermark = watermarks[held];
-            if (watermark != null) {
-                for (int input : inputs) {
-                    leadMs = Math.max(
-                            leadMs,
-                            LongMath.saturatedSubtract(queues.get(input).partitionTime(), watermark.limitMs(input)));
-                }
-            }
+    InputTimes(
+            TaskId task,
+            List<InputQueue> queues,
+            Map<TopicPartition, String> sources,
+            WatermarkLayout layout,
+            SavedTimes saved) {
+        TimeSettings settings = layout.settings();
+        this.advancesWhenIdle = settings.advancesWhenIdle() && layout.needsTime(task);
+        for (InputQueue queue : queues) {
+            boolean hasWriters = layout.hasWatermark(queue.partition().topic());
+            IdleAdvance idle =
+                    advancesWhenIdle && !hasWriters ? new IdleAdvance(queue, settings.idleAdvanceMs(), saved) : null;
+            var input = new InputWatermark(queue, hasWriters, idle, saved);
+            byQueue.put(queue, input);
+            bySource.put(Objects.requireNonNull(sources.get(queue.partition())), input);
         }
-        return leadMs;
+        this.all = List.copyOf(byQueue.values());
     }
 
-    /**
-     * Returns the event time up to which upstream tasks have written all the given inputs; {@link Long#MAX_VALUE} if
-     * that is tracked for none of them.
-     *
-     * @param inputs indexes of the task's input partitions
-     */
-    long watermarkMs(int[] inputs) {
-        long lowestMs = Long.MAX_VALUE;
-        for (int input : inputs) {
-            InputWatermark watermark = watermarks[input];
-            lowestMs = watermark == null ? lowestMs : Math.min(lowestMs, watermark.limitMs(input));
-        }
-        return lowestMs;
+    InputWatermark of(InputQueue queue) {
+        return Objects.requireNonNull(byQueue.get(queue));
     }
 
-    /**
-     * Returns the event time that all the given inputs are known to have reached even if no record arrived, from
-     * upstream tasks' progress or from the wall clock while idle; -1 if it is unknown for one of them.
-     *
-     * @param inputs indexes of the task's input partitions
-     */
-    long floorMs(int[] inputs) {
-        return Arrays.stream(inputs).mapToLong(this::floorMs).min().orElse(Long.MAX_VALUE);
+    /** Returns the inputs that the named source nodes read. */
+    List<InputWatermark> readBy(Set<String> sources) {
+        return sources.stream().flatMap(source -> bySource.get(source).stream()).toList();
     }
 
-    /** Returns the floor of all inputs together. Among watermarked inputs, an idle one does not hold the others back. */
-    long taskFloorMs() {
-        int[] all = IntStream.range(0, queues.size()).toArray();
-        return advancesWhenIdle || allWatermarks.size() < all.length
-                ? floorMs(all)
-                : Arrays.stream(all)
-                        .mapToLong(input -> floorMs(input, all))
-                        .max()
-                        .orElseThrow();
-    }
-
-    /** Returns the floor of a watermarked input, as far as the upstream tasks of {@code others} have reached it too. */
-    long floorMs(int input, int[] others) {
-        long floorMs = floorMs(input);
-        for (int other : others) {
-            InputWatermark watermark = watermarks[other];
-            floorMs = watermark == null ? floorMs : Math.min(floorMs, watermark.limitMs(input));
-        }
-        return floorMs;
-    }
-
-    private long floorMs(int input) {
-        InputWatermark watermark = watermarks[input];
-        IdleAdvance idle = idleAdvances[input];
-        if (watermark != null) {
-            return advancesWhenIdle && watermark.isUnused() ? Long.MAX_VALUE : watermark.floorMs();
-        }
-        return idle == null ? SavedTimes.NONE : idle.floorMs();
-    }
-
-    /**
-     * Returns the stream time that the inputs justify: the highest partition time, capped at the event time that the
-     * slowest upstream task has reached.
-     */
-    long streamTimeMs() {
-        long highestMs = SavedTimes.NONE;
-        for (int input = 0; input < queues.size(); input++) {
-            long timeMs = queues.get(input).partitionTime();
-            for (InputWatermark watermark : allWatermarks) {
-                timeMs = Math.min(timeMs, watermark.limitMs(input));
-            }
-            highestMs = Math.max(highestMs, timeMs);
-        }
-        return highestMs;
-    }
-
-    String topic(int input) {
-        return queues.get(input).partition().topic();
+    /** Returns the source nodes that read a repartition topic with a watermark. */
+    Set<String> watermarkedSources() {
+        return Set.copyOf(
+                Multimaps.filterValues(bySource, InputWatermark::hasWriters).keySet());
     }
 
     boolean advancesWhenIdle() {
         return advancesWhenIdle;
     }
 
-    boolean hasWatermark(int input) {
-        return watermarks[input] != null;
+    void update(UpstreamSample sample) {
+        all.forEach(input -> input.update(sample));
+        long earlierLeaderMs = highest(InputWatermark::earlierLeaderMs);
+        all.forEach(input -> input.follow(sample, earlierLeaderMs));
     }
 
-    boolean hasWatermarks() {
-        return !allWatermarks.isEmpty();
-    }
-
-    /**
-     * Adds the event-time state of the input partition with index {@code input} to {@code saved}, which is committed as
-     * that partition's offset metadata.
-     */
-    void save(int input, SavedTimes saved) {
-        allWatermarks.forEach(watermark -> watermark.save(input, saved));
-        IdleAdvance idle = idleAdvances[input];
-        if (idle != null) {
-            idle.save(saved);
+    /** Applies the samples whose end offsets are consumed, and returns whether there were any. */
+    boolean apply() {
+        boolean found = false;
+        for (InputWatermark input : all) {
+            found |= input.apply();
         }
+        return found;
+    }
+
+    /** Hands each source node the watermark of its partitions. */
+    void feed(OperatorClocks clocks) {
+        Multimaps.asMap(bySource)
+                .forEach((source, inputs) -> clocks.node(source)
+                        .setSource(
+                                inputs.stream()
+                                        .map(input -> input.watermark(advancesWhenIdle))
+                                        .reduce(Watermark::and)
+                                        .orElseThrow(),
+                                inputs.stream()
+                                        .mapToLong(InputWatermark::reachedMs)
+                                        .reduce(UNKNOWN, Math::max)));
+    }
+
+    /** Returns the lowest time of the inputs that have a watermark; empty if none has. */
+    OptionalLong watermarkMs() {
+        return all.stream()
+                .filter(InputWatermark::hasWriters)
+                .mapToLong(InputWatermark::timeMs)
+                .min();
+    }
+
+    /** Returns the task's stream time: it follows the records up to the watermark, and all inputs without records. */
+    long streamTimeMs() {
+        long slowestMs = all.stream().mapToLong(InputWatermark::timeMs).min().orElse(UNKNOWN);
+        return Math.max(
+                Math.min(partitionTimeMs(), watermarkMs().orElse(Long.MAX_VALUE)),
+                Math.min(highest(InputWatermark::reachedMs), slowestMs));
+    }
+
+    /** Returns the highest partition time. */
+    long partitionTimeMs() {
+        return highest(input -> input.queue().partitionTime());
+    }
+
+    /** Returns whether none of the given inputs can advance without new records. */
+    boolean areSettled(Collection<InputWatermark> inputs) {
+        long leaderMs = highest(InputWatermark::leaderMs);
+        return inputs.stream().allMatch(input -> input.isSettled(leaderMs));
+    }
+
+    private long highest(ToLongFunction<InputWatermark> time) {
+        return all.stream().mapToLong(time).reduce(UNKNOWN, Math::max);
+    }
+
+    /** Returns a number that changes whenever the task has consumed an offset. */
+    long offsetSum() {
+        long sum = 0;
+        for (InputWatermark input : all) { // no stream: every idle task calls this in each round
+            sum += input.queue().consumedOffset();
+        }
+        return sum;
+    }
+
+    void saveAll(SavedTimes saved) {
+        all.forEach(input -> input.save(saved));
     }
 }

@@ -1,21 +1,24 @@
 package io.streamwright.task.time;
 
+import static io.streamwright.task.time.Watermark.UNKNOWN;
+
 import io.streamwright.task.input.SavedTimes;
+import java.util.OptionalLong;
 
 /**
- * Tracks how far in event time a task has written one repartition topic, over all its partitions. The task commits this
- * with its offsets, for downstream tasks to read.
+ * How far in event time a task has written one repartition topic, over all its partitions. The task commits this with
+ * its offsets, for downstream tasks to read.
  *
- * <p>Confined to the task's thread.
+ * <p>Confined to the thread that creates it.
  */
 public final class OutputProgress {
     private final String key;
 
     private long records;
-    private long maxTimestamp = SavedTimes.NONE;
-    private long watermarkMs = SavedTimes.NONE;
-    private long inputWatermarkMs = Long.MAX_VALUE;
-    private long heldBackMs;
+    private long newestMs = UNKNOWN;
+    private long timeMs = UNKNOWN;
+    private long limitMs = UNKNOWN;
+    private long delayMs;
 
     OutputProgress(String topic) {
         this.key = "output/" + topic + "/";
@@ -24,80 +27,77 @@ public final class OutputProgress {
     /** Notes a record for the topic. */
     public void written(long timestamp) {
         records++;
-        maxTimestamp = Math.max(maxTimestamp, timestamp);
+        newestMs = Math.max(newestMs, timestamp);
     }
 
     /**
-     * Advances the event time up to which the task has completely written the topic. All due results must have been
-     * written.
+     * Returns whether downstream tasks would learn more from {@link #advance} than they know.
      *
-     * @param leadMs how far the task's input is ahead of its slowest upstream task; subtracted from the highest
-     *     timestamp written
-     * @param belowWrittenMs how far below that timestamp results can be that the task's operators still hold back
-     * @param belowReceivedMs how far those results can be below the highest timestamp that their operator has received
-     * @param floorMs the event time that the sinks have reached even without records; {@code Long.MAX_VALUE} is ignored
-     * @param newInputWatermarkMs the event time up to which upstream tasks have written this task's input
+     * @param sinks the watermark before the topic's sinks
+     * @param sinksMs the time of those sinks
      */
-    void advance(long leadMs, long belowWrittenMs, long belowReceivedMs, long floorMs, long newInputWatermarkMs) {
-        heldBackMs = belowReceivedMs;
-        watermarkMs = Math.max(watermarkMs, maxTimestamp - Math.max(leadMs, belowWrittenMs));
-        if (floorMs != Long.MAX_VALUE) {
-            watermarkMs = Math.max(watermarkMs, floorMs);
-        }
-        inputWatermarkMs = newInputWatermarkMs;
+    boolean canAdvance(Watermark sinks, long sinksMs) {
+        return sinksMs > timeMs || sinks.timeMs() > limitMs;
+    }
+
+    /** Takes the time of the topic's sinks. All due results must have been written. */
+    void advance(Watermark sinks, long sinksMs) {
+        timeMs = Math.max(timeMs, sinksMs);
+        limitMs = Math.max(UNKNOWN, sinks.timeMs());
+        delayMs = sinks.delayMs();
     }
 
     long records() {
         return records;
     }
 
-    long maxTimestamp() {
-        return maxTimestamp;
+    /** Returns the highest timestamp written. */
+    long newestMs() {
+        return newestMs;
+    }
+
+    /** Returns the time up to which the topic is written. Only records that were out of order in a source are older. */
+    long timeMs() {
+        return timeMs;
+    }
+
+    /** Returns the time of the task's input, beyond which it must not be assumed to be while that input is live. */
+    long limitMs() {
+        return limitMs;
+    }
+
+    /** Returns how far operators in the task or upstream of it emit their held results behind their own time. */
+    long delayMs() {
+        return delayMs;
     }
 
     /**
-     * Returns the event time up to which the task has completely written the topic. Later output has an earlier
-     * timestamp only if it was already out of order in the source topic.
+     * Adds the progress to offset metadata.
+     *
+     * @param inputMs the watermark of the task's inputs, if it has one; only instances of an older version read it
      */
-    long watermarkMs() {
-        return watermarkMs;
-    }
-
-    /**
-     * Returns the event time up to which the task had consumed the output of its own upstream tasks when this progress
-     * was recorded; {@link Long#MAX_VALUE} if that is not tracked for its input.
-     */
-    long inputWatermarkMs() {
-        return inputWatermarkMs;
-    }
-
-    /** Returns the longest delay, in event time, with which the task's operators emit the results that they hold back. */
-    long heldBackMs() {
-        return heldBackMs;
-    }
-
-    void save(SavedTimes saved) {
+    void save(SavedTimes saved, OptionalLong inputMs) {
         saved.put(key + "records", records);
-        saved.put(key + "max", maxTimestamp);
-        saved.put(key + "watermark", watermarkMs);
-        if (inputWatermarkMs != Long.MAX_VALUE) {
-            saved.put(key + "input", inputWatermarkMs);
-        }
-        if (heldBackMs != 0) {
-            saved.put(key + "held", heldBackMs);
+        saved.put(key + "max", newestMs);
+        saved.put(key + "watermark", timeMs);
+        saved.put(key + "limit", limitMs);
+        inputMs.ifPresent(value -> saved.put(key + "input", value));
+        if (delayMs != 0) {
+            saved.put(key + "held", delayMs);
         }
     }
 
     /**
-     * Replaces this progress with the values in {@code saved}, read from committed offset metadata, and returns whether
-     * it had any for this topic.
+     * Replaces this progress with a committed one, and returns whether {@code saved} had any for this topic.
+     *
+     * @param partitionTimeMs the limit if an older version has committed none
      */
-    boolean load(SavedTimes saved) {
+    boolean load(SavedTimes saved, long partitionTimeMs) {
         records = saved.get(key + "records", 0);
-        maxTimestamp = saved.get(key + "max");
-        watermarkMs = saved.get(key + "watermark");
-        inputWatermarkMs = saved.get(key + "input", Long.MAX_VALUE);
-        heldBackMs = saved.get(key + "held", 0);
+        newestMs = saved.get(key + "max");
+        timeMs = saved.get(key + "watermark");
+        delayMs = saved.get(key + "held", 0);
+        limitMs = saved.get(key + "limit", saved.get(key + "input", partitionTimeMs) - delayMs);
         return saved.get(key + "records") != SavedTimes.NONE;
     }
 }

@@ -12,7 +12,7 @@ import org.apache.kafka.common.TopicPartition;
  * @param laggingWriter the upstream task that is furthest behind among those that have had unread input for a while
  * @param silentWriter an upstream task that has written nothing for a while, and holds the watermark back until it
  *     counts as idle
- * @param throttledBy if the task must pause for being too far ahead, the slowest writer of its output topics
+ * @param failure why the progress of upstream tasks cannot be read, if the task needs it
  */
 public record TimeStatus(
         long streamTimeMs,
@@ -20,7 +20,7 @@ public record TimeStatus(
         Optional<Pending> pending,
         Optional<Writer> laggingWriter,
         Optional<Writer> silentWriter,
-        Optional<Writer> throttledBy) {
+        Optional<String> failure) {
 
     public static final TimeStatus NONE =
             new TimeStatus(-1, -1, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());

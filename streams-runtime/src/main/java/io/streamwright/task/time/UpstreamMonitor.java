@@ -1,46 +1,35 @@
 package io.streamwright.task.time;
 
-import static java.util.stream.Collectors.groupingBy;
-import static java.util.stream.Collectors.mapping;
-import static java.util.stream.Collectors.toList;
-
-import com.google.common.collect.ImmutableList;
-import com.google.common.collect.Iterables;
-import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import com.google.common.math.LongMath;
 import io.streamwright.assign.TaskSpec;
 import io.streamwright.errors.StreamsException;
 import io.streamwright.log.LogTopics;
 import io.streamwright.loop.Clock;
-import io.streamwright.processor.TaskId;
-import io.streamwright.task.time.UpstreamSample.WriterState;
 import io.streamwright.topology.Blueprint;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.errors.InterruptException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Periodically reads how far in event time upstream tasks have written the repartition topics, on behalf of all tasks
- * of an instance.
+ * Periodically reads how far in event time the inputs of an instance's tasks are written.
  *
  * <p>This progress travels in committed offset metadata, so it commits with the records, reaches every partition, and
  * adds nothing to the repartition topics that Kafka Streams could not read. The offsets are queried only while a task
- * asks for the progress.
+ * asks for the progress. A failure of the log delays time, and does nothing else.
  *
  * <p>Thread-safe: the progress is read under this object's lock and published through volatile fields.
  */
@@ -50,21 +39,14 @@ public final class UpstreamMonitor {
     private static final Logger LOG = LoggerFactory.getLogger(UpstreamMonitor.class);
     private static final long QUIET_SAMPLE_INTERVAL_MS = 500;
 
+    /** The time without a change after which the application is quiet. It covers the default idle time. */
+    private static final long QUIET_AFTER_MS = 1_500;
+
     /** While the application is idle, the interval grows to a quarter of the time since it fell idle, up to this. */
     private static final long MAX_IDLE_SAMPLE_INTERVAL_MS = 5_000;
 
-    /**
-     * The number of records that the tasks writing a repartition topic may together write beyond the event time of the
-     * slowest one. A task that exceeds its share pauses. Applies only if downstream tasks buffer the records in memory.
-     */
-    private static final long MAX_RECORDS_AHEAD = 200_000;
-
-    /**
-     * The total consumer lag of a repartition topic above which the tasks that write it pause, if downstream tasks
-     * buffer records in memory. A restarted downstream task has to buffer the whole backlog before its event time first
-     * advances.
-     */
-    private static final long MAX_BACKLOG = 500_000;
+    /** How many readings are kept for one idle time. Silence is noticed up to one such step late. */
+    private static final int READINGS_PER_IDLE_TIME = 20;
 
     /**
      * The number of unread records above which the application counts as catching up. Its results are late anyway, so
@@ -76,28 +58,27 @@ public final class UpstreamMonitor {
     private final Supplier<List<TaskSpec>> tasks;
     private final String applicationId;
     private final TimeSettings settings;
-    private final LogTopics topics;
     private final Clock clock;
-    private final AddedPartitions addedPartitions;
+    private final OffsetReader reader;
     private final @Nullable Executor background;
-    private final Map<WatermarkLayout.Writer, WriterTracker> trackers = new HashMap<>();
     private final AtomicBoolean sampling = new AtomicBoolean();
+
+    /** The inputs of the local tasks that have asked for progress. */
+    private final Set<TopicPartition> watched = ConcurrentHashMap.newKeySet();
+
+    /** The readings of the last idle time and the one before, by {@link Reading#observedMs}. */
+    private final NavigableMap<Long, Reading> history = new TreeMap<>();
 
     private volatile WatermarkLayout layout;
     private volatile UpstreamSample latest = UpstreamSample.NONE;
     private volatile long sampledAtMs = Long.MIN_VALUE;
     private volatile long urgentIntervalMs = SAMPLE_INTERVAL_MS;
-    private volatile @Nullable Throwable failure;
-    private volatile boolean wanted;
-    /** From when no watermark can advance without new input; {@link Long#MAX_VALUE} unless all input is committed. */
+    private volatile @Nullable Throwable defect;
+    /** From when no time can advance without new input; {@link Long#MAX_VALUE} unless all inputs are idle. */
     private volatile long idleFromMs = Long.MAX_VALUE;
 
     private volatile long locallyActiveAtMs = Long.MIN_VALUE;
-    /** For each partition without a committed offset, the start offset that was last read. */
-    private Map<TopicPartition, Long> startOffsets = Map.of();
-
     private long changedAtMs;
-    private long lastUnread;
 
     /**
      * Creates a monitor of the event-time progress that the application's tasks commit.
@@ -119,15 +100,10 @@ public final class UpstreamMonitor {
         this.tasks = tasks;
         this.applicationId = applicationId;
         this.settings = settings;
-        this.topics = topics;
         this.clock = clock;
-        this.addedPartitions = new AddedPartitions(topics, requestRebalance);
+        this.reader = new OffsetReader(topics, applicationId, clock, requestRebalance);
         this.background = background;
         this.layout = new WatermarkLayout(topology, tasks.get(), applicationId, settings);
-    }
-
-    TimeSettings settings() {
-        return settings;
     }
 
     WatermarkLayout layout() {
@@ -138,25 +114,28 @@ public final class UpstreamMonitor {
         return layout;
     }
 
+    /** Includes a task's inputs in all later readings. */
+    void watch(Collection<TopicPartition> inputs) {
+        watched.addAll(inputs);
+    }
+
     /**
-     * Returns the last known progress of upstream tasks without waiting, and starts reading it again if that is due.
+     * Returns the last known progress without waiting, and starts reading it again if that is due.
      *
      * @param isUrgent whether a later watermark would delay results or fill memory; otherwise the progress is read less
      *     often, which spares the brokers
-     * @throws StreamsException if reading failed with an error that is not retriable
+     * @throws StreamsException if reading failed for a reason other than the log
      */
     UpstreamSample latest(long nowMs, boolean isUrgent) {
-        wanted = true;
         long idleMs = LongMath.saturatedSubtract(nowMs, Math.max(idleFromMs, locallyActiveAtMs));
         long idleIntervalMs = Math.min(MAX_IDLE_SAMPLE_INTERVAL_MS, idleMs / 4);
         long dueMs = sampledAtMs + Math.max(idleIntervalMs, isUrgent ? urgentIntervalMs : QUIET_SAMPLE_INTERVAL_MS);
         if (background != null && nowMs >= dueMs && sampling.compareAndSet(false, true)) {
             background.execute(this::sampleInBackground);
         }
-        Throwable cause = failure;
-        if (cause != null && !(cause instanceof RetriableException)) {
-            throw new StreamsException(
-                    "cannot read the offsets of group " + applicationId + " for watermarks: " + cause, cause);
+        Throwable cause = defect;
+        if (cause != null) {
+            throw new StreamsException("cannot derive watermarks from the offsets of group " + applicationId, cause);
         }
         return latest;
     }
@@ -169,156 +148,66 @@ public final class UpstreamMonitor {
     private void sampleInBackground() {
         try {
             refresh();
-            failure = null;
+            defect = null;
         } catch (Throwable e) {
-            if (failure == null && e instanceof RetriableException) {
-                LOG.warn(
-                        "watermarks stand still until the offsets of group {} can be read: {}",
-                        applicationId,
-                        e.toString());
-            }
-            failure = e;
-            idleFromMs = Long.MAX_VALUE;
-            urgentIntervalMs = QUIET_SAMPLE_INTERVAL_MS;
-            sampledAtMs = nowMs();
+            defect = e;
         } finally {
             sampling.set(false);
         }
     }
 
     /**
-     * Reads the committed event-time progress of upstream tasks on the calling thread.
+     * Reads the progress on the calling thread.
      *
-     * @return a sequence number that increases when the progress or the end offsets change; 0, without reading, if no
-     *     task has ever asked for the progress
+     * @return the version that a task must have seen to be up to date; 0, without reading, if no task has ever asked
      */
     public synchronized long refresh() {
-        if (!wanted) {
+        if (watched.isEmpty()) {
             return 0;
         }
-        WatermarkLayout current = layout();
-        OffsetReading reading = read(current);
-        long timeMs = reading.timeMs();
-        if (addedPartitions.check(current, timeMs)) {
-            idleFromMs = Long.MAX_VALUE;
-            sampledAtMs = nowMs();
-            return latest.version() + 1; // no task has seen it, so the application does not count as caught up
-        }
-        Map<String, List<WriterState>> writers = new HashMap<>();
-        Set<TaskId> throttled = new HashSet<>();
-        for (String topic : current.trackedTopics()) {
-            List<WriterState> states = new ArrayList<>();
-            List<WriterState> sources = new ArrayList<>();
-            for (WatermarkLayout.Writer writer : current.writers(topic)) {
-                WriterTracker tracker = tracker(writer);
-                WriterState state = tracker.update(reading, writers);
-                states.add(state);
-                sources.addAll(tracker.updateMergedSources(reading, state));
+        try {
+            WatermarkLayout current = layout();
+            Reading now = reader.read(current, Set.copyOf(Sets.union(current.partitions(), watched)));
+            Reading earlier = remember(now);
+            UpstreamSample sample = latest.next(current, now, earlier);
+            pace(sample, earlier);
+            latest = sample;
+            return sample.version() + (now.grownTopics().isEmpty() ? 0 : 1);
+        } catch (KafkaException e) {
+            if (latest.failure().isEmpty() && !(e instanceof InterruptException)) {
+                LOG.warn("event time waits until the offsets of group {} can be read: {}", applicationId, e.toString());
             }
-            writers.put(topic, ImmutableList.copyOf(Iterables.concat(states, sources)));
-            // Without the sources: a task that paused for one of its own inputs could never read that input.
-            throttled.addAll(tooFarAhead(current, topic, states, backlog(topic::equals, reading)));
+            latest = latest.failed(e.toString());
+            idleFromMs = Long.MAX_VALUE;
+            urgentIntervalMs = QUIET_SAMPLE_INTERVAL_MS;
+            return latest.version() + 1;
+        } finally {
+            sampledAtMs = clock.monotonicMs();
         }
-        Map<String, TopicWriters> summaries = Map.copyOf(Maps.transformValues(
-                writers,
-                states -> TopicWriters.of(states, timeMs, reading.wallClockMs(), settings.commitIntervalMs())));
-        long unread = backlog(any -> true, reading);
-        boolean changed = unread != lastUnread
-                || !reading.endOffsets().equals(latest.endOffsets())
-                || !limits(summaries).equals(limits(latest.writers()));
-        lastUnread = unread;
-        changedAtMs = changed ? timeMs : changedAtMs;
-        boolean quiet = timeMs - changedAtMs - QUIET_SAMPLE_INTERVAL_MS > settings.idleMs();
-        boolean catchingUp = unread > CATCH_UP_RECORDS && !mayThrottle(current);
-        urgentIntervalMs = quiet || catchingUp ? QUIET_SAMPLE_INTERVAL_MS : SAMPLE_INTERVAL_MS;
-        idleFromMs =
-                quiet && unread == 0 && !settings.advancesWhenIdle() ? changedAtMs + settings.idleMs() : Long.MAX_VALUE;
-        sampledAtMs = nowMs();
-        latest = new UpstreamSample(
-                timeMs,
-                reading.wallClockMs(),
-                latest.version() + (changed ? 1 : 0),
-                reading.endOffsets(),
-                summaries,
-                reading.readers(),
-                throttled);
-        return latest.version();
     }
 
-    private OffsetReading read(WatermarkLayout current) {
-        long timeMs = Math.max(nowMs(), latest.timeMs() + 1);
-        long wallClockMs = clock.nowMs();
-        Map<TopicPartition, OffsetAndMetadata> positions = positions(current.partitions());
-        Map<String, List<OffsetAndMetadata>> byTopic = current.partitions().stream()
-                .filter(partition -> current.trackedTopics().contains(partition.topic()))
-                .collect(groupingBy(TopicPartition::topic, mapping(positions::get, toList())));
-        Map<String, ReaderState> readers =
-                Map.copyOf(Maps.transformValues(byTopic, ofTopic -> ReaderState.of(ofTopic, wallClockMs)));
-        return new OffsetReading(timeMs, wallClockMs, positions, topics.endOffsets(current.partitions()), readers);
-    }
-
-    private Map<TopicPartition, OffsetAndMetadata> positions(Set<TopicPartition> partitions) {
-        Map<TopicPartition, OffsetAndMetadata> positions =
-                new HashMap<>(topics.lastCommittedOffsets(applicationId, partitions));
-        updateStartOffsets(Set.copyOf(Sets.difference(partitions, positions.keySet())));
-        startOffsets.forEach((partition, offset) -> positions.put(partition, new OffsetAndMetadata(offset)));
-        return positions;
-    }
-
-    /**
-     * Reads no start offset again whose partition was empty in the last sample. If it has risen since, the partition
-     * seems to have unread records for one more sample, which only holds time back.
-     */
-    private void updateStartOffsets(Set<TopicPartition> neverCommitted) {
-        Map<TopicPartition, Long> known = new HashMap<>(Maps.filterEntries(
-                startOffsets,
-                start -> neverCommitted.contains(start.getKey())
-                        && start.getValue() == latest.endOffset(start.getKey())));
-        Set<TopicPartition> unknown = Set.copyOf(Sets.difference(neverCommitted, known.keySet()));
-        if (!unknown.isEmpty()) {
-            known.putAll(topics.startOffsets(unknown));
+    /** Adds a reading to the history, and returns the latest one that is at least the idle time older. */
+    private Reading remember(Reading now) {
+        if (history.isEmpty() || now.observedMs() - history.lastKey() >= settings.idleMs() / READINGS_PER_IDLE_TIME) {
+            history.put(now.observedMs(), now);
         }
-        startOffsets = known;
+        Map.Entry<Long, Reading> earlier = history.floorEntry(now.observedMs() - settings.idleMs());
+        if (earlier == null) {
+            return Reading.NONE;
+        }
+        history.headMap(earlier.getKey()).clear();
+        return earlier.getValue();
     }
 
-    private WriterTracker tracker(WatermarkLayout.Writer writer) {
-        return trackers.computeIfAbsent(writer, any -> new WriterTracker(writer, settings.idleMs()));
-    }
-
-    private List<TaskId> tooFarAhead(WatermarkLayout current, String topic, List<WriterState> states, long backlog) {
-        long slowestMs = states.stream()
-                .filter(state -> state.idleAtMs() == UpstreamSample.NEVER
-                        || state.caughtUpAtMs() < latest.timeMs() - QUIET_SAMPLE_INTERVAL_MS)
-                .mapToLong(WriterState::limitMs)
-                .min()
-                .orElse(Long.MAX_VALUE);
-        return current.writers(topic).stream()
-                .filter(writer ->
-                        tracker(writer).recordsAheadOf(slowestMs, clock.nowMs()) > MAX_RECORDS_AHEAD / states.size()
-                                || backlog > MAX_BACKLOG)
-                .filter(current::mayThrottle)
-                .map(WatermarkLayout.Writer::task)
-                .toList();
-    }
-
-    private static boolean mayThrottle(WatermarkLayout current) {
-        return current.trackedTopics().stream()
-                .flatMap(topic -> current.writers(topic).stream())
-                .anyMatch(current::mayThrottle);
-    }
-
-    private static long backlog(Predicate<String> topics, OffsetReading reading) {
-        return reading.endOffsets().keySet().stream()
-                .filter(partition -> topics.test(partition.topic()))
-                .mapToLong(reading::lag)
-                .sum();
-    }
-
-    private static Map<String, List<Long>> limits(Map<String, TopicWriters> writers) {
-        return Maps.transformValues(writers, TopicWriters::limitsMs);
-    }
-
-    private long nowMs() {
-        return TimeUnit.NANOSECONDS.toMillis(clock.nanoTime());
+    private void pace(UpstreamSample sample, Reading earlier) {
+        Reading now = sample.reading();
+        changedAtMs = sample.version() == latest.version() ? changedAtMs : now.observedMs();
+        boolean quiet = now.observedMs() - changedAtMs > QUIET_AFTER_MS;
+        long lag = sample.lag();
+        urgentIntervalMs = quiet || lag > CATCH_UP_RECORDS ? QUIET_SAMPLE_INTERVAL_MS : SAMPLE_INTERVAL_MS;
+        boolean idle = quiet
+                && lag == 0
+                && now.positions().keySet().stream().allMatch(partition -> now.isSilent(partition, earlier));
+        idleFromMs = idle && !settings.advancesWhenIdle() ? Math.min(idleFromMs, now.monotonicMs()) : Long.MAX_VALUE;
     }
 }

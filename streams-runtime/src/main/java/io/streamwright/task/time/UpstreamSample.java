@@ -1,104 +1,91 @@
 package io.streamwright.task.time;
 
-import com.google.common.math.LongMath;
-import io.streamwright.processor.TaskId;
+import com.google.common.collect.Maps;
 import io.streamwright.task.input.SavedTimes;
-import java.util.List;
+import java.util.HashMap;
 import java.util.Map;
-import java.util.Set;
-import java.util.function.ToLongFunction;
+import java.util.Optional;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * One reading of the event-time progress that the tasks writing repartition topics have committed.
+ * The progress of all inputs, as derived from one reading.
  *
- * @param timeMs when it was read, by a monotonic clock; greater than that of the previous reading
- * @param wallClockMs when it was read, since the epoch
- * @param version increases when progress, committed offsets or end offsets change
- * @param endOffsets the end offsets of the tasks' input partitions, read after the progress so that they lie beyond
- *     every record that it covers
- * @param writers by repartition topic, the progress of the tasks that write it, and of each {@link MergedSource}
- * @param readers by repartition topic, what the tasks that read it have committed
- * @param throttled the tasks that must pause because they are too far ahead of other writers or of their readers
+ * @param version increases when anything changes that could advance a task's time
+ * @param topics the progress of the repartition topics
+ * @param sources the progress of the other partitions
+ * @param shared the newest timestamps and the shifts that tasks have committed for each other, by their saved names
+ * @param failure why later readings have failed, if the last one has
  */
 record UpstreamSample(
-        long timeMs,
-        long wallClockMs,
         long version,
-        Map<TopicPartition, Long> endOffsets,
-        Map<String, TopicWriters> writers,
-        Map<String, ReaderState> readers,
-        Set<TaskId> throttled) {
-    /**
-     * The placeholder for the time of something that has not happened, such as a task becoming idle. It is less than
-     * every clock reading.
-     */
-    static final long NEVER = Long.MIN_VALUE;
-
-    static final UpstreamSample NONE = new UpstreamSample(NEVER, NEVER, 0, Map.of(), Map.of(), Map.of(), Set.of());
-
-    long endOffset(TopicPartition partition) {
-        return endOffsets.getOrDefault(partition, Long.MAX_VALUE);
-    }
-
-    ReaderState readersOf(String topic) {
-        return readers.getOrDefault(topic, ReaderState.NONE);
-    }
-
-    TopicWriters writersOf(String topic) {
-        return writers.getOrDefault(topic, TopicWriters.NONE);
-    }
+        Reading reading,
+        Map<String, TopicProgress> topics,
+        Map<TopicPartition, InputProgress> sources,
+        Map<String, Long> shared,
+        Optional<String> failure) {
+    static final UpstreamSample NONE =
+            new UpstreamSample(0, Reading.NONE, Map.of(), Map.of(), Map.of(), Optional.empty());
 
     /**
-     * Returns the highest plausible one of the writers' times; -1 if there is none. Other writers and partitions follow
-     * only that, so that one absurd timestamp affects only the partition that gets the record.
-     */
-    static long highestPlausible(List<WriterState> writers, ToLongFunction<WriterState> time, long wallClockMs) {
-        return writers.stream()
-                .mapToLong(time)
-                .filter(timeMs -> FutureTimestamps.isPlausible(timeMs, wallClockMs))
-                .max()
-                .orElse(SavedTimes.NONE);
-    }
-
-    /**
-     * How far in event time one upstream task has written one repartition topic.
+     * Returns the sample that follows this one.
      *
-     * @param limitMs the event time that downstream tasks must not pass unless this task is idle: {@code watermarkMs},
-     *     or {@code inputTimeMs} if it commits no progress
-     * @param watermarkMs the event time up to which its output is complete; -1 if it commits no progress
-     * @param maxTimestamp the highest timestamp written
-     * @param heldBackMs the longest delay of the results that operators in it or upstream of it hold back
-     * @param caughtUpAtMs the monotonic time up to which it has processed all source records that could reach it
-     * @param idleAtMs the latest monotonic time after which it wrote nothing and was caught up for the configured idle
-     *     time
-     * @param inputTimeMs the highest timestamp read
-     * @param hasRecentInput whether it has read input after {@code idleAtMs}
-     * @param quietSinceMs the monotonic time since which it has written nothing
-     * @param laggingInput its input partition with the most uncommitted offsets
-     * @param lag the number of those offsets
+     * @param earlier the latest reading that is at least the idle time older than {@code now}
      */
-    record WriterState(
-            TaskId task,
-            long limitMs,
-            long watermarkMs,
-            long maxTimestamp,
-            long heldBackMs,
-            long caughtUpAtMs,
-            long idleAtMs,
-            long inputTimeMs,
-            boolean hasRecentInput,
-            long quietSinceMs,
-            TopicPartition laggingInput,
-            long lag) {
-
-        /** Returns the value of {@link #idleAtMs()} for a writer; {@link #NEVER} if it is not idle. */
-        static long idleAtMs(long caughtUpAtMs, long quietSinceMs, long idleMs) {
-            return caughtUpAtMs >= LongMath.saturatedAdd(quietSinceMs, idleMs) ? caughtUpAtMs - idleMs : NEVER;
+    UpstreamSample next(WatermarkLayout layout, Reading now, Reading earlier) {
+        Map<String, TopicProgress> newTopics = new HashMap<>();
+        for (String topic : layout.trackedTopics()) {
+            newTopics.put(topic, topic(topic).next(topic, layout, now, earlier, newTopics));
         }
+        Map<TopicPartition, InputProgress> newSources = now.positions().keySet().stream()
+                .filter(partition -> !layout.hasWatermark(partition.topic()))
+                .collect(Collectors.toMap(
+                        partition -> partition, partition -> InputProgress.ofSource(partition, now, earlier)));
+        Map<String, Long> newShared = shared(layout, now);
+        boolean changed = failure.isPresent()
+                || !now.endOffsets().equals(reading.endOffsets())
+                || !offsets(now).equals(offsets(reading))
+                || !inputs(newTopics).equals(inputs(topics))
+                || !newSources.equals(sources)
+                || !newShared.equals(shared);
+        return new UpstreamSample(version + (changed ? 1 : 0), now, newTopics, newSources, newShared, Optional.empty());
+    }
 
-        TimeStatus.Writer of(String topic) {
-            return new TimeStatus.Writer(task, topic, limitMs, laggingInput, lag);
+    private static Map<String, Long> shared(WatermarkLayout layout, Reading reading) {
+        var all = new SavedTimes();
+        if (!layout.sharedKeys().isEmpty()) {
+            reading.positions()
+                    .values()
+                    .forEach(position -> all.merge(position.time().saved()));
         }
+        Map<String, Long> shared = new HashMap<>();
+        for (String key : layout.sharedKeys()) {
+            long value = all.get(key, Long.MIN_VALUE);
+            if (value != Long.MIN_VALUE && reading.plausible(value) == value) {
+                shared.put(key, value);
+            }
+        }
+        return shared;
+    }
+
+    private static Map<TopicPartition, Long> offsets(Reading reading) {
+        return Maps.transformValues(reading.positions(), Reading.Position::offset);
+    }
+
+    private static Map<String, InputProgress> inputs(Map<String, TopicProgress> topics) {
+        return Maps.transformValues(topics, TopicProgress::input);
+    }
+
+    UpstreamSample failed(String cause) {
+        return new UpstreamSample(version, reading, topics, sources, shared, Optional.of(cause));
+    }
+
+    TopicProgress topic(String topic) {
+        return topics.getOrDefault(topic, TopicProgress.NONE);
+    }
+
+    /** Returns the number of uncommitted offsets in all partitions. */
+    long lag() {
+        return reading.endOffsets().keySet().stream().mapToLong(reading::lag).sum();
     }
 }

@@ -1,8 +1,10 @@
 package io.streamwright.task.time;
 
 import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.HashMultimap;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Maps;
+import com.google.common.collect.SetMultimap;
 import io.streamwright.assign.TaskSpec;
 import io.streamwright.processor.TaskId;
 import io.streamwright.topology.Blueprint;
@@ -30,11 +32,16 @@ final class WatermarkLayout {
     private final Set<String> tracked = new LinkedHashSet<>();
 
     private final Set<String> watermarked = new HashSet<>();
-    private final Set<TopicPartition> partitions = new HashSet<>();
+    private final SetMultimap<String, TopicPartition> partitionsByTopic = HashMultimap.create();
+    private final SetMultimap<String, TopicPartition> writerInputs = HashMultimap.create();
+    private final Set<String> sharedKeys = new HashSet<>();
+    private final Set<TopicPartition> partitions;
     private final List<TaskSpec> tasks;
+    private final TimeSettings settings;
 
     WatermarkLayout(Blueprint topology, List<TaskSpec> tasks, String applicationId, TimeSettings settings) {
         this.tasks = tasks;
+        this.settings = settings;
         topology.subTopologies().forEach(part -> flows.put(part.id(), new TimeFlow(part, topology, applicationId)));
         for (TaskSpec task : tasks) {
             TimeFlow flow = flow(task.id());
@@ -42,17 +49,26 @@ final class WatermarkLayout {
             for (String topic : flow.outputTopics()) {
                 Set<TopicPartition> inputs = Maps.filterValues(task.inputs(), flow.sourcesOf(topic)::contains)
                         .keySet();
-                writers.put(topic, new Writer(task.id(), topic, Set.copyOf(inputs)));
+                if (!inputs.isEmpty()) {
+                    writers.put(topic, new Writer(task.id(), topic, Set.copyOf(inputs)));
+                    writerInputs.putAll(topic, inputs);
+                }
             }
         }
         for (TaskSpec task : tasks) {
             if (settings.watermarks() && flow(task.id()).usesTime()) {
-                task.inputs().keySet().forEach(input -> track(input.topic(), settings));
+                task.inputs().keySet().forEach(input -> track(input.topic()));
             }
         }
-        tasks.stream()
-                .filter(task -> settings.advancesWhenIdle() ? needsTime(task.id()) : readsOrWritesTracked(task))
-                .forEach(task -> partitions.addAll(task.inputs().keySet()));
+        for (TaskSpec task : tasks) {
+            if (readsOrWritesTracked(task)) {
+                task.inputs().keySet().forEach(input -> partitionsByTopic.put(input.topic(), input));
+                TimeFlow flow = flow(task.id());
+                flow.timedNodes().forEach(node -> sharedKeys.add(NodeTime.newestKey(node)));
+                flow.userProcessors().forEach(node -> sharedKeys.add(NodeTime.shiftKey(node)));
+            }
+        }
+        this.partitions = Set.copyOf(partitionsByTopic.values());
     }
 
     private boolean readsOrWritesTracked(TaskSpec task) {
@@ -60,11 +76,11 @@ final class WatermarkLayout {
                 || !Collections.disjoint(flow(task.id()).outputTopics(), tracked);
     }
 
-    private void track(String topic, TimeSettings settings) {
+    private void track(String topic) {
         if (!writers.containsKey(topic) || tracked.contains(topic)) {
             return;
         }
-        writers.get(topic).forEach(writer -> writer.inputs.forEach(input -> track(input.topic(), settings)));
+        writers.get(topic).forEach(writer -> writer.inputs.forEach(input -> track(input.topic())));
         tracked.add(topic);
         if (settings.advancesWhenIdle() || !keepsOrder(topic)) {
             watermarked.add(topic);
@@ -88,6 +104,10 @@ final class WatermarkLayout {
     @SuppressWarnings("ReferenceEquality") // a layout's list is replaced as a whole, and comparing it would be slow
     boolean isFor(List<TaskSpec> current) {
         return tasks == current;
+    }
+
+    TimeSettings settings() {
+        return settings;
     }
 
     TimeFlow flow(TaskId task) {
@@ -118,9 +138,18 @@ final class WatermarkLayout {
         return writers.get(topic);
     }
 
-    /** Returns whether a user's processor may change timestamps in the tasks that write a repartition topic. */
-    boolean mayShiftTimestamps(String topic) {
-        return writers.get(topic).stream().anyMatch(writer -> flow(writer.task).mayShiftTimestamps(topic));
+    /** Returns the input partitions of a topic's writers, as far as their records can reach it. */
+    Set<TopicPartition> writerInputs(String topic) {
+        return writerInputs.get(topic);
+    }
+
+    /** Returns the names of the numbers that the tasks of a sub-topology commit for each other. */
+    Set<String> sharedKeys() {
+        return sharedKeys;
+    }
+
+    Set<TopicPartition> partitions(String topic) {
+        return partitionsByTopic.get(topic);
     }
 
     /** Returns the partitions whose committed and end offsets the {@link UpstreamMonitor} must read. */
@@ -133,31 +162,6 @@ final class WatermarkLayout {
         return partitions.stream()
                 .filter(partition -> !writers.containsKey(partition.topic()))
                 .collect(Collectors.toMap(TopicPartition::topic, partition -> partition.partition() + 1, Math::max));
-    }
-
-    /**
-     * Returns whether a task may be paused for running ahead of the topic's other writers. One with several repartition
-     * outputs or a repartitioned input may not, since the slowest writer might be waiting for it.
-     */
-    boolean mayThrottle(Writer writer) {
-        return hasWatermark(writer.topic)
-                && flow(writer.task).outputTopics().size() == 1
-                && writers.keySet().stream()
-                        .noneMatch(topic -> readers.get(topic).get(0).id().subtopology() == writer.task.subtopology())
-                && isBufferedInMemory(writer.topic);
-    }
-
-    private boolean isBufferedInMemory(String topic) {
-        TaskSpec reader = readers.get(topic).get(0);
-        return flow(reader.id()).buffersInMemory()
-                || flow(reader.id()).outputTopics().stream()
-                        .anyMatch(next -> feeds(topic, next) && isBufferedInMemory(next));
-    }
-
-    private boolean feeds(String topic, String next) {
-        return writers.get(next).stream()
-                .flatMap(writer -> writer.inputs.stream())
-                .anyMatch(input -> input.topic().equals(topic));
     }
 
     /** A task that writes a repartition topic, with the input partitions whose records can reach that topic. */

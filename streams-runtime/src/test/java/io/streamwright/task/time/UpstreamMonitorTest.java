@@ -1,7 +1,6 @@
 package io.streamwright.task.time;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.collect.Maps;
 import com.google.common.reflect.Reflection;
@@ -15,6 +14,7 @@ import io.streamwright.kstream.TimeWindows;
 import io.streamwright.log.FetchedRecords;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.LogTopics;
+import io.streamwright.log.OffsetQuery;
 import io.streamwright.loop.Clock;
 import io.streamwright.processor.TaskId;
 import io.streamwright.task.input.CommittedTime;
@@ -30,7 +30,9 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -38,6 +40,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupAuthorizationException;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.serialization.Serdes;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -54,12 +57,16 @@ class UpstreamMonitorTest implements Clock {
     private final Map<TopicPartition, Long> endOffsets = new HashMap<>();
     private final Map<TopicPartition, Long> startOffsets = new HashMap<>();
     private final InputQueue queue = new InputQueue(SHUFFLED, null);
-    private final InputWatermark watermark = new InputWatermark(List.of(queue), 0, false, new SavedTimes());
+    private final InputWatermark watermark = new InputWatermark(queue, true, null, new SavedTimes());
 
     private Blueprint topology;
     private List<TaskSpec> tasks;
     private UpstreamMonitor monitor;
     private RuntimeException failure;
+    private long requestMs;
+    private String deletedTopic = "";
+    private TopicPartition unavailable;
+    private int requestsForUnavailable;
     private long commitIntervalMs = 100;
     private int sourcePartitions = 2;
     private int rebalances;
@@ -99,6 +106,7 @@ class UpstreamMonitorTest implements Clock {
                 this,
                 () -> rebalances++,
                 Runnable::run);
+        monitor.watch(Set.of(SHUFFLED));
     }
 
     @Test
@@ -136,7 +144,7 @@ class UpstreamMonitorTest implements Clock {
         endOffsets.put(source(1), 1L);
         watermarkAfter(IDLE_MS);
 
-        assertThat(watermarkAfter(3_600_000)).isEqualTo(900);
+        assertThat(watermarkAfter(60_000)).isEqualTo(900);
         commit(1, 1, 2_000);
         assertThat(watermarkAfter(IDLE_MS)).isEqualTo(2_000);
     }
@@ -145,29 +153,19 @@ class UpstreamMonitorTest implements Clock {
     void silentWriterWithLiveButOlderInput_holdsTimeAtThatInput() {
         commit(0, 1, 900);
         watermarkAfter(0);
+        var progress = new OutputProgress(SHUFFLED.topic());
+        progress.advance(watermarkAt(300), Watermark.UNKNOWN);
         var nothingWritten = new SavedTimes();
-        new OutputProgress(SHUFFLED.topic()).save(nothingWritten);
+        progress.save(nothingWritten, OptionalLong.empty());
         committed.put(source(1), new OffsetAndMetadata(5, new CommittedTime(300, Map.of(), nothingWritten).encode()));
         endOffsets.put(source(1), 5L);
 
         assertThat(watermarkAfter(IDLE_MS)).isEqualTo(300);
-        assertThat(watermarkAfter(IDLE_MS)).as("its input has stopped").isEqualTo(900);
+        assertThat(watermarkAfter(100)).as("its input has stopped").isEqualTo(900);
     }
 
     @Test
-    void backlogBeforeASuppression_throttlesAllWritersUntilItIsRead() {
-        endOffsets.put(SHUFFLED, 600_000L);
-        assertThat(monitor.latest(nowMs, true).throttled()).hasSize(2);
-
-        committed.put(SHUFFLED, new OffsetAndMetadata(200_000));
-
-        assertThat(monitor.latest(nowMs + IDLE_MS, true).throttled()).isEmpty();
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void largeBacklog_isSampledLessOften_unlessWritersMayNeedThrottling(boolean suppresses) {
-        monitor(suppresses);
+    void largeBacklog_isSampledLessOften() {
         commit(0, 1, 900);
         commit(1, 1, 300);
         endOffsets.put(source(1), 1_000_000L);
@@ -175,7 +173,7 @@ class UpstreamMonitorTest implements Clock {
 
         commit(1, 1, 600);
 
-        assertThat(watermarkAfter(100)).isEqualTo(suppresses ? 600 : 300);
+        assertThat(watermarkAfter(100)).isEqualTo(300);
         assertThat(watermarkAfter(400)).isEqualTo(600);
         commit(1, 2, 700);
         assertThat(watermarkAfter(100)).as("caught up").isEqualTo(700);
@@ -243,28 +241,6 @@ class UpstreamMonitorTest implements Clock {
     }
 
     @Test
-    void mergedSource_holdsTimeBackUntilItIsIdle_butNeverThrottlesItsOwnTask() {
-        var slow = new TopicPartition("slow", 0);
-        sourcePartitions = 1;
-        tasks = List.of(
-                new TaskSpec(
-                        new TaskId(0, 0), topology.subTopologies().get(0), Map.of(source(0), "source", slow, "source")),
-                tasks.get(2));
-        committed.put(slow, new OffsetAndMetadata(1, new CommittedTime(300, Map.of()).encode()));
-        endOffsets.put(slow, 2L);
-        commit(0, 1, 400);
-        watermarkAfter(0);
-        commit(0, 300_000, 900);
-
-        assertThat(watermarkAfter(10 * IDLE_MS)).as("with unread input").isEqualTo(300);
-        assertThat(monitor.latest(nowMs, true).throttled()).isEmpty();
-
-        committed.put(slow, new OffsetAndMetadata(2, new CommittedTime(350, Map.of()).encode()));
-        assertThat(watermarkAfter(IDLE_MS)).isEqualTo(350);
-        assertThat(watermarkAfter(IDLE_MS)).isEqualTo(900);
-    }
-
-    @Test
     void newPartition_holdsTimeBackWithoutMovingItBackwards() {
         commit(0, 1, 900);
         commit(1, 1, 900);
@@ -285,6 +261,7 @@ class UpstreamMonitorTest implements Clock {
         watermarkAfter(0);
 
         sourcePartitions = 3;
+        nowMs += IDLE_MS;
         commit(0, 2, 5_000);
         commit(1, 2, 5_000);
 
@@ -308,40 +285,83 @@ class UpstreamMonitorTest implements Clock {
         assertThat(watermarkAfter(IDLE_MS)).isEqualTo(900);
     }
 
-    @Test
-    void writerFarAheadOfASuppression_isThrottledUntilTheSlowestFollows() {
-        endOffsets.put(source(1), 1L);
-        watermarkAfter(0);
-        commit(0, 150_000, 900);
-        watermarkAfter(IDLE_MS);
-        assertThat(monitor.latest(nowMs, true).throttled()).containsExactly(new TaskId(0, 0));
-
-        commit(1, 1, 900);
-        watermarkAfter(IDLE_MS);
-
-        assertThat(monitor.latest(nowMs, true).throttled()).isEmpty();
-    }
-
-    @Test
-    void writerWithAnAbsurdTimestamp_isNotThrottled() {
-        endOffsets.put(source(1), 1L);
-        watermarkAfter(0);
-        commit(0, 150_000, 1_800_000_000_000_000L);
-        watermarkAfter(IDLE_MS);
-
-        assertThat(monitor.latest(nowMs, true).throttled()).isEmpty();
-    }
-
-    @Test
-    void failedSample_holdsTimeIfRetriable_andOtherwiseFailsTheTask() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void failedReadings_countAsNoSilence_andFailNoTask(boolean isRetriable) {
         commit(0, 1, 900);
+        commit(1, 1, 300);
         watermarkAfter(0);
-        failure = new TimeoutException("no broker");
-        assertThat(watermarkAfter(10 * IDLE_MS)).isEqualTo(-1);
+        failure = isRetriable ? new TimeoutException("no broker") : new GroupAuthorizationException("denied");
+        assertThat(watermarkAfter(10 * IDLE_MS)).isEqualTo(300);
+        assertThat(monitor.latest(nowMs, true).failure()).contains(failure.toString());
 
-        failure = new GroupAuthorizationException("denied");
+        failure = null;
 
-        assertThatThrownBy(() -> watermarkAfter(IDLE_MS)).hasCause(failure);
+        assertThat(watermarkAfter(IDLE_MS)).isEqualTo(300);
+        assertThat(watermarkAfter(IDLE_MS)).isEqualTo(900);
+    }
+
+    @Test
+    void slowRequest_countsAsNoSilence() {
+        commit(0, 1, 900);
+        commit(1, 1, 300);
+        watermarkAfter(0);
+
+        requestMs = 5 * IDLE_MS;
+
+        assertThat(watermarkAfter(100)).isEqualTo(300);
+        requestMs = 0;
+        assertThat(watermarkAfter(IDLE_MS - 200)).isEqualTo(300);
+        assertThat(watermarkAfter(100)).isEqualTo(900);
+    }
+
+    @Test
+    void pauseOfTheInstance_countsAsLessThanTheIdleTime() {
+        commit(0, 1, 900);
+        commit(1, 1, 300);
+        watermarkAfter(0);
+
+        nowMs += 60 * IDLE_MS;
+
+        assertThat(watermarkAfter(0)).isEqualTo(300);
+    }
+
+    @Test
+    void deletedTopicOfAnotherPipeline_delaysNothing() {
+        monitor.watch(Set.of(new TopicPartition("other", 0)));
+        deletedTopic = "other";
+        commit(0, 1, 900);
+        commit(1, 1, 300);
+
+        assertThat(watermarkAfter(0)).isEqualTo(300);
+        assertThat(watermarkAfter(IDLE_MS)).isEqualTo(900);
+    }
+
+    @Test
+    void unavailableSourcePartition_isNeverIdle_andIsAskedOnce() {
+        commit(0, 1, 900);
+        commit(1, 1, 300);
+        unavailable = source(1);
+
+        assertThat(watermarkAfter(10 * IDLE_MS)).isEqualTo(300);
+        assertThat(requestsForUnavailable).isEqualTo(1);
+    }
+
+    @Test
+    void busyWriter_completesAReading_whenItHasCommittedItsEndOffsets() {
+        endOffsets.put(source(0), 5L);
+        watermarkAfter(0);
+        Reading first = monitor.latest(nowMs, true).reading();
+        commit(0, 4, 900);
+        endOffsets.put(source(0), 9L);
+        watermarkAfter(100);
+        assertThat(watermark.complete()).isSameAs(Reading.NONE);
+
+        commit(0, 5, 900);
+        endOffsets.put(source(0), 12L);
+        watermarkAfter(100);
+
+        assertThat(watermark.complete()).isSameAs(first);
     }
 
     @ParameterizedTest
@@ -404,20 +424,6 @@ class UpstreamMonitorTest implements Clock {
         assertThat(requestedPartitions).isEqualTo(Set.of(source(0), source(1), SHUFFLED));
     }
 
-    @Test
-    void manyWriters_leaveOnlyTheSlowestBusyAndIdleOnesForEachReader() {
-        sourcePartitions = 512;
-        layOutSources(sourcePartitions);
-        IntStream.range(0, 512).forEach(partition -> commit(partition, 1, 1_000 + partition));
-        watermarkAfter(0);
-        IntStream.range(256, 512).forEach(partition -> commit(partition, 2, 2_000 + partition));
-        nowMs += IDLE_MS;
-
-        assertThat(monitor.latest(nowMs, true).writersOf(SHUFFLED.topic()).slowest())
-                .extracting(writer -> writer.task().partition())
-                .containsExactlyInAnyOrder(0, 256);
-    }
-
     private int samplesDuring(long durationMs) {
         int before = samples;
         for (long endMs = nowMs + durationMs; nowMs < endMs; nowMs += EventTime.POLL_INTERVAL_MS) {
@@ -442,19 +448,30 @@ class UpstreamMonitorTest implements Clock {
         return time;
     }
 
+    /** Lets time pass in steps of one sample interval, and returns the watermark of the repartition topic. */
     private long watermarkAfter(long elapsedMs) {
-        nowMs += elapsedMs;
-        watermark.update(monitor.latest(nowMs, true));
-        watermark.advance();
-        return watermark.limitMs(0);
+        long leftMs = elapsedMs;
+        do {
+            nowMs += Math.min(leftMs, UpstreamMonitor.SAMPLE_INTERVAL_MS);
+            leftMs -= UpstreamMonitor.SAMPLE_INTERVAL_MS;
+            UpstreamSample sample = monitor.latest(nowMs, true);
+            watermark.update(sample);
+            watermark.follow(sample, Watermark.UNKNOWN);
+            watermark.apply();
+        } while (leftMs > 0);
+        return watermark.timeMs();
+    }
+
+    private static Watermark watermarkAt(long timeMs) {
+        return new Watermark(timeMs, Watermark.UNKNOWN, 0, 0, 0, false);
     }
 
     private void commit(int partition, long records, long timestamp) {
         var progress = new OutputProgress(SHUFFLED.topic());
         LongStream.range(0, records).forEach(record -> progress.written(timestamp));
-        progress.advance(0, 0, 0, SavedTimes.NONE, Long.MAX_VALUE);
+        progress.advance(watermarkAt(timestamp), timestamp);
         var saved = new SavedTimes();
-        progress.save(saved);
+        progress.save(saved, OptionalLong.empty());
         committed.put(
                 source(partition),
                 new OffsetAndMetadata(records, new CommittedTime(timestamp, Map.of(), saved).encode()));
@@ -483,20 +500,30 @@ class UpstreamMonitorTest implements Clock {
             return switch (method.getName()) {
                 case "lastCommittedOffsets" -> {
                     samples++;
+                    nowMs += requestMs;
                     requestedPartitions = arguments[1];
                     yield committed;
                 }
                 case "partitionCounts" -> Map.of("in", sourcePartitions);
-                case "startOffsets" -> {
-                    startOffsetRequests++;
-                    yield Maps.toMap(
-                            (Collection<?>) arguments[0], partition -> startOffsets.getOrDefault(partition, 0L));
-                }
-                case "endOffsets" ->
-                    Maps.toMap((Collection<?>) arguments[0], partition -> endOffsets.getOrDefault(partition, 0L));
+                case "requestOffsets" -> offsets((Collection<?>) arguments[0], (OffsetQuery) arguments[1]);
                 default -> throw new UnsupportedOperationException(method.getName());
             };
         });
+    }
+
+    private Map<?, CompletableFuture<Long>> offsets(Collection<?> partitions, OffsetQuery query) {
+        if (partitions.contains(new TopicPartition(deletedTopic, 0))) {
+            throw new UnknownTopicOrPartitionException(deletedTopic);
+        }
+        boolean isStart = query.equals(OffsetQuery.START);
+        startOffsetRequests += isStart ? 1 : 0;
+        requestsForUnavailable += partitions.stream().anyMatch(partition -> partition.equals(unavailable)) ? 1 : 0;
+        return Maps.toMap(
+                partitions,
+                partition -> partition.equals(unavailable)
+                        ? new CompletableFuture<>()
+                        : CompletableFuture.completedFuture(
+                                (isStart ? startOffsets : endOffsets).getOrDefault(partition, 0L)));
     }
 
     @Override

@@ -69,6 +69,9 @@ public final class SuppressTable<K, V> extends ContextualProcessor<K, Change<V>,
         clock = Clocks.open(context, rule.store, opened.streamTimeMs(), this::earliestResult, () -> emitByTime(opened));
         clock.holdsResultsUntil(any ->
                 opened.records() > 0 ? LongMath.saturatedAdd(opened.firstTimeMs(), rule.waitMs) : OperatorClock.NONE);
+        if (!rule.untilWindowCloses) {
+            clock.acceptsOldRecords();
+        }
         if (rule.untilWindowCloses
                 && (upstream.hasSeveralPaths() || !upstream.buffers().isEmpty())) {
             slowest = new SlowestInput(context, upstream, rule.store);

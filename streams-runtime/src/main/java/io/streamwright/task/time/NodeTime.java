@@ -1,0 +1,267 @@
+package io.streamwright.task.time;
+
+import static io.streamwright.task.time.Watermark.UNKNOWN;
+
+import io.streamwright.task.input.SavedTimes;
+import io.streamwright.topology.OperatorClock;
+import io.streamwright.topology.ProcessorNode;
+import io.streamwright.topology.TopologyNode;
+import java.util.List;
+import java.util.function.LongUnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Event time at one node of a task: derives the node's time from its parents, and the watermark for its children.
+ *
+ * <p>A node <em>waits</em> if older records can follow newer ones because of the topology: behind a repartition topic
+ * with a watermark, or behind an operator that holds results. Its time then advances only in a pass. Any other node
+ * follows its records, as in Kafka Streams.
+ *
+ * <p>Confined to the task's thread.
+ */
+public final class NodeTime {
+    private final OperatorClocks task;
+    private final String name;
+    private final List<NodeTime> parents;
+    private final boolean builtIn;
+    private final boolean hasStores;
+
+    /** The nodes with which this one shares a store that expires entries by time, itself included. */
+    private List<NodeTime> storeUsers = List.of();
+
+    /** The earlier nodes that write those stores. The node's clock waits for them as for its parents. */
+    private List<NodeTime> storeWriters = List.of();
+
+    private @Nullable SharedClock clock;
+    private boolean hasWatermark;
+    private boolean waits;
+    private boolean storeWaits;
+    private boolean punctuates;
+
+    /** Null if no input partition of the task reaches the node. */
+    private @Nullable Watermark input;
+
+    private long sourceMs = UNKNOWN;
+    private long newestMs = UNKNOWN;
+    private long newestForwardedMs = UNKNOWN;
+    private long shiftMs;
+    private long storeLimitMs = UNKNOWN;
+
+    NodeTime(OperatorClocks task, TopologyNode node, List<NodeTime> parents) {
+        this.task = task;
+        this.name = node.name();
+        this.parents = parents;
+        this.builtIn =
+                !(node instanceof ProcessorNode processor) || processor.work().isBuiltIn();
+        this.hasStores =
+                node instanceof ProcessorNode processor && !processor.stores().isEmpty();
+    }
+
+    String name() {
+        return name;
+    }
+
+    /** Returns whether the node is a source, a sink or a DSL operator, as opposed to a user's processor. */
+    public boolean isBuiltIn() {
+        return builtIn;
+    }
+
+    /** Notes a record that has reached the node. */
+    public void received(long timestamp) {
+        if (timestamp > newestMs) {
+            newestMs = timestamp;
+        }
+    }
+
+    /**
+     * Notes a record that the node forwards, to learn by how much a user's processor shifts timestamps.
+     *
+     * @param causeMs the timestamp of the record being processed, or the time of the punctuation
+     */
+    public void forwarded(long timestamp, long causeMs) {
+        if (!builtIn && timestamp >= newestForwardedMs) {
+            newestForwardedMs = timestamp;
+            shiftMs = timestamp - Math.min(causeMs, newestMs);
+        }
+    }
+
+    /** Notes that the node's processor has scheduled a punctuation, from which it may forward records that it held. */
+    public void schedulesPunctuation() {
+        punctuates = true;
+    }
+
+    /**
+     * Returns the named clock for this node's operator, creating it on first use. Backs {@link
+     * io.streamwright.topology.OperatorNotes#clock}.
+     */
+    public OperatorClock open(String clockName, long observedMs, LongUnaryOperator earliestResult, Runnable listener) {
+        SharedClock opened = task.clock(clockName, observedMs, earliestResult);
+        opened.addUser(this, listener);
+        clock = opened;
+        return opened;
+    }
+
+    /** Returns the time beyond which the node's stores must not advance when they expire entries. */
+    public long expiryLimitMs() {
+        task.link();
+        return task.isFrozen() ? UNKNOWN : storeWaits ? storeLimitMs : Long.MAX_VALUE;
+    }
+
+    /**
+     * Returns the stream time for this node's operator. During its turn in a pass, that is already the time to which the
+     * task advances, so that it expires rows before the operators behind it close their windows.
+     */
+    public long streamTimeMs(long taskTimeMs) {
+        return task.streamTimeMs(this, taskTimeMs);
+    }
+
+    /** Takes the node's turn in a pass, if one is running: advances its time, and lets it emit what is due. */
+    public void advance() {
+        if (!task.startTurn(this)) {
+            return;
+        }
+        readParents();
+        if (clock != null && clock.isLastUser(this)) {
+            clock.advance();
+        }
+    }
+
+    // ---- the rule
+
+    /** Sets what a source node's partitions have reached. */
+    void setSource(Watermark watermark, long reachedMs) {
+        input = watermark;
+        sourceMs = reachedMs;
+    }
+
+    /** Recomputes the watermark before this node. The parents must have done so. Changes no time. */
+    void readParents() {
+        if (!parents.isEmpty()) {
+            input = null;
+            parents.forEach(parent -> input = both(input, parent.output()));
+        }
+    }
+
+    static @Nullable Watermark both(@Nullable Watermark one, @Nullable Watermark other) {
+        return one == null ? other : other == null ? one : one.and(other);
+    }
+
+    @Nullable
+    Watermark input() {
+        return input;
+    }
+
+    private @Nullable Watermark output() {
+        if (input == null) {
+            return null;
+        }
+        if (builtIn) {
+            return clock == null ? input : clock.behind(input);
+        }
+        Watermark shifted =
+                input.shifted(newestForwardedMs == UNKNOWN && shiftMs == 0 ? task.shared(shiftKey(name), 0) : shiftMs);
+        return punctuates ? shifted.ownRecordsOnly() : hasStores ? shifted.withoutFloor() : shifted;
+    }
+
+    /** Returns the highest time of a parent that forwards every record that counts for its own time. */
+    long parentMs() {
+        long parentMs = UNKNOWN;
+        for (NodeTime parent : parents) {
+            parentMs = Math.max(parentMs, parent.keepsTime() ? parent.ownMs() : UNKNOWN);
+        }
+        return parentMs;
+    }
+
+    private boolean keepsTime() {
+        return parents.isEmpty() || (clock != null && !clock.holdsResults());
+    }
+
+    private long ownMs() {
+        return clock == null ? sourceMs : clock.timeMs();
+    }
+
+    /** Returns whether the node's time can only be derived from the newest timestamp that it got in any task. */
+    boolean needsSharedNewest() {
+        return !parents.stream().allMatch(NodeTime::keepsTime);
+    }
+
+    /** Returns the time that the node's clock must not pass, because older records may still reach a store it reads. */
+    long storeWritersMs() {
+        return lowestInputMs(storeWriters);
+    }
+
+    private static long lowestInputMs(List<NodeTime> nodes) {
+        long lowestMs = Long.MAX_VALUE;
+        for (NodeTime node : nodes) {
+            if (node.waits && node.input != null) {
+                lowestMs = Math.min(lowestMs, node.input.timeMs());
+            }
+        }
+        return lowestMs;
+    }
+
+    /** Lets the node's stores expire what no record still to come and no pending result needs. Call it after a pass. */
+    void releaseStores() {
+        if (storeWaits) {
+            long ownMs = clock != null && clock.observedMs() != UNKNOWN
+                    ? clock.timeMs()
+                    : newestMs - (input == null ? 0 : input.leadMs());
+            storeLimitMs = Math.max(storeLimitMs, Math.min(ownMs, lowestInputMs(storeUsers)));
+        }
+    }
+
+    // ---- which nodes wait
+
+    void shareStores(List<NodeTime> users, List<NodeTime> writers) {
+        storeUsers = users;
+        storeWriters = writers;
+    }
+
+    /** Decides whether the node waits. The parents must have done so. */
+    void link(boolean isWatermarkedSource, boolean waitsForHeldResults) {
+        hasWatermark = isWatermarkedSource || parents.stream().anyMatch(NodeTime::hasWatermark);
+        waits = hasWatermark
+                || parents.stream()
+                        .anyMatch(parent -> parent.waits
+                                || (waitsForHeldResults && parent.clock != null && parent.clock.holdsResults()));
+    }
+
+    /** Decides whether the node's stores wait, and returns whether they or its clock do. Call it after all links. */
+    boolean linkStores() {
+        storeWaits = storeUsers.stream().anyMatch(user -> user.waits);
+        return storeWaits || (clock != null && clockWaits());
+    }
+
+    boolean hasWatermark() {
+        return hasWatermark;
+    }
+
+    boolean clockWaits() {
+        return waits || storeWriters.stream().anyMatch(writer -> writer.waits);
+    }
+
+    // ---- committed state
+
+    void save(SavedTimes saved) {
+        if (shiftMs != 0) {
+            saved.put(shiftKey(name), shiftMs);
+        }
+    }
+
+    void rewind(SavedTimes saved) {
+        clock = null;
+        punctuates = false;
+        newestMs = UNKNOWN;
+        newestForwardedMs = UNKNOWN;
+        shiftMs = builtIn ? 0 : saved.get(shiftKey(name), 0);
+        storeLimitMs = UNKNOWN;
+    }
+
+    static String shiftKey(String node) {
+        return "shift/" + node;
+    }
+
+    static String newestKey(String node) {
+        return "received/" + node;
+    }
+}

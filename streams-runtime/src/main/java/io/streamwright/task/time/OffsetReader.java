@@ -1,0 +1,165 @@
+package io.streamwright.task.time;
+
+import com.google.common.collect.Maps;
+import com.google.common.collect.Multimaps;
+import com.google.common.collect.Sets;
+import io.streamwright.log.LogTopics;
+import io.streamwright.log.OffsetQuery;
+import io.streamwright.loop.Clock;
+import io.streamwright.task.input.CommittedTime;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.InterruptException;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes {@link Reading}s from the log. A partition that cannot be read is left out, and delays no other.
+ *
+ * <p>Guarded by the lock of the {@link UpstreamMonitor}.
+ */
+final class OffsetReader {
+    private static final Logger LOG = LoggerFactory.getLogger(OffsetReader.class);
+
+    /** The most that one wait between readings counts as silence. It is a little more than the longest planned wait. */
+    private static final long MAX_OBSERVED_MS = 600;
+
+    /** The duration from which a reading is slow, and how long one partition's result may trail the first. */
+    private static final long SLOW_MS = 1_000;
+
+    private final LogTopics topics;
+    private final String group;
+    private final Clock clock;
+    private final AddedPartitions addedPartitions;
+
+    /** Requests that outlasted their reading. Their partitions are not asked again until they have ended. */
+    private final Map<TopicPartition, CompletableFuture<Long>> outstanding = new HashMap<>();
+
+    /** The topics whose last request failed. Each gets a request of its own, so that it cannot fail the others. */
+    private final Set<String> failing = new HashSet<>();
+
+    /** The start offsets of partitions that were empty and had no committed offset in the last reading. */
+    private Map<TopicPartition, Long> emptyAt = Map.of();
+
+    private Reading last = Reading.NONE;
+    private boolean lastFailed = true;
+    private long outages;
+
+    OffsetReader(LogTopics topics, String group, Clock clock, Runnable requestRebalance) {
+        this.topics = topics;
+        this.group = group;
+        this.clock = clock;
+        this.addedPartitions = new AddedPartitions(topics, requestRebalance);
+    }
+
+    /**
+     * Reads the offsets of the given partitions.
+     *
+     * @throws KafkaException if the group's offsets cannot be read
+     */
+    Reading read(WatermarkLayout layout, Set<TopicPartition> partitions) {
+        long startMs = clock.monotonicMs();
+        long waitedMs = lastFailed ? 0 : Math.min(MAX_OBSERVED_MS, startMs - last.monotonicMs());
+        boolean followsFailure = lastFailed;
+        lastFailed = true;
+
+        Map<TopicPartition, Reading.Position> positions = new HashMap<>();
+        topics.lastCommittedOffsets(group, partitions)
+                .forEach((partition, committed) -> positions.put(
+                        partition,
+                        new Reading.Position(committed.offset(), CommittedTime.decode(committed.metadata()))));
+        Map<TopicPartition, Long> starts = startOffsets(Set.copyOf(Sets.difference(partitions, positions.keySet())));
+        starts.forEach(
+                (partition, offset) -> positions.put(partition, new Reading.Position(offset, CommittedTime.NONE)));
+        Map<TopicPartition, Long> ends = offsets(partitions, OffsetQuery.END);
+        emptyAt =
+                Map.copyOf(Maps.filterEntries(starts, start -> start.getValue().equals(ends.get(start.getKey()))));
+        Set<String> grown = addedPartitions.check(layout, failing, startMs);
+
+        long endMs = clock.monotonicMs();
+        outages += followsFailure || endMs - startMs > SLOW_MS ? 1 : 0;
+        last = new Reading(endMs, last.observedMs() + waitedMs, outages, clock.nowMs(), positions, ends, grown);
+        lastFailed = false;
+        return last;
+    }
+
+    /** If a known start offset has risen, its partition seems to have unread records for one more reading. */
+    private Map<TopicPartition, Long> startOffsets(Set<TopicPartition> neverCommitted) {
+        Map<TopicPartition, Long> starts = new HashMap<>(Maps.filterKeys(emptyAt, neverCommitted::contains));
+        starts.putAll(offsets(Sets.difference(neverCommitted, emptyAt.keySet()), OffsetQuery.START));
+        return starts;
+    }
+
+    private Map<TopicPartition, Long> offsets(Set<TopicPartition> partitions, OffsetQuery query) {
+        outstanding.values().removeIf(CompletableFuture::isDone);
+        Map<TopicPartition, CompletableFuture<Long>> results = new HashMap<>();
+        Set<TopicPartition> asked = Sets.difference(partitions, outstanding.keySet());
+        Multimaps.index(asked, partition -> failing.contains(partition.topic()) ? partition.topic() : "")
+                .asMap()
+                .values()
+                .forEach(together -> request(together, query, results));
+        awaitMost(results.values());
+
+        Map<TopicPartition, Long> offsets = new HashMap<>();
+        results.forEach((partition, result) -> {
+            if (!result.isDone()) {
+                outstanding.put(partition, result);
+            } else if (!result.isCompletedExceptionally()) {
+                offsets.put(partition, result.join());
+            }
+        });
+        return offsets;
+    }
+
+    private void request(
+            Collection<TopicPartition> partitions,
+            OffsetQuery query,
+            Map<TopicPartition, CompletableFuture<Long>> results) {
+        var byTopic = Multimaps.index(partitions, TopicPartition::topic).asMap();
+        try {
+            results.putAll(topics.requestOffsets(partitions, query));
+            failing.removeAll(byTopic.keySet());
+        } catch (RetriableException | AuthorizationException e) {
+            if (e instanceof TimeoutException) {
+                throw e; // the log does not respond, whatever the topic
+            }
+            if (byTopic.size() > 1) {
+                byTopic.values().forEach(ofTopic -> request(ofTopic, query, results));
+            } else if (failing.addAll(byTopic.keySet())) {
+                LOG.warn(
+                        "event time waits behind {} until its offsets can be read: {}", byTopic.keySet(), e.toString());
+            }
+        }
+    }
+
+    /** Waits for the first result, and at most {@link #SLOW_MS} longer for the others. */
+    private static void awaitMost(Collection<CompletableFuture<Long>> results) {
+        if (results.stream().allMatch(CompletableFuture::isDone)) {
+            return;
+        }
+        CompletableFuture<?>[] all = results.toArray(CompletableFuture<?>[]::new);
+        CompletableFuture<Boolean> enough = CompletableFuture.anyOf(all)
+                .handle((first, failure) -> CompletableFuture.allOf(all)
+                        .handle((none, anyFailure) -> true)
+                        .completeOnTimeout(false, SLOW_MS, TimeUnit.MILLISECONDS))
+                .thenCompose(rest -> rest);
+        try {
+            enough.get();
+        } catch (InterruptedException e) {
+            throw new InterruptException(e);
+        } catch (ExecutionException e) {
+            throw new IllegalStateException("failures were handled", e);
+        }
+    }
+}

@@ -1,0 +1,70 @@
+package io.streamwright.task.time;
+
+import io.streamwright.task.input.CommittedTime;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * The group's committed offsets, and the end offsets that were read after them. An end offset therefore lies beyond
+ * every record that a committed offset accounts for.
+ *
+ * @param monotonicMs when the reading ended
+ * @param observedMs the sum of the waits between successful readings so far. Only this measures silence, so that a slow
+ *     request, an outage or a pause of the process counts as none.
+ * @param outages how many readings have failed or been slow so far
+ * @param positions the committed offset of each partition, or its start offset if none is committed
+ * @param endOffsets lacks the partitions that could not be read
+ * @param grownTopics the source topics with partitions that no task reads yet
+ */
+record Reading(
+        long monotonicMs,
+        long observedMs,
+        long outages,
+        long wallClockMs,
+        Map<TopicPartition, Position> positions,
+        Map<TopicPartition, Long> endOffsets,
+        Set<String> grownTopics) {
+    /** Has no partitions, and so is evidence of nothing. */
+    static final Reading NONE = new Reading(Long.MIN_VALUE, 0, 0, 0, Map.of(), Map.of(), Set.of());
+
+    Position position(TopicPartition partition) {
+        return positions.getOrDefault(partition, Position.NONE);
+    }
+
+    /** Returns the end offset; if it is not known, one that no task ever reaches. */
+    long endOffset(TopicPartition partition) {
+        return endOffsets.getOrDefault(partition, Long.MAX_VALUE);
+    }
+
+    /** Returns the number of uncommitted offsets; 0 if that is not known. */
+    long lag(TopicPartition partition) {
+        return Math.max(0, endOffsets.getOrDefault(partition, 0L) - position(partition).offset);
+    }
+
+    /** Returns whether all records that a partition had in this or an earlier reading, {@code cut}, are committed. */
+    boolean hasConsumed(TopicPartition partition, Reading cut) {
+        Position position = position(partition);
+        return position.offset + (position.isForeign() ? 1 : 0) >= cut.endOffset(partition);
+    }
+
+    /** Returns whether a partition has had no record since an earlier reading. */
+    boolean isSilent(TopicPartition partition, Reading earlier) {
+        return endOffsets.containsKey(partition) && endOffset(partition) == earlier.endOffset(partition);
+    }
+
+    /** Ignores an absurd timestamp, so that other writers and partitions do not follow it. */
+    long plausible(long timeMs) {
+        return FutureTimestamps.isPlausible(timeMs, wallClockMs) ? timeMs : Watermark.UNKNOWN;
+    }
+
+    /** A committed offset with its metadata. */
+    record Position(long offset, CommittedTime time) {
+        static final Position NONE = new Position(0, CommittedTime.NONE);
+
+        /** Returns whether Kafka Streams may have committed it, which leaves a final transaction marker uncommitted. */
+        boolean isForeign() {
+            return time.partitionTime() != CommittedTime.UNKNOWN && time.saved().equals(CommittedTime.NONE.saved());
+        }
+    }
+}

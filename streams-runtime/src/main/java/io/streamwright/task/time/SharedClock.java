@@ -1,0 +1,193 @@
+package io.streamwright.task.time;
+
+import com.google.common.primitives.Longs;
+import io.streamwright.task.input.SavedTimes;
+import io.streamwright.topology.OperatorClock;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongUnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The time of an operator that closes windows or buffers records. The two sides of a join share one.
+ *
+ * <p>Confined to the task's thread.
+ */
+final class SharedClock implements OperatorClock {
+    private final OperatorClocks task;
+    private final String key;
+    private final LongUnaryOperator earliestResult;
+    private final SavedTimes committed;
+    private final List<NodeTime> users = new ArrayList<>();
+    private final Map<String, Long> notes = new HashMap<>();
+
+    private Runnable listener = () -> {};
+    /** Null unless the operator holds results. */
+    private @Nullable LongUnaryOperator dueMs;
+
+    private boolean acceptsOld;
+    private boolean waits;
+    private long observedMs;
+    private long timeMs;
+
+    /**
+     * Creates a clock at its committed time.
+     *
+     * @param unsavedMs the time if none was committed
+     */
+    SharedClock(
+            OperatorClocks task,
+            String name,
+            long observedMs,
+            long unsavedMs,
+            LongUnaryOperator earliestResult,
+            SavedTimes committed) {
+        this.task = task;
+        this.key = "clock/" + name;
+        this.earliestResult = earliestResult;
+        this.committed = committed;
+        this.observedMs = observedMs;
+        this.timeMs = committed.get(key, unsavedMs);
+    }
+
+    void addUser(NodeTime user, Runnable newListener) {
+        users.add(user);
+        listener = newListener;
+    }
+
+    /** Returns whether the parents of all the clock's nodes have had their turn when this one has it. */
+    boolean isLastUser(NodeTime node) {
+        return lastUser().equals(node);
+    }
+
+    NodeTime lastUser() {
+        return users.get(users.size() - 1);
+    }
+
+    void link() {
+        waits = users.stream().anyMatch(acceptsOld ? NodeTime::hasWatermark : NodeTime::clockWaits);
+    }
+
+    @Override
+    public long timeMs() {
+        return timeMs;
+    }
+
+    long observedMs() {
+        return observedMs;
+    }
+
+    @Override
+    public long observe(long timestamp) {
+        observedMs = Math.max(observedMs, timestamp);
+        task.link();
+        if (!waits && !task.isFrozen()) {
+            timeMs = Math.max(timeMs, observedMs);
+        }
+        return timeMs;
+    }
+
+    /** Advances the time as far as the watermark allows, and lets the operator emit. */
+    void advance() {
+        if (!task.isResuming()) {
+            timeMs = nextMs();
+        }
+        listener.run();
+    }
+
+    /** Returns the time that the current watermark allows; never less than the current time. */
+    long nextMs() {
+        long nextMs = waits ? timeMs : Math.max(timeMs, observedMs);
+        Watermark input = null;
+        long parentMs = NONE;
+        long storesMs = Long.MAX_VALUE;
+        for (NodeTime user : users) {
+            input = NodeTime.both(input, user.input());
+            parentMs = Math.max(parentMs, user.parentMs());
+            storesMs = Math.min(storesMs, user.storeWritersMs());
+        }
+        if (input == null || !(waits || task.advancesWhenIdle())) {
+            return nextMs;
+        }
+        return Math.max(nextMs, Math.min(storesMs, input.timeOf(observedMs, sharedNewestMs(), parentMs)));
+    }
+
+    private long sharedNewestMs() {
+        return task.shared(NodeTime.newestKey(lastUser().name()), NONE);
+    }
+
+    /**
+     * Returns the watermark behind the operator, which is at most its earliest result. An operator that has nothing
+     * pending, or whose inputs are idle, only delays the time of its inputs: otherwise it would stop all nodes behind it.
+     */
+    Watermark behind(Watermark input) {
+        long ownMs = timeMs == NONE ? input.timeMs() : timeMs;
+        long earliestMs = dueMs == null || ownMs < 0 ? Long.MIN_VALUE : earliestResult.applyAsLong(ownMs);
+        if (earliestMs == Long.MIN_VALUE) {
+            return input;
+        }
+        boolean blocks = !input.idle() && dueMs() > timeMs;
+        long passedMs = blocks || input.timeMs() < 0 ? earliestMs : earliestResult.applyAsLong(input.timeMs());
+        return new Watermark(
+                Math.min(input.timeMs(), passedMs),
+                timeMs == NONE ? NONE : Math.max(NONE, earliestMs),
+                Math.max(input.leadMs(), observedMs - earliestMs),
+                Math.max(input.sharedLeadMs(), Longs.max(ownMs, observedMs, sharedNewestMs()) - earliestMs),
+                Math.max(input.delayMs(), ownMs - earliestMs),
+                input.idle());
+    }
+
+    @Override
+    public boolean mayEmit() {
+        return task.mayEmit();
+    }
+
+    @Override
+    public void holdsResultsUntil(LongUnaryOperator due) {
+        dueMs = due;
+    }
+
+    @Override
+    public void acceptsOldRecords() {
+        acceptsOld = true;
+    }
+
+    boolean holdsResults() {
+        return dueMs != null;
+    }
+
+    /** Returns the time at which a held result is due; {@link #NONE} if there is none. */
+    long dueMs() {
+        return observedMs < 0 || dueMs == null ? NONE : dueMs.applyAsLong(observedMs);
+    }
+
+    @Override
+    public long note(String name) {
+        return notes.computeIfAbsent(name, any -> committed.get(key + "/" + name));
+    }
+
+    @Override
+    public void setNote(String name, long value) {
+        notes.put(name, value);
+    }
+
+    /** Saves the notes, and the time unless it equals the newest timestamp, which the operator's store has. */
+    void save(SavedTimes saved, boolean withTimes) {
+        if (withTimes && timeMs != observedMs) {
+            saved.put(key, timeMs);
+        }
+        if (withTimes
+                && task.sharesNewest()
+                && observedMs != NONE
+                && users.stream().anyMatch(NodeTime::needsSharedNewest)) {
+            saved.put(NodeTime.newestKey(lastUser().name()), observedMs);
+        }
+        notes.forEach((name, value) -> {
+            if (value != NONE) {
+                saved.put(key + "/" + name, value);
+            }
+        });
+    }
+}
