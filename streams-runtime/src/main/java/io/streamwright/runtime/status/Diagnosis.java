@@ -350,7 +350,7 @@ final class Diagnosis {
     // ---- the task needs other records
 
     private static Wait unreadableProgress(String cause) {
-        return new Wait(Kind.UPSTREAM, "Its event time waits until the group's offsets can be read: " + cause + ".");
+        return new Wait(Kind.UPSTREAM, "Its event time waits for the offsets of " + cause + ".");
     }
 
     private static Wait upstream(TimeStatus.Writer writer, TimeStatus time) {

@@ -65,6 +65,7 @@ public final class EventTime {
     /** The watermark of the last pass, up to which records advance stream time. */
     private long streamTimeLimitMs;
 
+    private boolean hasOneWriter;
     private long newestMs;
     private long savedOffsetSum;
     private long nextEmptyCommitMs = Long.MIN_VALUE;
@@ -122,6 +123,7 @@ public final class EventTime {
         inputs = new InputTimes(task, queues, sources, layout, saved);
         clocks.follow(flow, inputs.watermarkedSources(), layout.settings());
         streamTimeLimitMs = inputs.watermarkMs().isPresent() ? Watermark.UNKNOWN : Long.MAX_VALUE;
+        hasOneWriter = watermarked().allMatch(queue -> layout.writers(queue.partition().topic()).size() == 1);
         sample = UpstreamSample.NONE;
         needs = null;
         canAdvance = false;
@@ -252,16 +254,18 @@ public final class EventTime {
      * is live. A live record arrives alone after the watermark has caught up, and only its own writer had unread input.
      */
     private boolean isInOrder() {
-        boolean isFirst = newestMs <= taskTime.streamTime() && !sample.topics().isEmpty();
-        for (InputQueue queue : queues) {
-            String topic = queue.partition().topic();
-            if (layout.hasWatermark(topic)
-                    && layout.writers(topic).size() > 1
-                    && !(isFirst && queue.size() == 0 && sample.topic(topic).writersWithUnreadInput() <= 1)) {
-                return false;
-            }
-        }
-        return true;
+        return hasOneWriter
+                || (newestMs <= taskTime.streamTime()
+                        && !sample.topics().isEmpty()
+                        && watermarked().allMatch(queue -> queue.size() == 0 && progress(queue).writersWithUnreadInput() <= 1));
+    }
+
+    private Stream<InputQueue> watermarked() {
+        return queues.stream().filter(queue -> layout.hasWatermark(queue.partition().topic()));
+    }
+
+    private TopicProgress progress(InputQueue queue) {
+        return sample.topic(queue.partition().topic());
     }
 
     /** Returns whether the last commit made a punctuation due that has not run yet, and clears that flag. */
@@ -382,14 +386,12 @@ public final class EventTime {
                 clocks.firstPending(subTopology::label),
                 slowestWriter(TopicProgress::lagging),
                 slowestWriter(TopicProgress::silent).filter(writer -> !inputs.areSettled(needs().awaited)),
-                sample.failure());
+                sample.failure().or(() -> watermarked().flatMap(queue -> progress(queue).failure().stream()).findFirst()));
     }
 
     private Optional<TimeStatus.Writer> slowestWriter(Function<TopicProgress, Optional<TimeStatus.Writer>> ofTopic) {
-        return queues.stream()
-                .map(queue -> queue.partition().topic())
-                .filter(layout::hasWatermark)
-                .flatMap(topic -> ofTopic.apply(sample.topic(topic)).stream())
+        return watermarked()
+                .flatMap(queue -> ofTopic.apply(progress(queue)).stream())
                 .min(Comparator.comparingLong(TimeStatus.Writer::timeMs));
     }
 

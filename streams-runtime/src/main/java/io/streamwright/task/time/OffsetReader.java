@@ -9,18 +9,17 @@ import io.streamwright.loop.Clock;
 import io.streamwright.task.input.CommittedTime;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.InterruptException;
-import org.apache.kafka.common.errors.RetriableException;
-import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,8 +45,8 @@ final class OffsetReader {
     /** Requests that outlasted their reading. Their partitions are not asked again until they have ended. */
     private final Map<TopicPartition, CompletableFuture<Long>> outstanding = new HashMap<>();
 
-    /** The topics whose last request failed. Each gets a request of its own, so that it cannot fail the others. */
-    private final Set<String> failing = new HashSet<>();
+    /** Why the last request for a topic failed. Each such topic is asked separately, so that it cannot fail the others. */
+    private Map<String, String> failures = Map.of();
 
     /** The start offsets of partitions that were empty and had no committed offset in the last reading. */
     private Map<TopicPartition, Long> emptyAt = Map.of();
@@ -74,72 +73,74 @@ final class OffsetReader {
         boolean followsFailure = lastFailed;
         lastFailed = true;
 
+        Map<String, String> newFailures = new HashMap<>();
         Map<TopicPartition, Reading.Position> positions = new HashMap<>();
         topics.lastCommittedOffsets(group, partitions)
                 .forEach((partition, committed) -> positions.put(
                         partition,
                         new Reading.Position(committed.offset(), CommittedTime.decode(committed.metadata()))));
-        Map<TopicPartition, Long> starts = startOffsets(Set.copyOf(Sets.difference(partitions, positions.keySet())));
+        Map<TopicPartition, Long> starts = startOffsets(Set.copyOf(Sets.difference(partitions, positions.keySet())), newFailures);
         starts.forEach(
                 (partition, offset) -> positions.put(partition, new Reading.Position(offset, CommittedTime.NONE)));
-        Map<TopicPartition, Long> ends = offsets(partitions, OffsetQuery.END);
+        Map<TopicPartition, Long> ends = offsets(partitions, OffsetQuery.END, newFailures);
         emptyAt =
                 Map.copyOf(Maps.filterEntries(starts, start -> start.getValue().equals(ends.get(start.getKey()))));
-        Set<String> grown = addedPartitions.check(layout, failing, startMs);
+        Maps.filterKeys(newFailures, topic -> !failures.containsKey(topic))
+                .forEach((topic, cause) -> LOG.warn("event time waits behind topic {} until its offsets can be read: {}", topic, cause));
+        failures = newFailures;
+        Set<String> grown = addedPartitions.check(layout, failures.keySet(), startMs);
 
         long endMs = clock.monotonicMs();
         outages += followsFailure || endMs - startMs > SLOW_MS ? 1 : 0;
-        last = new Reading(endMs, last.observedMs() + waitedMs, outages, clock.nowMs(), positions, ends, grown);
+        last = new Reading(endMs, last.observedMs() + waitedMs, outages, clock.nowMs(), positions, ends, failures, grown);
         lastFailed = false;
         return last;
     }
 
     /** If a known start offset has risen, its partition seems to have unread records for one more reading. */
-    private Map<TopicPartition, Long> startOffsets(Set<TopicPartition> neverCommitted) {
+    private Map<TopicPartition, Long> startOffsets(Set<TopicPartition> neverCommitted, Map<String, String> newFailures) {
         Map<TopicPartition, Long> starts = new HashMap<>(Maps.filterKeys(emptyAt, neverCommitted::contains));
-        starts.putAll(offsets(Sets.difference(neverCommitted, emptyAt.keySet()), OffsetQuery.START));
+        starts.putAll(offsets(Sets.difference(neverCommitted, emptyAt.keySet()), OffsetQuery.START, newFailures));
         return starts;
     }
 
-    private Map<TopicPartition, Long> offsets(Set<TopicPartition> partitions, OffsetQuery query) {
+    private Map<TopicPartition, Long> offsets(Set<TopicPartition> partitions, OffsetQuery query, Map<String, String> newFailures) {
         outstanding.values().removeIf(CompletableFuture::isDone);
         Map<TopicPartition, CompletableFuture<Long>> results = new HashMap<>();
         Set<TopicPartition> asked = Sets.difference(partitions, outstanding.keySet());
-        Multimaps.index(asked, partition -> failing.contains(partition.topic()) ? partition.topic() : "")
+        Multimaps.index(asked, partition -> failures.containsKey(partition.topic()) ? partition.topic() : "")
                 .asMap()
                 .values()
-                .forEach(together -> request(together, query, results));
+                .forEach(together -> results.putAll(request(together, query)));
         awaitMost(results.values());
 
         Map<TopicPartition, Long> offsets = new HashMap<>();
         results.forEach((partition, result) -> {
             if (!result.isDone()) {
                 outstanding.put(partition, result);
-            } else if (!result.isCompletedExceptionally()) {
+                return;
+            }
+            try {
                 offsets.put(partition, result.join());
+            } catch (CompletionException e) {
+                newFailures.put(partition.topic(), String.valueOf(e.getCause()));
             }
         });
+        outstanding.keySet().forEach(partition -> newFailures.putIfAbsent(partition.topic(), "no response for " + partition));
         return offsets;
     }
 
-    private void request(
-            Collection<TopicPartition> partitions,
-            OffsetQuery query,
-            Map<TopicPartition, CompletableFuture<Long>> results) {
-        var byTopic = Multimaps.index(partitions, TopicPartition::topic).asMap();
+    private Map<TopicPartition, CompletableFuture<Long>> request(Collection<TopicPartition> partitions, OffsetQuery query) {
         try {
-            results.putAll(topics.requestOffsets(partitions, query));
-            failing.removeAll(byTopic.keySet());
-        } catch (RetriableException | AuthorizationException e) {
-            if (e instanceof TimeoutException) {
-                throw e; // the log does not respond, whatever the topic
+            return topics.requestOffsets(partitions, query);
+        } catch (UnknownTopicOrPartitionException | AuthorizationException e) {
+            var byTopic = Multimaps.index(partitions, TopicPartition::topic).asMap().values();
+            if (byTopic.size() == 1) {
+                return Maps.toMap(partitions, partition -> CompletableFuture.failedFuture(e));
             }
-            if (byTopic.size() > 1) {
-                byTopic.values().forEach(ofTopic -> request(ofTopic, query, results));
-            } else if (failing.addAll(byTopic.keySet())) {
-                LOG.warn(
-                        "event time waits behind {} until its offsets can be read: {}", byTopic.keySet(), e.toString());
-            }
+            Map<TopicPartition, CompletableFuture<Long>> results = new HashMap<>();
+            byTopic.forEach(ofTopic -> results.putAll(request(ofTopic, query)));
+            return results;
         }
     }
 

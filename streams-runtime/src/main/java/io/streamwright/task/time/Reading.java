@@ -15,6 +15,7 @@ import org.apache.kafka.common.TopicPartition;
  * @param outages how many readings have failed or been slow so far
  * @param positions the committed offset of each partition, or its start offset if none is committed
  * @param endOffsets lacks the partitions that could not be read
+ * @param failures by topic, why a partition could not be read
  * @param grownTopics the source topics with partitions that no task reads yet
  */
 record Reading(
@@ -24,9 +25,10 @@ record Reading(
         long wallClockMs,
         Map<TopicPartition, Position> positions,
         Map<TopicPartition, Long> endOffsets,
+        Map<String, String> failures,
         Set<String> grownTopics) {
     /** Has no partitions, and so is evidence of nothing. */
-    static final Reading NONE = new Reading(Long.MIN_VALUE, 0, 0, 0, Map.of(), Map.of(), Set.of());
+    static final Reading NONE = new Reading(Long.MIN_VALUE, 0, 0, 0, Map.of(), Map.of(), Map.of(), Set.of());
 
     Position position(TopicPartition partition) {
         return positions.getOrDefault(partition, Position.NONE);

@@ -12,7 +12,7 @@ import org.apache.kafka.common.TopicPartition;
  * @param laggingWriter the upstream task that is furthest behind among those that have had unread input for a while
  * @param silentWriter an upstream task that has written nothing for a while, and holds the watermark back until it
  *     counts as idle
- * @param failure why the progress of upstream tasks cannot be read, if the task needs it
+ * @param failure the group or topic whose offsets the task needs but cannot read, with the cause
  */
 public record TimeStatus(
         long streamTimeMs,

@@ -14,6 +14,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -29,6 +30,7 @@ import org.apache.kafka.common.TopicPartition;
  *     never reach the current end offsets.
  * @param writersWithUnreadInput the number of writers that have not committed all of their input
  * @param advancedAtMs when the topic's time last changed, by a monotonic clock
+ * @param failure why the offsets of a topic upstream cannot be read
  * @param lagging the slowest writer that has been behind its input for a while
  * @param silent the slowest writer, if it has no unread input and has held time for a while
  */
@@ -39,6 +41,7 @@ record TopicProgress(
         Reading pursuedCut,
         long writersWithUnreadInput,
         long advancedAtMs,
+        Optional<String> failure,
         Optional<TimeStatus.Writer> lagging,
         Optional<TimeStatus.Writer> silent) {
     static final TopicProgress NONE = new TopicProgress(
@@ -48,6 +51,7 @@ record TopicProgress(
             Reading.NONE,
             0,
             Long.MIN_VALUE,
+            Optional.empty(),
             Optional.empty(),
             Optional.empty());
 
@@ -102,6 +106,12 @@ record TopicProgress(
                 startsOver ? cut : pursuedCut,
                 writers.stream().filter(writer -> writer.lag(now) > 0).count(),
                 newAdvancedAtMs,
+                Stream.concat(
+                                now.failures().entrySet().stream()
+                                        .filter(failed -> inputs.stream().map(TopicPartition::topic).anyMatch(failed.getKey()::equals))
+                                        .map(failed -> "topic " + failed.getKey() + ": " + failed.getValue()),
+                                sources.stream().flatMap(source -> source.failure.stream()))
+                        .findFirst(),
                 slowest(writers, writer -> lags && (sourcesLag || writer.lag(now) > 0), now),
                 slowest(writers, writer -> stands && !writer.isSilent && writer.lag(now) == 0, now));
     }

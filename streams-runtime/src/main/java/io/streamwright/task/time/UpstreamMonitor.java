@@ -177,7 +177,7 @@ public final class UpstreamMonitor {
             if (latest.failure().isEmpty() && !(e instanceof InterruptException)) {
                 LOG.warn("event time waits until the offsets of group {} can be read: {}", applicationId, e.toString());
             }
-            latest = latest.failed(e.toString());
+            latest = latest.failed("group " + applicationId + ": " + e);
             idleFromMs = Long.MAX_VALUE;
             urgentIntervalMs = QUIET_SAMPLE_INTERVAL_MS;
             return latest.version() + 1;

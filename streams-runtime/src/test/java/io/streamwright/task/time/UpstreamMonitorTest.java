@@ -293,7 +293,7 @@ class UpstreamMonitorTest implements Clock {
         watermarkAfter(0);
         failure = isRetriable ? new TimeoutException("no broker") : new GroupAuthorizationException("denied");
         assertThat(watermarkAfter(10 * IDLE_MS)).isEqualTo(300);
-        assertThat(monitor.latest(nowMs, true).failure()).contains(failure.toString());
+        assertThat(monitor.latest(nowMs, true).failure()).contains("group app: " + failure);
 
         failure = null;
 
@@ -345,6 +345,7 @@ class UpstreamMonitorTest implements Clock {
 
         assertThat(watermarkAfter(10 * IDLE_MS)).isEqualTo(300);
         assertThat(requestsForUnavailable).isEqualTo(1);
+        assertThat(monitor.latest(nowMs, true).topic(SHUFFLED.topic()).failure()).contains("topic in: no response for in-1");
     }
 
     @Test
