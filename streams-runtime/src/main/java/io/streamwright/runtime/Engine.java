@@ -4,7 +4,6 @@ import io.streamwright.assign.TaskLayout;
 import io.streamwright.assign.TaskSpec;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogClient;
-import io.streamwright.loop.BlockingCalls;
 import io.streamwright.processor.TaskId;
 import io.streamwright.runtime.offsets.OffsetHistory;
 import io.streamwright.runtime.topics.RepartitionPurge;
@@ -20,6 +19,7 @@ import io.streamwright.task.time.UpstreamMonitor;
 import io.streamwright.transaction.TransactionEvent;
 import io.streamwright.transaction.TransactionResources;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -62,7 +62,7 @@ final class Engine {
             GroupMembership membership,
             TaskWriters writers,
             TimeSettings time,
-            @Nullable BlockingCalls sampler,
+            @Nullable Executor sampler,
             Cleanup cleanup) {
         this.services = services;
         this.settings = services.settings();

@@ -30,6 +30,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -123,6 +124,18 @@ public final class SteppedApp {
 
     /** Like {@link #start()}, for a caller that advances the clock while watermarks wait {@code idleMs} for idle tasks. */
     void start(long idleMs) {
+        start(idleMs, null);
+    }
+
+    /**
+     * Starts with the event-time settings of a {@link StreamsApp}. Requests for the progress of upstream tasks go to
+     * {@code background}, which must run them outside {@link #step}.
+     */
+    void start(Executor background) {
+        start(0, background);
+    }
+
+    private void start(long idleMs, @Nullable Executor background) {
         if (running != null) {
             throw new IllegalStateException("application " + settings.applicationId() + " runs already");
         }
@@ -145,16 +158,18 @@ public final class SteppedApp {
             var definitions = new TaskDefinitions(services, log.topics());
             boolean partitioned =
                     layout.tasks().stream().anyMatch(task -> task.id().partition() > 0);
-            TimeSettings time = settings.task().time().forDriver(partitioned, idleMs);
+            TimeSettings time = background == null
+                    ? settings.task().time().forDriver(partitioned, idleMs)
+                    : settings.task().time();
             var writers =
                     new TaskWriters(services, definitions, log, membership, layout.tasks(), Optional.empty(), cleanup);
             var engine = new Engine(
-                    services, definitions, log, topics, () -> layout, membership, writers, time, null, cleanup);
+                    services, definitions, log, topics, () -> layout, membership, writers, time, background, cleanup);
             engine.globalLoop().ifPresent(loop -> cleanup.add(loop::close));
             var worker = new Worker(Thread.currentThread().getName(), layout.tasks(), engine);
             cleanup.add(worker::close);
             worker.start();
-            running = new Running(engine, worker);
+            running = new Running(engine, worker, background == null);
         } catch (Throwable e) {
             Optional.ofNullable(LastSteps.take(List.of(cleanup::run), null)).ifPresent(e::addSuppressed);
             throw e;
@@ -273,13 +288,13 @@ public final class SteppedApp {
     }
 
     /** The components that exist between start and stop. */
-    private record Running(Engine engine, Worker worker) {
+    private record Running(Engine engine, Worker worker, boolean readsProgress) {
         /**
          * Runs one iteration of the worker's loop, and returns whether there was any work. If the iteration was idle,
          * refreshes the event time of upstream tasks, which may close windows, and runs another.
          */
         boolean stepWorker() {
-            return worker.step() || (engine.upstream().refresh() > 0 && worker.step());
+            return worker.step() || (readsProgress && engine.upstream().refresh() > 0 && worker.step());
         }
     }
 

@@ -19,10 +19,8 @@ import io.streamwright.processor.api.FixedKeyRecord;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.Serdes;
 import org.junit.jupiter.api.AfterEach;
@@ -31,16 +29,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** When upstream tasks count as idle, by a manual clock. More seeds: {@code -Dwatermark.seeds=N}. */
+/** When upstream tasks count as idle, by a manual clock. */
 @Tag("slow")
 class WatermarkIdleTest {
     private static final int PARTITIONS = 4;
-    private static final int ROUNDS = 10;
     private static final long IDLE_MS = 10_000;
     private static final long STEP_MS = 250;
 
@@ -144,34 +139,6 @@ class WatermarkIdleTest {
             }
 
             assertThat(orders.counted()).isEqualTo(9 * PARTITIONS);
-        }
-    }
-
-    static Stream<Arguments> seeds() {
-        return IntStream.range(0, Integer.getInteger("watermark.seeds", Route.values().length))
-                .mapToObj(seed -> Arguments.of(seed, Route.values()[seed % Route.values().length]));
-    }
-
-    /** Tasks behind the first repartition get so few records that they are often idle. */
-    @ParameterizedTest
-    @MethodSource("seeds")
-    void livePartitionsWithOlderTimestamps_areNeverTakenForIdle(int seed, Route route) {
-        var random = new SplittableRandom(seed);
-        var builder = new StreamsBuilder();
-        countByHour(routed(route, builder.stream(orders.in()), builder));
-        int[] minutes = random.ints(PARTITIONS, 0, 600).toArray();
-        try (ManualCommitApp app = start(builder)) {
-            for (int round = 0; round < ROUNDS; round++) {
-                for (int partition = 0; partition < PARTITIONS; partition++) {
-                    minutes[partition] += random.nextInt(90);
-                    write(partition, "order-" + round, minutes[partition]);
-                    long nextMs = app.nowMs() + random.nextLong(IDLE_MS / (PARTITIONS + 1));
-                    runUntil(app, () -> app.nowMs() >= nextMs);
-                }
-            }
-            write(0, "last", 10_000);
-
-            runUntil(app, () -> orders.counted() == ROUNDS * PARTITIONS);
         }
     }
 

@@ -18,7 +18,12 @@ final class Batch {
     private Batch() {}
 
     /** A record; a null value deletes a table's row. */
-    record Event(String key, Long value, long timestamp) {}
+    record Event(String key, Long value, long timestamp) {
+        @Override
+        public String toString() {
+            return "(" + key + "," + value + ")@" + timestamp;
+        }
+    }
 
     /** A table's key, with its window if it has one. */
     record RowKey(String name, long startMs, long endMs) {

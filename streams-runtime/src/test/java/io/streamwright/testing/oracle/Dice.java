@@ -1,9 +1,12 @@
 package io.streamwright.testing.oracle;
 
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.Function;
 
-/** The random choices of one seed. */
+/** The random choices of one step. */
 final class Dice {
     private final SplittableRandom random;
 
@@ -23,8 +26,18 @@ final class Dice {
         return options.get(random.nextInt(options.size()));
     }
 
+    /** Picks the same option when others are omitted. */
+    <T> T pickByName(List<T> options, Function<T, String> name) {
+        long salt = random.nextLong();
+        return Collections.max(
+                options,
+                Comparator.comparingLong(
+                        option -> new SplittableRandom(salt + name.apply(option).hashCode()).nextLong()));
+    }
+
     /** Prefers the last options, which makes long chains of operators. */
-    <T> T pickRecent(List<T> options) {
-        return options.get(Math.max(random.nextInt(options.size()), random.nextInt(options.size())));
+    <T> T pickRecent(List<T> options, Function<T, String> name) {
+        return options.get(
+                Math.max(options.indexOf(pickByName(options, name)), options.indexOf(pickByName(options, name))));
     }
 }

@@ -1,99 +1,120 @@
 package io.streamwright.testing.oracle;
 
-import com.google.common.collect.Sets;
-import io.streamwright.StreamsBuilder;
 import io.streamwright.kstream.JoinWindows;
 import io.streamwright.kstream.KStream;
+import io.streamwright.kstream.KTable;
+import io.streamwright.kstream.Repartitioned;
+import io.streamwright.kstream.Suppressed;
+import io.streamwright.kstream.TimeWindows;
+import io.streamwright.processor.api.ContextualProcessor;
+import io.streamwright.processor.api.ProcessorSupplier;
+import io.streamwright.processor.api.Record;
 import io.streamwright.testing.oracle.Batch.Event;
 import io.streamwright.testing.oracle.Batch.Join;
+import io.streamwright.testing.oracle.Lineage.Trait;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Adds random stream operators to a topology, each with the records that it must produce. */
 final class RandomStreams {
     private static final int MAX_JOINED_RECORDS = 60;
+    private static final int SHIFT_MS = 20;
+    private static final int FLOOD_RECORDS = 220_000;
 
-    private final Dice dice;
-    private final Workload workload;
-    private final List<String> listing;
+    private final Draft draft;
     private final List<Node> nodes = new ArrayList<>();
 
-    /** The ordering guarantee of a stream's records. */
-    enum Trait {
-        REKEYED,
-        MERGED,
-        JOINED
-    }
+    private KStream<String, Long> rows;
 
-    record Node(
-            String name, KStream<String, Long> stream, List<Event> expected, Set<String> topics, Set<Trait> traits) {}
+    /** A stream whose timestamps are {@code shiftMs} lower than those of its sources. */
+    record Node(String name, KStream<String, Long> stream, List<Event> expected, Lineage lineage, int shiftMs) {}
 
-    RandomStreams(Dice dice, Workload workload, StreamsBuilder builder, List<String> listing) {
-        this.dice = dice;
-        this.workload = workload;
-        this.listing = listing;
-        for (String topic : Workload.STREAMS) {
-            nodes.add(new Node(topic, builder.stream(topic), workload.of(topic), Set.of(topic), Set.of()));
-        }
+    RandomStreams(Draft draft) {
+        this.draft = draft;
     }
 
     List<Node> nodes() {
         return nodes;
     }
 
-    /** Returns whether an operator on these streams sees no late record. The batch model has no notion of lateness. */
-    boolean areOnTime(Node one, Node other) {
-        Set<Trait> traits = Sets.union(one.traits, other.traits);
-        // With one partition the driver has no watermarks, so a path without a repartition overtakes one with it.
-        if (traits.contains(Trait.REKEYED)
-                && workload.partitions() == 1
-                && (traits.contains(Trait.MERGED) || !one.name.equals(other.name))) {
-            return false;
+    boolean joinsTable() {
+        return rows != null;
+    }
+
+    Node pickRecent() {
+        return draft.dice().pickRecent(nodes, Node::name);
+    }
+
+    static Lineage combined(Node one, Node other) {
+        if (one.name.equals(other.name)) {
+            return one.lineage;
         }
-        return !traits.contains(Trait.JOINED)
-                && (!workload.lags() || Sets.union(one.topics, other.topics).size() == 1);
+        Lineage both = one.lineage.and(other.lineage).with(Trait.MERGED);
+        return one.shiftMs == other.shiftMs ? both : both.with(Trait.UNORDERED);
     }
 
     Duration grace() {
-        return Duration.ofMillis(workload.disorderMs() + dice.pick(List.of(0L, 0L, 3L)));
+        return Duration.ofMillis(draft.workload().disorderMs() + draft.dice().pick(List.of(0L, 0L, 3L)));
+    }
+
+    void addSource(String topic) {
+        add("source", draft.builder().stream(topic), draft.workload().of(topic).stream(), Lineage.ofSource(topic), 0);
     }
 
     void grow() {
-        Node from = dice.pickRecent(nodes);
-        Node other = dice.pickRecent(nodes);
+        Node from = pickRecent();
+        Node other = pickRecent();
         Stream<Event> events = from.expected.stream();
-        switch (dice.between(0, 7)) {
+        switch (draft.dice().between(0, 10)) {
             case 0 ->
                 add(
-                        "filter",
-                        List.of(from),
+                        "filter of " + from.name,
                         from.stream.filter(UserCode::accepts),
-                        events.filter(event -> UserCode.accepts(event.key(), event.value())));
+                        events.filter(event -> UserCode.accepts(event.key(), event.value())),
+                        from.lineage,
+                        from.shiftMs);
             case 1 ->
                 add(
-                        "mapValues",
-                        List.of(from),
+                        "mapValues of " + from.name,
                         from.stream.mapValues(UserCode::map),
-                        events.map(event -> new Event(event.key(), UserCode.map(event.value()), event.timestamp())));
-            case 2 -> rekey(from);
-            case 3, 4, 5, 6 -> merge(from, other);
+                        events.map(event -> new Event(event.key(), UserCode.map(event.value()), event.timestamp())),
+                        from.lineage,
+                        from.shiftMs);
+            case 2, 3 -> rekey(from);
+            case 4 -> repartition(from);
+            case 5, 6, 7, 8 -> merge(from, other);
             default -> join(from, other);
         }
     }
 
     void rekey(Node from) {
         add(
-                "selectKey",
-                List.of(from),
+                "selectKey of " + from.name,
                 from.stream.selectKey(UserCode::rekey),
                 from.expected.stream()
                         .map(event -> new Event(
                                 UserCode.rekey(event.key(), event.value()), event.value(), event.timestamp())),
-                Trait.REKEYED);
+                from.lineage.rekeyed(),
+                from.shiftMs);
+    }
+
+    private void repartition(Node from) {
+        int partitions = draft.workload().partitions();
+        int between = draft.dice().between(1, 4);
+        KStream<String, Long> moved =
+                between == partitions ? from.stream : from.stream.repartition(Repartitioned.numberOfPartitions(between));
+        add(
+                "repartition" + (between == partitions ? "" : " twice, through " + between + " partitions,") + " of "
+                        + from.name,
+                moved.repartition(Repartitioned.numberOfPartitions(partitions)),
+                from.expected.stream(),
+                between == partitions ? from.lineage.rekeyed() : from.lineage.rekeyed().with(Trait.MERGED),
+                from.shiftMs);
     }
 
     private void merge(Node one, Node other) {
@@ -101,43 +122,119 @@ final class RandomStreams {
         KStream<String, Long> second =
                 one.name.equals(other.name) ? other.stream.peek((key, value) -> {}) : other.stream;
         add(
-                "merge",
-                List.of(one, other),
+                "merge of " + one.name + " and " + other.name,
                 one.stream.merge(second),
                 Stream.concat(one.expected.stream(), other.expected.stream()),
-                Trait.MERGED);
+                combined(one, other).with(Trait.MERGED),
+                one.shiftMs);
     }
 
-    private void join(Node left, Node right) {
-        if (!areOnTime(left, right) || left.expected.size() + right.expected.size() > MAX_JOINED_RECORDS) {
+    void join(Node left, Node right) {
+        Lineage both = combined(left, right);
+        if (!draft.isOnTime(both) || left.expected.size() + right.expected.size() > MAX_JOINED_RECORDS) {
             return;
         }
-        Join type = dice.pick(List.of(Join.values()));
-        int withinMs = dice.between(0, 4);
-        JoinWindows windows = JoinWindows.ofTimeDifferenceAndGrace(Duration.ofMillis(withinMs), grace());
+        draft.addWindow(both);
+        Join type = draft.dice().pick(List.of(Join.values()));
+        int withinMs = draft.dice().between(0, 4);
+        Duration grace = grace();
+        JoinWindows windows = JoinWindows.ofTimeDifferenceAndGrace(Duration.ofMillis(withinMs), grace);
         KStream<String, Long> joined = switch (type) {
             case INNER -> left.stream.join(right.stream, UserCode::join, windows);
             case LEFT -> left.stream.leftJoin(right.stream, UserCode::join, windows);
             case OUTER -> left.stream.outerJoin(right.stream, UserCode::join, windows);
         };
+        if (type != Join.INNER) {
+            draft.addDelay();
+        }
         add(
-                type + " join in " + windows,
-                List.of(left, right),
+                type + " join of " + left.name + " and " + right.name + " within " + withinMs + ", grace="
+                        + grace.toMillis(),
                 joined,
                 Batch.join(type, left.expected, right.expected, withinMs, UserCode::join).stream(),
-                Trait.JOINED);
+                (type == Join.INNER ? both : both.held()).with(Trait.JOINED),
+                left.shiftMs);
     }
 
-    private void add(
-            String operator, List<Node> inputs, KStream<String, Long> stream, Stream<Event> expected, Trait... added) {
-        Node node = new Node(
-                "stream" + nodes.size(), stream, expected.toList(), new HashSet<>(), new HashSet<>(List.of(added)));
-        for (Node input : inputs) {
-            node.topics.addAll(input.topics);
-            node.traits.addAll(input.traits);
+    /** Joins with a table whose rows are all older than the stream. */
+    void joinTable(Node from) {
+        if (rows == null) {
+            rows = draft.builder().stream(Workload.ROWS);
         }
-        nodes.add(node);
-        listing.add(node.name + " = " + operator + " of "
-                + inputs.stream().map(Node::name).toList());
+        boolean rekeys = draft.has(Feature.REKEYED_TABLES);
+        boolean aggregates = draft.dice().oneIn(2);
+        UnaryOperator<String> newKey = rekeys ? UserCode::nextKey : key -> key;
+        KStream<String, Long> keyed = rekeys ? rows.selectKey((key, value) -> newKey.apply(key)) : rows;
+        KTable<String, Long> table = aggregates ? keyed.groupByKey().reduce(Long::sum) : keyed.toTable();
+        Map<String, Long> values = draft.workload().of(Workload.ROWS).stream()
+                .collect(Collectors.toMap(row -> newKey.apply(row.key()), Event::value));
+        Join type = draft.dice().pick(List.of(Join.INNER, Join.LEFT));
+        add(
+                type + " join of " + from.name + " and the " + (rekeys ? "rekeyed " : "")
+                        + (aggregates ? "sums of rows" : "table of rows"),
+                type == Join.INNER
+                        ? from.stream.join(table, UserCode::join)
+                        : from.stream.leftJoin(table, UserCode::join),
+                from.expected.stream()
+                        .filter(event -> type.keeps(event.value(), values.get(event.key())))
+                        .map(event -> new Event(
+                                event.key(),
+                                UserCode.join(event.value(), values.get(event.key())),
+                                event.timestamp())),
+                from.lineage,
+                from.shiftMs);
+    }
+
+    void shift(Node from) {
+        ProcessorSupplier<String, Long, String, Long> earlier = () -> new ContextualProcessor<>() {
+            @Override
+            public void process(Record<String, Long> record) {
+                context().forward(record.withTimestamp(record.timestamp() - SHIFT_MS));
+            }
+        };
+        add(
+                "process of " + from.name + ", subtracting " + SHIFT_MS + " from timestamps",
+                from.stream.process(earlier),
+                from.expected.stream().map(event -> new Event(event.key(), event.value(), event.timestamp() - SHIFT_MS)),
+                from.lineage.rekeyed().with(Trait.SHIFTED, Trait.PROCESSED),
+                from.shiftMs + SHIFT_MS);
+    }
+
+    /** Multiplies one round of heartbeats in the partitions whose clock is right, before a suppression. */
+    void flood(Node from) {
+        int copies = FLOOD_RECORDS / draft.workload().partitions();
+        ProcessorSupplier<String, Long, String, Long> multiply = () -> new ContextualProcessor<>() {
+            @Override
+            public void process(Record<String, Long> record) {
+                boolean floods = record.key().startsWith(Workload.heartbeat(2))
+                        && record.timestamp() >= Workload.WRONG_CLOCK_MS;
+                for (int copy = floods ? copies : 1; copy > 0; copy--) {
+                    context().forward(record);
+                }
+            }
+        };
+        draft.add("suppressed count of " + from.name + ", rekeyed, with " + copies + " copies of some heartbeats");
+        countUntilClosed(from.stream.process(multiply));
+    }
+
+    /** Adds a pipeline without output that needs watermarks. */
+    static void countUntilClosed(KStream<String, Long> records) {
+        records.groupBy((key, value) -> key)
+                .windowedBy(TimeWindows.ofSizeAndGrace(Duration.ofSeconds(1), Duration.ofHours(1)))
+                .count()
+                .suppress(Suppressed.untilWindowCloses(Suppressed.BufferConfig.unbounded()));
+    }
+
+    void add(String operator, KStream<String, Long> stream, Stream<Event> expected, Lineage lineage, int shiftMs) {
+        String name = draft.add(operator);
+        nodes.add(
+                draft.addsProcessor(name)
+                        ? new Node(
+                                name,
+                                stream.processValues(UserCode.Forward::new),
+                                expected.toList(),
+                                lineage.with(Trait.PROCESSED),
+                                shiftMs)
+                        : new Node(name, stream, expected.toList(), lineage, shiftMs));
     }
 }

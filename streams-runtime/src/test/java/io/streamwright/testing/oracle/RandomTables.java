@@ -1,40 +1,43 @@
 package io.streamwright.testing.oracle;
 
 import io.streamwright.KeyValue;
-import io.streamwright.StreamsBuilder;
 import io.streamwright.kstream.CogroupedKStream;
 import io.streamwright.kstream.Consumed;
 import io.streamwright.kstream.EmitStrategy;
 import io.streamwright.kstream.Grouped;
 import io.streamwright.kstream.KGroupedStream;
+import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Materialized;
+import io.streamwright.kstream.Repartitioned;
 import io.streamwright.kstream.Suppressed;
 import io.streamwright.kstream.Windowed;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.testing.oracle.Batch.Event;
 import io.streamwright.testing.oracle.Batch.Join;
 import io.streamwright.testing.oracle.Batch.RowKey;
+import io.streamwright.testing.oracle.Lineage.Trait;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.utils.Bytes;
+import org.jspecify.annotations.Nullable;
 
 /** Adds random table operators to a topology, each with the rows that it must end with. */
 final class RandomTables {
-    private final Dice dice;
+    private final Draft draft;
     private final RandomStreams streams;
     private final WindowShape windows;
-    private final List<String> listing;
     private final List<Node> nodes = new ArrayList<>();
-    private int delays;
 
     /** The promises of a table, the weakest first. */
     enum Kind {
@@ -46,57 +49,65 @@ final class RandomTables {
         FINAL
     }
 
-    record Node(String name, KTable<Object, Long> table, Map<RowKey, Long> expected, Kind kind) {}
+    /** A table; {@code timestamps} has those of its final rows, or is null if they depend on the order of updates. */
+    record Node(
+            String name,
+            KTable<Object, Long> table,
+            Map<RowKey, Long> expected,
+            Kind kind,
+            Lineage lineage,
+            @Nullable Map<RowKey, Long> timestamps) {}
 
-    RandomTables(Dice dice, Workload workload, StreamsBuilder builder, RandomStreams streams, List<String> listing) {
-        this.dice = dice;
+    RandomTables(Draft draft, RandomStreams streams, WindowShape windows) {
+        this.draft = draft;
         this.streams = streams;
-        this.listing = listing;
-        this.windows = WindowShape.draw(dice);
-        for (String topic : Workload.TABLES) {
-            boolean nonce = dice.oneIn(3);
-            add(
-                    "source, nonce=" + nonce,
-                    builder.table(
-                            topic, Consumed.with(Serdes.String(), nonce ? UserCode.longsWithNonce() : Serdes.Long())),
-                    Batch.latest(workload.of(topic)),
-                    Kind.UNWINDOWED);
-        }
+        this.windows = windows;
     }
 
     List<Node> nodes() {
         return nodes;
     }
 
-    /** Returns an upper bound for the operators on one path that hold results until stream time advances. */
-    int delays() {
-        return delays;
-    }
-
     static RowKey keyOf(Object key) {
         return key instanceof Windowed<?> windowed
                 ? new RowKey(
-                        (String) windowed.key(),
+                        keyOf(windowed.key()).toString(),
                         windowed.window().start(),
                         windowed.window().end())
                 : new RowKey((String) key);
     }
 
+    private Dice dice() {
+        return draft.dice();
+    }
+
+    void addSource(String topic) {
+        boolean nonce = dice().oneIn(3);
+        add(
+                "source, nonce=" + nonce,
+                draft.builder()
+                        .table(topic, Consumed.with(Serdes.String(), nonce ? UserCode.longsWithNonce() : Serdes.Long())),
+                Batch.latest(draft.workload().of(topic)),
+                Kind.UNWINDOWED,
+                Lineage.ofSource(topic),
+                null);
+    }
+
     /** Aggregates a stream, or two in a cogroup, into a mutable sum. */
-    void aggregate(boolean prefersWindows) {
-        RandomStreams.Node one = dice.pickRecent(streams.nodes());
-        boolean cogroups = dice.oneIn(5);
-        RandomStreams.Node other = cogroups ? dice.pick(streams.nodes()) : one;
+    void aggregate(RandomStreams.Node one, boolean prefersWindows) {
+        boolean cogroups = dice().oneIn(5);
+        RandomStreams.Node other = cogroups ? dice().pickByName(streams.nodes(), RandomStreams.Node::name) : one;
+        Lineage lineage = RandomStreams.combined(one, other);
         List<Event> events = cogroups
                 ? Stream.concat(one.expected().stream(), other.expected().stream())
                         .toList()
                 : one.expected();
-        KGroupedStream<String, Long> grouped = one.stream().groupByKey();
+        KGroupedStream<String, Long> grouped = one.stream().groupByKey(Grouped.keySerde(Serdes.String()));
         CogroupedKStream<String, AtomicLong> both = grouped.<AtomicLong>cogroup(UserCode::add)
-                .cogroup(other.stream().groupByKey(), UserCode::add);
-        boolean cached = !dice.oneIn(3);
+                .cogroup(other.stream().groupByKey(Grouped.keySerde(Serdes.String())), UserCode::add);
+        boolean cached = !dice().oneIn(3);
         String text = "sum of " + one.name() + (cogroups ? " and " + other.name() : "") + ", cached=" + cached;
-        if (!prefersWindows || !streams.areOnTime(one, other)) {
+        if (!prefersWindows || !draft.isOnTime(lineage)) {
             KTable<String, AtomicLong> sums = cogroups
                     ? both.aggregate(AtomicLong::new, WindowShape.store(cached))
                     : grouped.aggregate(AtomicLong::new, UserCode::add, WindowShape.store(cached));
@@ -104,37 +115,124 @@ final class RandomTables {
                     text,
                     sums.mapValues(AtomicLong::get),
                     Batch.sum(events, event -> Stream.of(new RowKey(event.key()))),
-                    Kind.UNWINDOWED);
+                    Kind.UNWINDOWED,
+                    lineage,
+                    null);
             return;
         }
+        lineage = cogroups ? lineage.with(Trait.MERGED) : lineage;
+        draft.addWindow(lineage);
         Duration grace = streams.grace();
-        boolean onClose = !cogroups && dice.oneIn(3);
-        delays += onClose ? 1 : 0;
+        boolean onClose = !cogroups && dice().oneIn(3);
+        if (onClose) {
+            draft.addDelay();
+        }
         KTable<Windowed<String>, AtomicLong> sums = cogroups
                 ? windows.sum(both, grace, cached)
                 : windows.sum(
-                        grouped, grace, onClose ? EmitStrategy.onWindowClose() : EmitStrategy.onWindowUpdate(), cached);
+                        grouped,
+                        grace,
+                        onClose ? EmitStrategy.onWindowClose() : EmitStrategy.onWindowUpdate(),
+                        cached);
         add(
                 text + ", " + windows + ", grace=" + grace.toMillis(),
                 sums.mapValues(AtomicLong::get),
                 windows.sum(events),
-                onClose ? Kind.FINAL : Kind.CLOSING);
+                onClose ? Kind.FINAL : Kind.CLOSING,
+                onClose ? lineage.held() : lineage,
+                lineage.is(Trait.SHIFTED) ? null : windows.newestTimestamps(events));
     }
 
     /** Suppresses about half of the windowed tables until their windows close. */
-    void addFinalResults() {
-        List<Node> chosen = nodes.stream()
-                .filter(node -> node.kind == Kind.CLOSING && dice.oneIn(2))
+    void addFinalResults(List<Node> candidates) {
+        for (Node node : List.copyOf(candidates)) {
+            if (node.kind == Kind.CLOSING) {
+                draft.step(node.name + "f", () -> {
+                    if (dice().oneIn(2)) {
+                        suppressUntilClosed(node);
+                    }
+                });
+            }
+        }
+        draft.addDelay();
+    }
+
+    /** Turns the final results of some table into a stream, with the keys of its input. */
+    void streamFinalResults() {
+        pickFinalResults()
+                .ifPresent(from -> streams.add(
+                        "stream of " + from.name + ", rekeyed",
+                        resultsOf(from).selectKey((key, value) -> keyOf(key).name()).repartition(
+                                Repartitioned.with(Serdes.String(), Serdes.Long())),
+                        eventsOf(from, RowKey::name),
+                        from.lineage.rekeyed(),
+                        0));
+    }
+
+    /** Aggregates the final results of some table by their own keys, which needs no repartition. */
+    Optional<Node> aggregateFinalResults() {
+        return pickFinalResults()
+                .filter(from -> draft.isOnTime(from.lineage) && windows.kind() != WindowShape.Kind.UNEVEN)
+                .map(from -> {
+                    draft.addWindow(from.lineage);
+                    Duration grace = streams.grace();
+                    KTable<Windowed<Object>, AtomicLong> sums = windows.sum(
+                            resultsOf(from).groupByKey(),
+                            grace,
+                            EmitStrategy.onWindowClose(),
+                            dice().oneIn(2));
+                    draft.addDelay();
+                    return node(
+                            "sum of " + from.name + " by its windows, " + windows + ", grace=" + grace.toMillis(),
+                            sums.mapValues(AtomicLong::get),
+                            windows.sum(eventsOf(from, RowKey::toString).toList()),
+                            Kind.FINAL,
+                            from.lineage.held(),
+                            null);
+                });
+    }
+
+    private Optional<Node> pickFinalResults() {
+        List<Node> candidates = nodes.stream()
+                .filter(node -> node.kind == Kind.FINAL && node.timestamps != null)
                 .toList();
-        chosen.forEach(this::suppressUntilClosed);
-        delays += chosen.isEmpty() ? 0 : 1;
+        return candidates.isEmpty() ? Optional.empty() : Optional.of(dice().pickRecent(candidates, Node::name));
+    }
+
+    private static KStream<Object, Long> resultsOf(Node from) {
+        return from.table.toStream().filter((key, value) -> value != null);
+    }
+
+    private static Stream<Event> eventsOf(Node from, Function<RowKey, String> key) {
+        return from.expected.entrySet().stream()
+                .map(row -> new Event(key.apply(row.getKey()), row.getValue(), from.timestamps.get(row.getKey())));
+    }
+
+    /** Returns a table all of whose rows expire in the end. */
+    Optional<Node> expire(RandomStreams.Node from) {
+        if (!draft.keepsUpWithItsTask(from.lineage())) {
+            return Optional.empty();
+        }
+        int timeToLiveMs = draft.workload().disorderMs() + dice().between(1, 30);
+        draft.addWindow(from.lineage());
+        draft.addDelay();
+        return Optional.of(node(
+                "table of " + from.name() + " with a time to live of " + timeToLiveMs,
+                from.stream().toTable(this.<String>store().withTimeToLive(Duration.ofMillis(timeToLiveMs))),
+                Map.of(),
+                Kind.UNWINDOWED,
+                from.lineage().held(),
+                null));
     }
 
     void grow(boolean prefersWindows) {
         List<Node> windowed =
                 nodes.stream().filter(node -> node.kind != Kind.UNWINDOWED).toList();
-        Node from = dice.pickRecent(prefersWindows && !windowed.isEmpty() ? windowed : nodes);
-        switch (dice.between(0, 11)) {
+        if (nodes.isEmpty()) {
+            return;
+        }
+        Node from = dice().pickRecent(prefersWindows && !windowed.isEmpty() ? windowed : nodes, Node::name);
+        switch (dice().between(0, 11)) {
             case 0 -> filter(from);
             case 1 -> mapValues(from);
             case 2 ->
@@ -142,18 +240,21 @@ final class RandomTables {
                         "toStream, toTable of " + from.name,
                         from.table.toStream().toTable(store()),
                         from.expected,
-                        from.kind);
+                        from.kind,
+                        from.lineage,
+                        from.timestamps);
             case 3, 4, 5 -> suppress(from);
             case 6 -> regroup(from);
-            case 7 -> joinByForeignKey(from, pick(false));
-            default -> join(from, pick(from.kind != Kind.UNWINDOWED));
+            case 7 -> pick(false).ifPresent(right -> joinByForeignKey(from, right));
+            default -> pick(from.kind != Kind.UNWINDOWED).ifPresent(right -> join(from, right));
         }
     }
 
-    private Node pick(boolean windowed) {
-        return dice.pick(nodes.stream()
+    private Optional<Node> pick(boolean windowed) {
+        List<Node> candidates = nodes.stream()
                 .filter(node -> (node.kind != Kind.UNWINDOWED) == windowed)
-                .toList());
+                .toList();
+        return candidates.isEmpty() ? Optional.empty() : Optional.of(dice().pickByName(candidates, Node::name));
     }
 
     private void filter(Node from) {
@@ -161,7 +262,9 @@ final class RandomTables {
                 "filter of " + from.name,
                 from.table.filter((key, value) -> UserCode.accepts(keyOf(key).name(), value), store()),
                 Batch.map(from.expected, (key, value) -> UserCode.accepts(key.name(), value) ? value : null),
-                from.kind);
+                from.kind,
+                from.lineage,
+                null); // a tombstone's timestamp can become that of a join's result
     }
 
     private void mapValues(Node from) {
@@ -169,7 +272,9 @@ final class RandomTables {
                 "mapValues of " + from.name,
                 from.table.mapValues(UserCode::map, store()),
                 Batch.map(from.expected, (key, value) -> UserCode.map(value)),
-                from.kind);
+                from.kind,
+                from.lineage,
+                from.timestamps);
     }
 
     @SuppressWarnings("unchecked") // the kind says that the keys are windowed
@@ -179,22 +284,26 @@ final class RandomTables {
                 "untilWindowCloses of " + from.name,
                 from.table.suppress((Suppressed<Object>) untilClosed),
                 from.expected,
-                Kind.FINAL);
+                Kind.FINAL,
+                from.lineage.held(),
+                from.timestamps);
     }
 
     private void suppress(Node from) {
-        delays++;
-        if (from.kind.compareTo(Kind.CLOSING) >= 0 && !dice.oneIn(4)) {
+        draft.addDelay();
+        if (from.kind.compareTo(Kind.CLOSING) >= 0 && !dice().oneIn(4)) {
             suppressUntilClosed(from);
         } else {
-            int waitMs = dice.between(0, 20);
-            int maxRecords = dice.pick(List.of(2, 1000));
+            int waitMs = dice().between(0, 20);
+            int maxRecords = dice().pick(List.of(2, 1000));
             add(
                     "untilTimeLimit(" + waitMs + ", " + maxRecords + " records) of " + from.name,
                     from.table.suppress(Suppressed.untilTimeLimit(
                             Duration.ofMillis(waitMs), Suppressed.BufferConfig.maxRecords(maxRecords))),
                     from.expected,
-                    from.kind);
+                    from.kind,
+                    from.lineage.held().with(Trait.RATE_LIMITED),
+                    from.timestamps);
         }
     }
 
@@ -204,17 +313,17 @@ final class RandomTables {
                 .groupBy(
                         (key, value) -> KeyValue.pair(UserCode.rekey(keyOf(key).name(), value), value),
                         Grouped.with(Serdes.String(), Serdes.Long()))
-                .aggregate(AtomicLong::new, UserCode::add, UserCode::subtract, WindowShape.store(dice.oneIn(2)))
+                .aggregate(AtomicLong::new, UserCode::add, UserCode::subtract, WindowShape.store(dice().oneIn(2)))
                 .mapValues(AtomicLong::get)
                 .filter((key, sum) -> sum != 0);
         Map<RowKey, Long> expected = new HashMap<>();
         from.expected.forEach(
                 (key, value) -> expected.merge(new RowKey(UserCode.rekey(key.name(), value)), value, Long::sum));
-        add("groupBy, sum of " + from.name, sums, expected, Kind.UNWINDOWED);
+        add("groupBy, sum of " + from.name, sums, expected, Kind.UNWINDOWED, from.lineage.rekeyed(), null);
     }
 
     private void joinByForeignKey(Node left, Node right) {
-        Join type = dice.pick(List.of(Join.INNER, Join.LEFT));
+        Join type = dice().pick(List.of(Join.INNER, Join.LEFT));
         BiFunction<Object, Long, Object> reference = (key, value) -> foreignKey(keyOf(key), value);
         KTable<Object, Long> joined = type == Join.INNER
                 ? left.table.join(right.table, reference, UserCode::join, store())
@@ -225,7 +334,9 @@ final class RandomTables {
                 type + " foreign-key join of " + left.name + " and " + right.name,
                 joined,
                 Batch.join(type, left.expected, referred, UserCode::join),
-                weakest(left.kind, Kind.NEVER_CLOSING));
+                weakest(left.kind, Kind.NEVER_CLOSING),
+                left.lineage.and(right.lineage),
+                null);
     }
 
     private static String foreignKey(RowKey key, long value) {
@@ -233,8 +344,8 @@ final class RandomTables {
     }
 
     private void join(Node left, Node right) {
-        Join type = dice.pick(List.of(Join.values()));
-        boolean stored = dice.oneIn(3);
+        Join type = dice().pick(List.of(Join.values()));
+        boolean stored = dice().oneIn(3);
         KTable<Object, Long> joined = switch (type) {
             case INNER ->
                 stored
@@ -253,10 +364,18 @@ final class RandomTables {
                 type + " join of " + left.name + " and " + right.name + ", stored=" + stored,
                 joined,
                 Batch.join(type, left.expected, right.expected, UserCode::join),
-                weakest(left.kind, right.kind, type == Join.INNER ? Kind.FINAL : Kind.CLOSING));
-        if (dice.oneIn(4)) {
+                weakest(left.kind, right.kind, type == Join.INNER ? Kind.FINAL : Kind.CLOSING),
+                left.lineage.and(right.lineage).with(Trait.MERGED),
+                left.timestamps == null || right.timestamps == null
+                        ? null
+                        : Batch.join(Join.OUTER, left.timestamps, right.timestamps, RandomTables::later));
+        if (dice().oneIn(4)) {
             regroup(nodes.get(nodes.size() - 1));
         }
+    }
+
+    private static Long later(@Nullable Long one, @Nullable Long other) {
+        return Math.max(one == null ? 0 : one, other == null ? 0 : other);
     }
 
     private static Kind weakest(Kind... kinds) {
@@ -264,19 +383,43 @@ final class RandomTables {
     }
 
     /** Most operators keep a store only if it has a name. */
-    private Materialized<Object, Long, KeyValueStore<Bytes, byte[]>> store() {
-        boolean named = dice.oneIn(2);
-        boolean cached = dice.oneIn(2);
-        listing.add("store of table" + nodes.size() + ": named=" + named + ", cached=" + cached);
-        Materialized<Object, Long, KeyValueStore<Bytes, byte[]>> store =
-                named ? Materialized.as("store" + nodes.size()) : Materialized.with(null, null);
+    private <K> Materialized<K, Long, KeyValueStore<Bytes, byte[]>> store() {
+        boolean named = dice().oneIn(2);
+        boolean cached = dice().oneIn(2);
+        draft.note("store of " + draft.nextName() + ": named=" + named + ", cached=" + cached);
+        Materialized<K, Long, KeyValueStore<Bytes, byte[]>> store =
+                named ? Materialized.as("store-" + draft.nextName()) : Materialized.with(null, null);
         return cached ? store : store.withCachingDisabled();
     }
 
+    private void add(
+            String operator,
+            KTable<?, Long> table,
+            Map<RowKey, Long> expected,
+            Kind kind,
+            Lineage lineage,
+            @Nullable Map<RowKey, Long> timestamps) {
+        nodes.add(node(operator, table, expected, kind, lineage, timestamps));
+    }
+
     @SuppressWarnings("unchecked") // keys are only read, by keyOf
-    private void add(String operator, KTable<?, Long> table, Map<RowKey, Long> expected, Kind kind) {
-        Node node = new Node("table" + nodes.size(), (KTable<Object, Long>) table, expected, kind);
-        nodes.add(node);
-        listing.add(node.name + " = " + operator + " (" + kind + ")");
+    private Node node(
+            String operator,
+            KTable<?, Long> table,
+            Map<RowKey, Long> expected,
+            Kind kind,
+            Lineage lineage,
+            @Nullable Map<RowKey, Long> timestamps) {
+        String name = draft.add(operator + " (" + kind + ")");
+        KTable<Object, Long> result = (KTable<Object, Long>) table;
+        return draft.addsProcessor(name)
+                ? new Node(
+                        name,
+                        result.transformValues(UserCode.Identity::new),
+                        expected,
+                        kind,
+                        lineage.with(Trait.PROCESSED),
+                        timestamps)
+                : new Node(name, result, expected, kind, lineage, timestamps);
     }
 }

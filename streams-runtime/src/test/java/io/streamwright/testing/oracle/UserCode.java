@@ -1,5 +1,8 @@
 package io.streamwright.testing.oracle;
 
+import io.streamwright.kstream.ValueTransformerWithKey;
+import io.streamwright.processor.api.ContextualFixedKeyProcessor;
+import io.streamwright.processor.api.FixedKeyRecord;
 import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.serialization.Serde;
@@ -21,12 +24,17 @@ final class UserCode {
         return Workload.isTick(key) ? key : Workload.KEYS.get((int) (value % Workload.KEYS.size()));
     }
 
+    /** Gives each key a different one. */
+    static String nextKey(String key) {
+        return Workload.isTick(key) ? key : rekey(key, Workload.KEYS.indexOf(key) + 1L);
+    }
+
     static Long join(Long left, Long right) {
         return ((left == null ? 0 : left) * 31 + (right == null ? 0 : right)) % 10_007 + 1;
     }
 
     /** Changes the aggregate in place. */
-    static AtomicLong add(String key, long value, AtomicLong sum) {
+    static AtomicLong add(Object key, long value, AtomicLong sum) {
         sum.addAndGet(value);
         return sum;
     }
@@ -35,7 +43,7 @@ final class UserCode {
         return add(key, -value, sum);
     }
 
-    static AtomicLong merge(String key, AtomicLong one, AtomicLong other) {
+    static AtomicLong merge(Object key, AtomicLong one, AtomicLong other) {
         return add(key, other.get(), one);
     }
 
@@ -57,5 +65,25 @@ final class UserCode {
                                 .putLong(nonce.incrementAndGet())
                                 .array(),
                 (topic, bytes) -> bytes == null ? null : ByteBuffer.wrap(bytes).getLong());
+    }
+
+    static final class Forward extends ContextualFixedKeyProcessor<String, Long, Long> {
+        @Override
+        public void process(FixedKeyRecord<String, Long> record) {
+            context().forward(record);
+        }
+    }
+
+    static final class Identity implements ValueTransformerWithKey<Object, Long, Long> {
+        @Override
+        public void init(io.streamwright.processor.ProcessorContext context) {}
+
+        @Override
+        public Long transform(Object key, Long value) {
+            return value;
+        }
+
+        @Override
+        public void close() {}
     }
 }

@@ -15,11 +15,11 @@ import io.streamwright.processor.StateStore;
 import io.streamwright.testing.oracle.Batch.Event;
 import io.streamwright.testing.oracle.Batch.RowKey;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
-import org.apache.kafka.common.serialization.Serdes;
 
 /** The windows of a generated topology. All its aggregations share them, so that their tables can be joined. */
 record WindowShape(Kind kind, int sizeMs, int advanceMs) {
@@ -38,16 +38,26 @@ record WindowShape(Kind kind, int sizeMs, int advanceMs) {
     }
 
     Map<RowKey, Long> sum(List<Event> events) {
-        return Batch.sum(events, event -> switch (kind) {
-            case TUMBLING, HOPPING -> Batch.hoppingWindows(event, sizeMs, advanceMs);
-            case SLIDING -> Batch.slidingWindows(event, events, sizeMs);
-            case SESSION -> Stream.of(Batch.session(event, events, sizeMs));
-            case UNEVEN -> Stream.of(uneven(event.key(), event.timestamp()));
-        });
+        return Batch.sum(events, event -> windowsOf(event, events));
     }
 
-    KTable<Windowed<String>, AtomicLong> sum(
-            KGroupedStream<String, Long> records, Duration grace, EmitStrategy emission, boolean cached) {
+    Map<RowKey, Long> newestTimestamps(List<Event> events) {
+        Map<RowKey, Long> newest = new HashMap<>();
+        events.forEach(event -> windowsOf(event, events).forEach(key -> newest.merge(key, event.timestamp(), Math::max)));
+        return newest;
+    }
+
+    private Stream<RowKey> windowsOf(Event event, List<Event> all) {
+        return switch (kind) {
+            case TUMBLING, HOPPING -> Batch.hoppingWindows(event, sizeMs, advanceMs);
+            case SLIDING -> Batch.slidingWindows(event, all, sizeMs);
+            case SESSION -> Stream.of(Batch.session(event, all, sizeMs));
+            case UNEVEN -> Stream.of(uneven(event.key(), event.timestamp()));
+        };
+    }
+
+    <K> KTable<Windowed<K>, AtomicLong> sum(
+            KGroupedStream<K, Long> records, Duration grace, EmitStrategy emission, boolean cached) {
         if (kind == Kind.SESSION) {
             return records.windowedBy(sessions(grace))
                     .emitStrategy(emission)
@@ -67,9 +77,14 @@ record WindowShape(Kind kind, int sizeMs, int advanceMs) {
                 .aggregate(AtomicLong::new, store(cached));
     }
 
-    static <S extends StateStore> Materialized<String, AtomicLong, S> store(boolean cached) {
-        Materialized<String, AtomicLong, S> store = Materialized.with(Serdes.String(), UserCode.sums());
+    static <K, S extends StateStore> Materialized<K, AtomicLong, S> store(boolean cached) {
+        Materialized<K, AtomicLong, S> store = Materialized.with(null, UserCode.sums());
         return cached ? store : store.withCachingDisabled();
+    }
+
+    @Override
+    public String toString() {
+        return kind + "(" + sizeMs + (kind == Kind.HOPPING ? " by " + advanceMs : "") + ")";
     }
 
     private SessionWindows sessions(Duration grace) {

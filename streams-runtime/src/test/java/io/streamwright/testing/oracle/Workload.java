@@ -7,73 +7,148 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.producer.ProducerRecord;
 
 /**
- * Random input, in the order in which it is piped.
+ * Random input, in the order in which it is written.
  *
  * @param partitions of every topic
- * @param disorderMs how far a record may be behind the earlier ones of its topic
+ * @param disorderMs how far a record may be behind the earlier ones of its topic, apart from the skew
  * @param lags whether topics advance independently; otherwise the bound on disorder also holds across topics
- * @param records all records
+ * @param skewMs by partition, how far the clock of its producer is ahead
+ * @param rows the records of {@link #ROWS}, which precede all others
+ * @param records all other records
  */
-record Workload(int partitions, int disorderMs, boolean lags, List<Input> records) {
+record Workload(
+        int partitions, int disorderMs, boolean lags, List<Long> skewMs, List<Input> rows, List<Input> records) {
     static final List<String> STREAMS = List.of("stream0", "stream1");
     static final List<String> TABLES = List.of("table0", "table1");
+    static final String ROWS = "rows";
     static final List<String> KEYS = List.of("a", "b", "c", "d");
+
+    /** With a wrong clock, how far the other partitions are ahead. */
+    static final long WRONG_CLOCK_MS = 5_000_000;
 
     private static final String TICK = "tick";
     private static final long TICK_MS = 10_000_000;
+    private static final long START_MS = 1_000;
 
-    record Input(String topic, Event event) {
+    record Input(String step, String topic, Event event) {
+        ProducerRecord<String, Long> toRecord() {
+            return new ProducerRecord<>(topic, null, event.timestamp(), event.key(), event.value());
+        }
+
         @Override
         public String toString() {
-            return topic + "(" + event.key() + "," + event.value() + ")@" + event.timestamp();
+            return topic + event;
         }
     }
 
-    static Workload draw(Dice dice) {
+    static Workload draw(Choices choices, List<String> topics) {
+        Dice dice = choices.dice("workload");
+        int partitions = dice.between(1, 3);
         int disorderMs = dice.pick(List.of(0, 0, 2, 7));
         List<String> keys = KEYS.subList(0, dice.between(1, KEYS.size()));
+        List<Long> skewMs = skew(choices, partitions);
         List<Input> records = new ArrayList<>();
-        long timeMs = 100;
-        for (int count = dice.between(10, 50); count > 0; count--) {
+        long timeMs = START_MS;
+        for (int count = dice.between(10, 50); records.size() < count; ) {
             timeMs += dice.oneIn(30) ? 100_000 : dice.between(0, 2); // a jump drops whole segments of window stores
             boolean isRow = dice.oneIn(3);
             Long value = isRow && dice.oneIn(3) ? null : Long.valueOf(dice.between(1, 9));
+            String key = dice.pick(keys);
+            long timestamp = timeMs - dice.between(0, disorderMs) + skewMs.get(partitionOf(key, partitions));
             records.add(new Input(
-                    dice.pick(isRow ? TABLES : STREAMS),
-                    new Event(dice.pick(keys), value, timeMs - dice.between(0, disorderMs))));
+                    "r" + records.size(), dice.pick(isRow ? TABLES : STREAMS), new Event(key, value, timestamp)));
         }
-        boolean lags = dice.oneIn(3);
+        boolean lags = dice.oneIn(4);
+        String lagging = dice.pick(STREAMS);
+        int firstLagging = dice.between(0, 9);
+        lags = lags && choices.takes("lag");
         if (lags) {
-            String lagging = dice.pick(STREAMS);
-            records.subList(dice.between(0, 9), records.size())
+            records.subList(firstLagging, records.size())
                     .sort(Comparator.comparing(input -> input.topic.equals(lagging)));
         }
-        return new Workload(dice.between(1, 3), disorderMs, lags, records);
+        List<Input> rows = KEYS.stream()
+                .filter(key -> !dice.oneIn(4))
+                .map(key -> new Input("row-" + key, ROWS, new Event(key, (long) dice.between(1, 9), 1)))
+                .filter(row -> choices.has(Feature.TABLE_JOINS) && choices.takes(row.step))
+                .toList();
+        records.removeIf(input -> !topics.contains(input.topic) || !choices.takes(input.step));
+        return new Workload(partitions, disorderMs, lags, skewMs, rows, records);
+    }
+
+    private static List<Long> skew(Choices choices, int partitions) {
+        Dice dice = choices.dice("skew");
+        int wrong = dice.between(0, partitions - 1);
+        return IntStream.range(0, partitions)
+                .mapToObj(partition -> (choices.has(Feature.SKEW) ? dice.between(0, 60) : 0)
+                        + (choices.has(Feature.WRONG_CLOCK) && partition != wrong ? WRONG_CLOCK_MS : 0))
+                .toList();
+    }
+
+    boolean isSkewed() {
+        return Set.copyOf(skewMs).size() > 1;
     }
 
     List<Event> of(String topic) {
-        return records.stream()
-                .filter(input -> input.topic.equals(topic))
-                .map(Input::event)
-                .toList();
+        return (topic.equals(ROWS) ? rows : records)
+                .stream()
+                        .filter(input -> input.topic.equals(topic))
+                        .map(Input::event)
+                        .toList();
     }
 
     /** Returns a record for each partition that closes all earlier windows. Ticks pass every operator, and are not compared. */
     List<Event> ticks(int number) {
-        Map<Integer, Event> byPartition = new TreeMap<>();
+        return keyForEachPartition(TICK + number).stream()
+                .map(key -> new Event(key, 1L, number * TICK_MS))
+                .toList();
+    }
+
+    /** Returns a tick for each partition of a topic that does not advance its time beyond the first {@code written} records. */
+    List<Event> heartbeats(int number, String topic, int written) {
+        long timeMs = records.subList(0, written).stream()
+                .filter(input -> !lags || input.topic.equals(topic))
+                .mapToLong(input -> input.event.timestamp() - skewOf(input.event.key()))
+                .reduce(START_MS, Math::max);
+        return keyForEachPartition(heartbeat(number)).stream()
+                .map(key -> new Event(key, 1L, timeMs + skewOf(key)))
+                .toList();
+    }
+
+    /** Returns the prefix of the keys of one round of heartbeats. */
+    static String heartbeat(int number) {
+        return TICK + "-heartbeat" + number + "-";
+    }
+
+    private List<String> keyForEachPartition(String prefix) {
+        Map<Integer, String> byPartition = new TreeMap<>();
         for (int index = 0; byPartition.size() < partitions; index++) {
-            String key = TICK + number + "-" + index;
-            byPartition.put(
-                    KeyPartitioner.partition(key.getBytes(StandardCharsets.UTF_8), partitions),
-                    new Event(key, 1L, number * TICK_MS));
+            String key = prefix + "-" + index;
+            byPartition.put(partitionOf(key, partitions), key);
         }
         return List.copyOf(byPartition.values());
     }
 
+    private long skewOf(String key) {
+        return skewMs.get(partitionOf(key, partitions));
+    }
+
+    private static int partitionOf(String key, int partitions) {
+        return KeyPartitioner.partition(key.getBytes(StandardCharsets.UTF_8), partitions);
+    }
+
     static boolean isTick(String key) {
         return key.startsWith(TICK);
+    }
+
+    @Override
+    public String toString() {
+        return "partitions=" + partitions + " disorder=" + disorderMs + " skew=" + skewMs + " keys in partitions "
+                + KEYS.stream().map(key -> key + partitionOf(key, partitions)).toList() + " " + rows;
     }
 }

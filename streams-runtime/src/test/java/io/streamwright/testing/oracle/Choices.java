@@ -1,0 +1,65 @@
+package io.streamwright.testing.oracle;
+
+import com.google.common.collect.Sets;
+import java.util.Collection;
+import java.util.EnumSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.function.Predicate;
+
+/**
+ * The random choices of one seed, in named steps: features, operators, records and disturbances. Each step has dice of
+ * its own, so that omitting one changes the others as little as possible.
+ */
+final class Choices {
+    private final long seed;
+    private final Predicate<String> keeps;
+    private final Set<String> taken = new LinkedHashSet<>();
+    private final Set<Feature> features = EnumSet.noneOf(Feature.class);
+
+    Choices(long seed, Set<Feature> allowed, Predicate<String> keeps) {
+        this.seed = seed;
+        this.keeps = keeps;
+        for (Feature feature : allowed) {
+            if (dice(feature.name()).oneIn(feature.oneSeedIn()) && takes(feature.name())) {
+                features.add(feature);
+            }
+        }
+    }
+
+    long seed() {
+        return seed;
+    }
+
+    boolean has(Feature feature) {
+        return features.contains(feature);
+    }
+
+    Dice dice(String step) {
+        return new Dice(new SplittableRandom(seed).nextLong() + step.hashCode());
+    }
+
+    /** Returns whether a step is part of the trial. */
+    boolean takes(String step) {
+        boolean kept = keeps.test(step);
+        if (kept) {
+            taken.add(step);
+        }
+        return kept;
+    }
+
+    /** Returns the steps that were taken so far. */
+    List<String> steps() {
+        return List.copyOf(taken);
+    }
+
+    Choices only(Collection<String> steps) {
+        return new Choices(seed, features, Set.copyOf(steps)::contains);
+    }
+
+    Choices without(Feature feature) {
+        return new Choices(seed, Sets.difference(features, Set.of(feature)), keeps);
+    }
+}

@@ -1,0 +1,143 @@
+package io.streamwright.testing.oracle;
+
+import io.streamwright.StreamsBuilder;
+import io.streamwright.kstream.KStream;
+import io.streamwright.kstream.Produced;
+import io.streamwright.testing.oracle.Lineage.Trait;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.common.serialization.Serdes;
+
+/** A topology while it is generated, with what it requires of a run. */
+final class Draft {
+    static final String OUTPUT = "out";
+
+    private final Choices choices;
+    private final Workload workload;
+    private final StreamsBuilder builder = new StreamsBuilder();
+    private final List<String> listing = new ArrayList<>();
+
+    private String step;
+    private Dice dice;
+    private int nodesOfStep;
+    private int delays;
+    private boolean needsWatermarks;
+    private boolean needsLiveSources;
+
+    Draft(Choices choices, Workload workload) {
+        this.choices = choices;
+        this.workload = workload;
+    }
+
+    /** Adds the operators of one step, unless it is omitted. */
+    void step(String name, Runnable operators) {
+        if (choices.takes(name)) {
+            always(name, operators);
+        }
+    }
+
+    void always(String name, Runnable operators) {
+        step = name;
+        dice = choices.dice(name);
+        nodesOfStep = 0;
+        operators.run();
+    }
+
+    Dice dice() {
+        return dice;
+    }
+
+    boolean has(Feature feature) {
+        return choices.has(feature);
+    }
+
+    Workload workload() {
+        return workload;
+    }
+
+    StreamsBuilder builder() {
+        return builder;
+    }
+
+    String nextName() {
+        return step + (nodesOfStep == 0 ? "" : "." + nodesOfStep);
+    }
+
+    /** Lists a node, and returns its name. */
+    String add(String operator) {
+        String name = nextName();
+        nodesOfStep++;
+        note(name + " = " + operator);
+        return name;
+    }
+
+    void note(String line) {
+        listing.add(line);
+    }
+
+    /** Returns whether a processor that changes nothing follows the node. */
+    boolean addsProcessor(String node) {
+        String name = node + "+";
+        boolean adds = has(Feature.PROCESSORS) && choices.dice(name).oneIn(2) && choices.takes(name);
+        if (adds) {
+            note("  then a processor that changes nothing");
+        }
+        return adds;
+    }
+
+    /** Writes a node's records to the output, without the ticks. */
+    void write(String node, KStream<?, Long> records) {
+        records.filterNot((key, value) -> Workload.isTick(RandomTables.keyOf(key).name()))
+                .selectKey((key, value) -> node + " " + RandomTables.keyOf(key))
+                .to(OUTPUT, Produced.with(Serdes.String(), Serdes.Long()));
+    }
+
+    /** Returns whether a window would get no late record. The batch model has no notion of lateness. */
+    boolean isOnTime(Lineage input) {
+        return !input.is(Trait.UNORDERED)
+                && (!input.is(Trait.JOINED) || has(Feature.WINDOWS_BEHIND_JOINS))
+                && (!input.is(Trait.HELD_IN_THIS_TASK) || has(Feature.HELD_RESULTS_IN_ONE_TASK))
+                && (!workload.lags() || input.topics().size() == 1);
+    }
+
+    /** Like {@link #isOnTime}, for the stream time of a whole task, in which another input can be ahead. */
+    boolean keepsUpWithItsTask(Lineage input) {
+        return isOnTime(input)
+                && !workload.lags()
+                && !input.is(Trait.SHIFTED)
+                && !input.is(Trait.HELD_AT_THE_SOURCE)
+                && (!input.is(Trait.HELD) || has(Feature.HELD_RESULTS_IN_ONE_TASK));
+    }
+
+    /** Notes that an operator drops late records. */
+    void addWindow(Lineage input) {
+        // Without watermarks, a path without a repartition overtakes one with it.
+        needsWatermarks |= input.is(Trait.HELD) || (input.is(Trait.REKEYED) && input.is(Trait.MERGED));
+        needsLiveSources |= input.is(Trait.HELD_AT_THE_SOURCE) && input.is(Trait.REKEYED);
+    }
+
+    /** Notes that an operator holds results until stream time advances. */
+    void addDelay() {
+        delays++;
+    }
+
+    /** Returns an upper bound for the operators on one path that hold results. */
+    int delays() {
+        return delays;
+    }
+
+    /** Returns whether records would be late without watermarks even if each were committed before the next. */
+    boolean needsWatermarks() {
+        return needsWatermarks;
+    }
+
+    /** Returns whether results may be late if the source partition that holds them is idle in between. */
+    boolean needsLiveSources() {
+        return needsLiveSources;
+    }
+
+    @Override
+    public String toString() {
+        return String.join("\n", listing);
+    }
+}

@@ -1,0 +1,90 @@
+package io.streamwright.testing.oracle;
+
+import com.google.common.base.Splitter;
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Sets;
+import java.util.EnumSet;
+import java.util.Set;
+
+/** An optional part of a trial: something that is generated, or a property that is checked. */
+enum Feature {
+    // ---- topologies
+    WINDOWS_BEHIND_JOINS(2),
+    /** Final results become a stream, which is processed further. */
+    WINDOWS_BEHIND_WINDOWS(2),
+    /** No repartition is needed between an operator that holds results and the next window. */
+    HELD_RESULTS_IN_ONE_TASK(2),
+    /** Processors that forward each record unchanged. */
+    PROCESSORS(3),
+    SHIFTED_TIMESTAMPS(4),
+    /** Processors whose stream-time punctuations must never overtake a record that is on time. */
+    PUNCTUATIONS(2),
+    TIME_TO_LIVE(4),
+    TABLE_JOINS(2),
+    /** The table of a stream-table join is behind a repartition. */
+    REKEYED_TABLES(2),
+
+    // ---- input
+    /** The clocks of the partitions differ by a few windows. No partition is silent for the idle time. */
+    SKEW(3),
+    /** One partition's timestamps stay near the epoch. */
+    WRONG_CLOCK(6),
+    /** With a wrong clock, a suppression gets hundreds of thousands of records that are ahead of it. */
+    FLOOD(4),
+    /** The input of an unrelated pipeline is deleted. */
+    DELETED_TOPIC(8),
+
+    // ---- disturbances
+    /** Aborts, lost commit responses, crashes and lost local state. */
+    FAILURES(2),
+    /** Commits and fetches that take longer than the idle time. */
+    SLOW_TASKS(2),
+    SLOW_REQUESTS(2),
+    FAILING_REQUESTS(3),
+    PAUSES(3),
+
+    // ---- properties
+    /** Records in one source partition close all windows behind a repartition, once the others are idle. */
+    IDLE_PARTITIONS(1),
+    /** They also close those behind a user's processor. */
+    IDLE_PARTITIONS_BEHIND_PROCESSORS(1),
+    /** The same windows are closed at the end of the input with and without {@link #PROCESSORS}. */
+    SAME_WITHOUT_PROCESSORS(1),
+    /** The same windows are closed at the end of the input in the test driver, and the same punctuations have run. */
+    SAME_IN_DRIVER(1),
+    /** The test driver also agrees where a topology with one partition needs watermarks. */
+    DRIVER_WITH_ONE_PARTITION(1);
+
+    /** The features that run unless others are chosen. */
+    private static final ImmutableSet<Feature> DEFAULT =
+            Sets.immutableEnumSet(EnumSet.complementOf(EnumSet.of(REKEYED_TABLES, DRIVER_WITH_ONE_PARTITION)));
+
+    private final int oneSeedIn;
+
+    Feature(int oneSeedIn) {
+        this.oneSeedIn = oneSeedIn;
+    }
+
+    int oneSeedIn() {
+        return oneSeedIn;
+    }
+
+    /** Parses a list such as {@code all,-FLOOD} or {@code default,PAUSES}. */
+    static Set<Feature> parse(String list) {
+        Set<Feature> features = EnumSet.noneOf(Feature.class);
+        for (String item : Splitter.on(',').omitEmptyStrings().split(list)) {
+            switch (item) {
+                case "all" -> features.addAll(EnumSet.allOf(Feature.class));
+                case "default" -> features.addAll(DEFAULT);
+                default -> {
+                    if (item.startsWith("-")) {
+                        features.remove(valueOf(item.substring(1)));
+                    } else {
+                        features.add(valueOf(item));
+                    }
+                }
+            }
+        }
+        return features;
+    }
+}

@@ -1,0 +1,52 @@
+package io.streamwright.testing.oracle;
+
+import com.google.common.collect.Sets;
+import java.util.Set;
+
+/** The source topics of a node, and what has happened to its records on any path from them. */
+record Lineage(Set<String> topics, Set<Trait> traits) {
+    enum Trait {
+        /** No repartition is on the path. */
+        DIRECT,
+        REKEYED,
+        MERGED,
+        JOINED,
+        PROCESSED,
+        SHIFTED,
+        /** Streams with different shifts were merged, so that no grace period covers their disorder. */
+        UNORDERED,
+        HELD,
+        /** A suppression with a time limit was passed, whose timing depends on the order of updates. */
+        RATE_LIMITED,
+        /** Results were held, and no repartition has followed. */
+        HELD_IN_THIS_TASK,
+        /** Results were held before any repartition, so only records of their own source partition release them. */
+        HELD_AT_THE_SOURCE
+    }
+
+    static Lineage ofSource(String topic) {
+        return new Lineage(Set.of(topic), Set.of(Trait.DIRECT));
+    }
+
+    boolean is(Trait trait) {
+        return traits.contains(trait);
+    }
+
+    Lineage and(Lineage other) {
+        return new Lineage(Set.copyOf(Sets.union(topics, other.topics)), Set.copyOf(Sets.union(traits, other.traits)));
+    }
+
+    Lineage with(Trait... added) {
+        return and(new Lineage(Set.of(), Set.of(added)));
+    }
+
+    Lineage rekeyed() {
+        return new Lineage(topics, Set.copyOf(Sets.difference(traits, Set.of(Trait.DIRECT, Trait.HELD_IN_THIS_TASK))))
+                .with(Trait.REKEYED);
+    }
+
+    Lineage held() {
+        Lineage held = with(Trait.HELD, Trait.HELD_IN_THIS_TASK);
+        return is(Trait.DIRECT) ? held.with(Trait.HELD_AT_THE_SOURCE) : held;
+    }
+}

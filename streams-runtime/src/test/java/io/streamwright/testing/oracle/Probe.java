@@ -1,0 +1,83 @@
+package io.streamwright.testing.oracle;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.streamwright.processor.PunctuationType;
+import io.streamwright.processor.api.ContextualProcessor;
+import io.streamwright.processor.api.ProcessorContext;
+import io.streamwright.processor.api.Record;
+import io.streamwright.testing.oracle.Batch.Event;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Observes the time at one place in a topology, by writing its records and stream-time punctuations to the output.
+ *
+ * @param isOnTime whether no record may be further behind a punctuation than the disorder of the input
+ */
+record Probe(String name, boolean isOnTime) {
+    private static final long INTERVAL_MS = 4;
+    private static final long RECORD = 0;
+    private static final long PUNCTUATION = 1;
+
+    static Probe behind(RandomStreams.Node node, Draft draft) {
+        Lineage input = node.lineage();
+        boolean isOnTime = draft.keepsUpWithItsTask(input);
+        if (isOnTime) {
+            draft.addWindow(input);
+        }
+        String name = draft.add("punctuation every " + INTERVAL_MS + " ms behind " + node.name());
+        draft.write(name, node.stream().process(Observer::new));
+        return new Probe(name, isOnTime);
+    }
+
+    /** Checks the committed observations, whose keys are partitions. */
+    void check(List<Event> observed, int disorderMs) {
+        Map<String, Long> timeByPartition = new HashMap<>();
+        for (Event event : observed) {
+            long timeMs = timeByPartition.getOrDefault(event.key(), -1L);
+            if (event.value() == PUNCTUATION) {
+                assertThat(event.timestamp())
+                        .as("punctuation of %s in partition %s", name, event.key())
+                        .isGreaterThan(timeMs);
+                timeByPartition.put(event.key(), event.timestamp());
+            } else if (isOnTime) {
+                assertThat(event.timestamp())
+                        .as("record at %s in partition %s after a punctuation at %d", name, event.key(), timeMs)
+                        .isGreaterThanOrEqualTo(timeMs - disorderMs);
+            }
+        }
+    }
+
+    /** Returns by partition the start of the interval in which the last punctuation ran. */
+    static Map<String, Long> lastPunctuations(List<Event> observed) {
+        Map<String, Long> last = new TreeMap<>();
+        observed.stream()
+                .filter(event -> event.value() == PUNCTUATION)
+                .forEach(event -> last.put(event.key(), event.timestamp() / INTERVAL_MS * INTERVAL_MS));
+        return last;
+    }
+
+    private static final class Observer extends ContextualProcessor<String, Long, String, Long> {
+        @Override
+        public void init(ProcessorContext<String, Long> context) {
+            super.init(context);
+            context.schedule(
+                    Duration.ofMillis(INTERVAL_MS), PunctuationType.STREAM_TIME, timeMs -> write(PUNCTUATION, timeMs));
+        }
+
+        @Override
+        public void process(Record<String, Long> record) {
+            if (!Workload.isTick(record.key())) {
+                write(RECORD, record.timestamp());
+            }
+        }
+
+        private void write(long kind, long timestamp) {
+            context().forward(new Record<>(String.valueOf(context().taskId().partition()), kind, timestamp));
+        }
+    }
+}

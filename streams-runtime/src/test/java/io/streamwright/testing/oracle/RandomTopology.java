@@ -1,0 +1,269 @@
+package io.streamwright.testing.oracle;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.ImmutableMultiset;
+import com.google.common.collect.Multiset;
+import com.google.common.collect.Multisets;
+import io.streamwright.StreamsConfig;
+import io.streamwright.Topology;
+import io.streamwright.testing.TestRecord;
+import io.streamwright.testing.oracle.Batch.Event;
+import io.streamwright.testing.oracle.Batch.RowKey;
+import io.streamwright.testing.oracle.Lineage.Trait;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.common.serialization.Serdes;
+
+/** A generated topology with its input, and the results of a batch computation for every stream and table in it. */
+final class RandomTopology {
+    /** The input of a pipeline that has nothing to do with the others. */
+    static final String UNRELATED = "unrelated";
+
+    private final Choices choices;
+    private final List<String> sources;
+    private final Workload workload;
+    private final Draft draft;
+    private final RandomStreams streams;
+    private final RandomTables tables;
+    private final List<RandomTables.Node> results = new ArrayList<>();
+    private final List<Probe> probes = new ArrayList<>();
+    private final Properties settings = new Properties();
+    private final Topology topology;
+
+    RandomTopology(Choices choices) {
+        this.choices = choices;
+        sources = Stream.concat(Workload.STREAMS.stream(), Workload.TABLES.stream())
+                .filter(topic -> topic.equals(Workload.STREAMS.get(0)) || choices.takes(topic))
+                .toList();
+        workload = Workload.draw(choices, sources);
+        draft = new Draft(choices, workload);
+        streams = new RandomStreams(draft);
+        tables = new RandomTables(draft, streams, WindowShape.draw(choices.dice("windows")));
+        generate();
+        chooseSettings(choices.dice("settings"));
+        topology = draft.builder().build(settings);
+    }
+
+    private void generate() {
+        Focus focus = choices.dice("focus").pick(List.of(Focus.values()));
+        for (String topic : sources) {
+            draft.always(topic, () -> {
+                if (Workload.STREAMS.contains(topic)) {
+                    streams.addSource(topic);
+                } else {
+                    tables.addSource(topic);
+                }
+            });
+        }
+        if (choices.has(Feature.WRONG_CLOCK) && workload.isSkewed()) {
+            step(Feature.FLOOD, "flood", () -> streams.flood(streams.pickRecent()));
+        }
+        if (focus == Focus.KEY_CHANGES || choices.dice("rekeys").oneIn(3)) {
+            draft.step("rekey", () -> streams.rekey(streams.pickRecent()));
+        }
+        step(Feature.SHIFTED_TIMESTAMPS, "shift", () -> streams.shift(streams.pickRecent()));
+        step(Feature.WINDOWS_BEHIND_JOINS, "join", () -> streams.join(streams.pickRecent(), streams.pickRecent()));
+        step(Feature.TABLE_JOINS, "lookup", () -> streams.joinTable(streams.pickRecent()));
+        repeat("s", focus.streamOperators, streams::grow);
+        repeat(
+                "a",
+                focus.aggregations,
+                () -> tables.aggregate(streams.pickRecent(), focus == Focus.WINDOWS || !draft.dice().oneIn(3)));
+        repeat("t", focus.tableOperators, () -> tables.grow(focus == Focus.WINDOWS));
+        tables.addFinalResults(tables.nodes());
+        if (choices.has(Feature.WINDOWS_BEHIND_WINDOWS)) {
+            addWindowsBehindWindows();
+        }
+        step(Feature.TIME_TO_LIVE, "expire", () -> tables.expire(streams.pickRecent()).ifPresent(results::add));
+        if (choices.has(Feature.PUNCTUATIONS)) {
+            repeat("p", 2, () -> probes.add(Probe.behind(streams.pickRecent(), draft)));
+        }
+        if (choices.has(Feature.DELETED_TOPIC)) {
+            draft.note("suppressed count of " + UNRELATED + ", rekeyed");
+            RandomStreams.countUntilClosed(draft.builder().stream(UNRELATED));
+        }
+        results.addAll(0, tables.nodes());
+        streams.nodes().forEach(node -> draft.write(node.name(), node.stream()));
+        results.forEach(node -> draft.write(node.name(), node.table().toStream()));
+    }
+
+    private void addWindowsBehindWindows() {
+        int streamsBefore = streams.nodes().size();
+        int tablesBefore = tables.nodes().size();
+        draft.step("nested", () -> tables.aggregateFinalResults().ifPresent(results::add));
+        draft.step("finals", tables::streamFinalResults);
+        if (streams.nodes().size() > streamsBefore) {
+            repeat("fs", 1, streams::grow);
+            List<RandomStreams.Node> added =
+                    streams.nodes().subList(streamsBefore, streams.nodes().size());
+            repeat("fa", 2, () -> tables.aggregate(draft.dice().pickRecent(added, RandomStreams.Node::name), true));
+            tables.addFinalResults(
+                    tables.nodes().subList(tablesBefore, tables.nodes().size()));
+        }
+    }
+
+    private void step(Feature feature, String name, Runnable operators) {
+        if (choices.has(feature)) {
+            draft.step(name, operators);
+        }
+    }
+
+    private void repeat(String prefix, int maxTimes, Runnable operators) {
+        int times = choices.dice(prefix).between(maxTimes / 2, maxTimes);
+        for (int index = 0; index < times; index++) {
+            draft.step(prefix + index, operators);
+        }
+    }
+
+    private void chooseSettings(Dice dice) {
+        settings.put(StreamsConfig.TOPOLOGY_OPTIMIZATION_CONFIG, dice.pick(List.of("all", "none")));
+        settings.put(StreamsConfig.STATESTORE_CACHE_MAX_BYTES_CONFIG, dice.oneIn(3) ? "0" : "10485760");
+        if (dice.oneIn(15) && choices.takes("rocksdb")) { // opening RocksDB costs more than the rest of a trial
+            settings.put("dsl.store.format", dice.pick(List.of("DEFAULT", "HEADERS")));
+        } else {
+            settings.put("default.dsl.store", "in_memory");
+        }
+        draft.note(workload + " " + settings);
+        settings.put(StreamsConfig.DEFAULT_KEY_SERDE_CLASS_CONFIG, Serdes.StringSerde.class);
+        settings.put(StreamsConfig.DEFAULT_VALUE_SERDE_CLASS_CONFIG, Serdes.LongSerde.class);
+    }
+
+    Topology topology() {
+        return topology;
+    }
+
+    /** Returns a copy of the settings. */
+    Properties settings() {
+        Properties copy = new Properties();
+        copy.putAll(settings);
+        return copy;
+    }
+
+    Workload workload() {
+        return workload;
+    }
+
+    /** Returns the topics that get the workload's records, and ticks. */
+    List<String> sources() {
+        return sources;
+    }
+
+    boolean joinsTable() {
+        return streams.joinsTable();
+    }
+
+    /** Returns the table rows that must be written first, including those that let ticks pass an inner join. */
+    List<Workload.Input> rows() {
+        Stream<Workload.Input> ofTicks = IntStream.rangeClosed(1, 2 * ticksToClose())
+                .boxed()
+                .flatMap(number -> workload.ticks(number).stream())
+                .map(tick -> new Workload.Input("", Workload.ROWS, new Event(tick.key(), 1L, 1)));
+        return joinsTable() ? Stream.concat(workload.rows().stream(), ofTicks).toList() : List.of();
+    }
+
+    /** Returns how many ticks close all windows. An operator that delays results also delays a tick until the next. */
+    int ticksToClose() {
+        return draft.delays() + 1;
+    }
+
+    /** Returns whether records would be late if a source partition became idle before the end. */
+    boolean needsLiveSources() {
+        return workload.isSkewed() || draft.needsLiveSources();
+    }
+
+    boolean needsWatermarks() {
+        return draft.needsWatermarks();
+    }
+
+    /** Compares the committed output of some nodes with the batch computation, and checks all probes. */
+    void compare(List<TestRecord<String, Long>> output, Predicate<Lineage> isComplete) {
+        for (RandomStreams.Node node : streams.nodes()) {
+            if (isComplete.test(node.lineage())) {
+                assertSame(node.name(), eventsOf(node.name(), output), node.expected());
+            }
+        }
+        for (RandomTables.Node node : results) {
+            List<Event> updates = eventsOf(node.name(), output);
+            if (isComplete.test(node.lineage())) {
+                assertSame(node.name(), rows(Batch.latest(updates)), rows(node.expected()));
+            }
+            if (node.kind() == RandomTables.Kind.FINAL) {
+                assertThat(updates.stream()
+                                .filter(update -> update.value() != null)
+                                .map(Event::key))
+                        .as("final results of " + node.name())
+                        .doesNotHaveDuplicates();
+            }
+        }
+        probes.forEach(probe -> probe.check(eventsOf(probe.name(), output), workload.disorderMs()));
+    }
+
+    /** Returns what has been emitted for good: the records of streams, final results and the last punctuations. */
+    List<String> emitted(List<TestRecord<String, Long>> output) {
+        List<String> emitted = new ArrayList<>();
+        for (RandomStreams.Node node : streams.nodes()) {
+            if (!node.lineage().is(Trait.RATE_LIMITED)) {
+                eventsOf(node.name(), output).forEach(event -> emitted.add(node.name() + " " + event));
+            }
+        }
+        for (RandomTables.Node node : results) {
+            if (node.kind() == RandomTables.Kind.FINAL && !node.lineage().is(Trait.RATE_LIMITED)) {
+                rows(Batch.latest(eventsOf(node.name(), output))).forEach(row -> emitted.add(node.name() + " " + row));
+            }
+        }
+        probes.forEach(probe -> Probe.lastPunctuations(eventsOf(probe.name(), output))
+                .forEach((partition, timeMs) ->
+                        emitted.add(probe.name() + " in partition " + partition + " at " + timeMs)));
+        return emitted;
+    }
+
+    /** Compares two multisets, and reports only their difference. */
+    static <T> void assertSame(String what, List<T> actual, List<T> expected) {
+        Multiset<T> missing = Multisets.difference(ImmutableMultiset.copyOf(expected), ImmutableMultiset.copyOf(actual));
+        Multiset<T> extra = Multisets.difference(ImmutableMultiset.copyOf(actual), ImmutableMultiset.copyOf(expected));
+        if (!missing.isEmpty() || !extra.isEmpty()) {
+            throw new AssertionError(what + " lacks " + missing + " and should not have " + extra);
+        }
+    }
+
+    private static List<Event> eventsOf(String node, List<TestRecord<String, Long>> output) {
+        String prefix = node + " ";
+        return output.stream()
+                .filter(record -> record.key().startsWith(prefix))
+                .map(record -> new Event(record.key().substring(prefix.length()), record.value(), record.timestamp()))
+                .toList();
+    }
+
+    private static List<String> rows(Map<RowKey, Long> table) {
+        return table.entrySet().stream().map(Object::toString).sorted().toList();
+    }
+
+    @Override
+    public String toString() {
+        return draft.toString();
+    }
+
+    /** The largest numbers of operators. Errors need several related operators, which an even mix rarely brings together. */
+    private enum Focus {
+        KEY_CHANGES(6, 4, 1),
+        WINDOWS(1, 3, 7),
+        TABLES(0, 1, 9),
+        MIXED(4, 3, 5);
+
+        private final int streamOperators;
+        private final int aggregations;
+        private final int tableOperators;
+
+        Focus(int streamOperators, int aggregations, int tableOperators) {
+            this.streamOperators = streamOperators;
+            this.aggregations = aggregations;
+            this.tableOperators = tableOperators;
+        }
+    }
+}
