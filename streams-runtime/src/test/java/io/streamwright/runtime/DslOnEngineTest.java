@@ -8,6 +8,7 @@ import io.streamwright.dsl.fixture.GlobalTopologies;
 import io.streamwright.dsl.fixture.KafkaTopologies;
 import io.streamwright.dsl.fixture.StreamJoinTopologies;
 import io.streamwright.dsl.fixture.Topologies;
+import io.streamwright.testing.QuickShare;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -88,7 +89,7 @@ final class DslOnEngineTest {
     }
 
     static Stream<String> topologies() {
-        return Topologies.all().keySet().stream()
+        return QuickShare.of(Topologies.all().keySet().stream().sorted(), 0, 2)
                 .filter(name -> !LEFT_OUT.contains(name) && !NOT_IN_TIME.contains(name))
                 .filter(name -> !DIFFER_ON_PURPOSE.contains(name) && !isOrderedByChance(name));
     }

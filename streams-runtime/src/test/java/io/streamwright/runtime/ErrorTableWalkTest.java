@@ -13,12 +13,15 @@ import io.streamwright.testing.Fault;
 import io.streamwright.testing.FaultyLog;
 import io.streamwright.testing.LogCall;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.apache.kafka.common.errors.TransactionAbortableException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -62,24 +65,46 @@ class ErrorTableWalkTest {
         harness.close();
     }
 
+    static Stream<ErrorTableCase> whileWriting() {
+        return selected(ErrorTableCases.whileWriting());
+    }
+
+    static Stream<ErrorTableCase> whileAborting() {
+        return selected(ErrorTableCases.whileAborting());
+    }
+
+    static Stream<ErrorTableCase> whileACommitIsOverlapped() {
+        return Stream.concat(whileWriting(), whileAborting());
+    }
+
+    static Stream<ErrorTableCase> whileOpening() {
+        return selected(ErrorTableCases.whileOpening());
+    }
+
+    /** Without {@code -Dwalk.all=true}, takes each exception once for each API, and each category at each call. */
+    private static Stream<ErrorTableCase> selected(Stream<ErrorTableCase> cases) {
+        Set<List<?>> seen = new HashSet<>();
+        return cases.filter(one -> Boolean.getBoolean("walk.all")
+                || seen.addAll(List.<List<?>>of(
+                        List.of(one.exception(), one.api()),
+                        List.of(one.category(), one.call(), one.tookEffect()))));
+    }
+
     @ParameterizedTest(name = "{0}")
-    @MethodSource("io.streamwright.runtime.ErrorTableCases#whileWriting")
+    @MethodSource
     void whileWriting(ErrorTableCase one) throws Exception {
         strikeWithinAnApplication(one);
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("io.streamwright.runtime.ErrorTableCases#whileAborting")
+    @MethodSource
     void whileAborting(ErrorTableCase one) throws Exception {
         strikeWithinAnApplication(one);
     }
 
     /** The error hits a commit with a second transaction behind it, or that transaction when it reaches the log. */
     @ParameterizedTest(name = "{0}")
-    @MethodSource({
-        "io.streamwright.runtime.ErrorTableCases#whileWriting",
-        "io.streamwright.runtime.ErrorTableCases#whileAborting"
-    })
+    @MethodSource
     void whileACommitIsOverlapped(ErrorTableCase one) {
         Properties evicting = harness.settings(FAST);
         evicting.put("state.memory.max.bytes", "1");
@@ -137,7 +162,7 @@ class ErrorTableWalkTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("io.streamwright.runtime.ErrorTableCases#whileOpening")
+    @MethodSource
     void whileOpening(ErrorTableCase one) throws Exception {
         // given a task whose store has to be restored
         writeBoth();

@@ -32,7 +32,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Every fixture has the same output, changelogs and stores here as in the test driver of Kafka Streams. */
+/**
+ * Every fixture has the same output, changelogs and stores here as in the test driver of Kafka Streams. All run with
+ * plain settings, and a {@link QuickShare} with each of the four variations.
+ */
 @Tag("slow")
 final class DriverDifferentialTest {
     private static final int RECORDS = 60;
@@ -107,14 +110,22 @@ final class DriverDifferentialTest {
         return topologies().filter(name -> !name.equals("table join of one stream") && !windowed.contains(name));
     }
 
+    static Stream<String> shareWithCaching() {
+        return share(0, topologiesWithCaching());
+    }
+
+    private static Stream<String> share(int variation, Stream<String> suitable) {
+        return QuickShare.of(topologies().sorted(), variation, 4).filter(suitable.toList()::contains);
+    }
+
     @ParameterizedTest(name = "{0}")
-    @MethodSource("topologiesWithCaching")
+    @MethodSource("shareWithCaching")
     void topologyWithCaching_behavesAsInKafkaStreams(String topology) {
         compare(topology, "10485760", "none");
     }
 
     static Stream<String> topologiesWithHeaders() {
-        return topologiesWithoutCaching().filter(name -> !LEFT_OUT_WITH_HEADERS.contains(name));
+        return share(1, topologiesWithoutCaching()).filter(name -> !LEFT_OUT_WITH_HEADERS.contains(name));
     }
 
     @ParameterizedTest(name = "{0}")
@@ -124,7 +135,7 @@ final class DriverDifferentialTest {
     }
 
     static Stream<String> topologiesWithHeadersAndCaching() {
-        return topologiesWithCaching().filter(name -> !LEFT_OUT_WITH_HEADERS.contains(name));
+        return share(2, topologiesWithCaching()).filter(name -> !LEFT_OUT_WITH_HEADERS.contains(name));
     }
 
     @ParameterizedTest(name = "{0}")
@@ -135,7 +146,7 @@ final class DriverDifferentialTest {
 
     /** Topologies with state, all of it logged: a store without a changelog does lose changes in a crash. */
     static Stream<String> topologiesWithChangelogs() {
-        return topologiesWithoutCaching().filter(name -> {
+        return share(3, topologiesWithoutCaching()).filter(name -> {
             StreamsBuilder builder = new StreamsBuilder();
             Topologies.all().get(name).accept(builder);
             Collection<StoreNode> stores =

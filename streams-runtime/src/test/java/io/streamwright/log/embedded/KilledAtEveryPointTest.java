@@ -11,6 +11,7 @@ import io.streamwright.log.embedded.execution.WriteSteps;
 import io.streamwright.log.embedded.storage.FlushMode;
 import io.streamwright.log.embedded.storage.RocksLogStorage;
 import io.streamwright.process.JavaProcess;
+import io.streamwright.testing.QuickShare;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,12 +30,15 @@ import org.junit.jupiter.api.io.TempDir;
  * transactional id commits.
  *
  * <p>A directory is used by one process after the other, each killed at the next point. Two run at a time, one for each
- * way to write.
+ * way to write. A normal build takes a {@link QuickShare} of the points; {@link CrashAtEveryPointTest} takes all, without
+ * processes.
  */
 @Tag("process")
 final class KilledAtEveryPointTest {
     /** The longest that a transaction may stay open after its process died. */
     private static final Duration LONGEST_WAIT = Duration.ofSeconds(5);
+
+    private static final int SHARES = 4;
 
     @TempDir
     private Path temporary;
@@ -77,7 +81,11 @@ final class KilledAtEveryPointTest {
     private void killAtEach(
             Function<WriteSteps, Set<FaultPoint>> reached, Doing doing, Function<WriteSteps, Set<FaultPoint>> committed)
             throws Exception {
-        for (FaultPoint point : FaultPoint.values()) {
+        Stream<FaultPoint> points = Stream.of(WriteSteps.values())
+                .flatMap(steps -> reached.apply(steps).stream())
+                .distinct()
+                .sorted();
+        for (FaultPoint point : QuickShare.of(points, doing.ordinal() % SHARES, SHARES).toList()) {
             List<KilledLog> coming = logs.stream()
                     .filter(log -> reached.apply(log.steps).contains(point))
                     .toList();
