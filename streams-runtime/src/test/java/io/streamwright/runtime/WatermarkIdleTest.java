@@ -179,13 +179,51 @@ class WatermarkIdleTest {
         }
     }
 
+    @Test
+    void tasksWithoutRecords_commitRarely_untilAWindowCloses() {
+        var builder = new StreamsBuilder();
+        countByHour(builder.stream(orders.in()));
+        IntStream.range(0, 20).forEach(customer -> write(0, "first", "customer-" + customer, 0));
+        try (ManualCommitApp app = start(builder)) {
+            runUntil(app, () -> app.nowMs() >= 2 * IDLE_MS);
+            long before = fewestCommits(app);
+            for (int minute = 10; minute < 50; minute++) {
+                for (int partition = 0; partition < PARTITIONS; partition++) {
+                    write(partition, "order-" + minute, "busy", minute - partition);
+                }
+                long nextMs = app.nowMs() + STEP_MS;
+                runUntil(app, () -> app.nowMs() >= nextMs);
+            }
+            assertThat(fewestCommits(app) - before).as("in 40 steps of the watermark").isBetween(1L, 5L);
+
+            for (int partition = 0; partition < PARTITIONS; partition++) {
+                write(partition, "last", "busy", 70 - partition);
+            }
+
+            long writtenAtMs = app.nowMs();
+            assertThat(runUntil(app, () -> orders.counted() == 20 + 40 * PARTITIONS) - writtenAtMs)
+                    .isLessThanOrEqualTo(4 * STEP_MS);
+        }
+    }
+
+    private static long fewestCommits(ManualCommitApp app) {
+        return app.stepped().tasks().stream()
+                .mapToLong(task -> task.status().counters().commits())
+                .min()
+                .orElseThrow();
+    }
+
     private void write(int partition, String order, int minute) {
+        write(partition, order, order, minute);
+    }
+
+    private void write(int partition, String order, String customer, int minute) {
         String key = IntStream.iterate(0, suffix -> suffix + 1)
                 .mapToObj(suffix -> order + "-" + suffix)
                 .filter(candidate -> KeyPartitioner.partition(candidate.getBytes(UTF_8), PARTITIONS) == partition)
                 .findFirst()
                 .orElseThrow();
-        harness.write(orders.in(), List.of(new ProducerRecord<>(orders.in(), null, minute * 60_000L, key, order)));
+        harness.write(orders.in(), List.of(new ProducerRecord<>(orders.in(), null, minute * 60_000L, key, customer)));
     }
 
     private static KStream<String, String> routed(Route route, KStream<String, String> in, StreamsBuilder builder) {

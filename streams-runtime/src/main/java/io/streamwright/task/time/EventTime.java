@@ -1,6 +1,7 @@
 package io.streamwright.task.time;
 
 import com.google.common.collect.Sets;
+import com.google.common.math.LongMath;
 import io.streamwright.processor.TaskId;
 import io.streamwright.task.input.InputQueue;
 import io.streamwright.task.input.SavedTimes;
@@ -43,6 +44,9 @@ public final class EventTime {
     /** The minimum time between commits that only advance event time. A shorter idle time overrides it. */
     private static final long EMPTY_COMMIT_INTERVAL_MS = 250;
 
+    /** The same if no result and no other task waits for that time. */
+    private static final long UNAWAITED_COMMIT_INTERVAL_MS = 5_000;
+
     private final TaskId task;
     private final SubTopology subTopology;
     private final Map<TopicPartition, String> sources;
@@ -68,7 +72,8 @@ public final class EventTime {
     private boolean hasOneWriter;
     private long newestMs;
     private long savedOffsetSum;
-    private long nextEmptyCommitMs = Long.MIN_VALUE;
+    private long openedAtMs = Long.MIN_VALUE;
+    private boolean isAdvanceAwaited;
     private boolean canAdvance;
     private boolean transactionOpen;
     private boolean punctuationOwed;
@@ -182,16 +187,23 @@ public final class EventTime {
         }
         boolean applied = inputs.apply();
         if (changed || (applied && hasMovedOffsets())) {
-            canAdvance = wouldAdvance();
+            previewPass(isUrgent);
         }
     }
 
-    /** Returns whether a pass would advance a time, or tell downstream tasks anything new. */
-    private boolean wouldAdvance() {
+    /** Finds out whether a pass would advance a time, and whether anything waits for that. */
+    private void previewPass(boolean isUrgent) {
         inputs.feed(clocks);
-        return (clocks.readSources() && needs().passes)
-                || inputs.streamTimeMs() > taskTime.streamTime()
-                || outputs.keySet().stream().anyMatch(topic -> visitOutput(topic, OutputProgress::canAdvance))
+        clocks.readSources();
+        boolean hasNews = hasNewsForReaders();
+        canAdvance = hasNews
+                || (needs().passes && clocks.canAdvance())
+                || inputs.streamTimeMs() > taskTime.streamTime();
+        isAdvanceAwaited = hasNews || isUrgent || clocks.wouldReleaseResults() || inputs.areSettled(needs().awaited);
+    }
+
+    private boolean hasNewsForReaders() {
+        return outputs.keySet().stream().anyMatch(topic -> visitOutput(topic, OutputProgress::canAdvance))
                 || confirming()
                         .anyMatch(input -> input.idleAt().isPresent()
                                 && input.idleAt().getAsLong()
@@ -216,7 +228,15 @@ public final class EventTime {
     public boolean hasWork(long nowMs) {
         return clocks.isPaused()
                 || punctuationOwed
-                || (!transactionOpen && nowMs >= nextEmptyCommitMs && (canAdvance || hasMovedOffsets()));
+                || (!transactionOpen && needsEmptyCommit(LongMath.saturatedSubtract(nowMs, openedAtMs)));
+    }
+
+    /** Tasks without records must not all commit at each step of the watermark, of which most close no window. */
+    private boolean needsEmptyCommit(long elapsedMs) {
+        long idleMs = layout.settings().idleMs();
+        long unawaitedMs = idleMs == 0 ? 0 : UNAWAITED_COMMIT_INTERVAL_MS; // the test driver cannot wait
+        return elapsedMs >= Math.min(EMPTY_COMMIT_INTERVAL_MS, idleMs)
+                && (hasMovedOffsets() || (canAdvance && (isAdvanceAwaited || elapsedMs >= unawaitedMs)));
     }
 
     /**
@@ -234,8 +254,7 @@ public final class EventTime {
             monitor.noteActivity(nowMs);
         }
         transactionOpen = true;
-        nextEmptyCommitMs =
-                nowMs + Math.min(EMPTY_COMMIT_INTERVAL_MS, layout.settings().idleMs());
+        openedAtMs = nowMs;
     }
 
     /** Advances the task's stream time for a record that was just taken. */

@@ -177,7 +177,7 @@ public final class NodeTime {
     }
 
     private long ownMs() {
-        return clock == null ? sourceMs : clock.timeMs();
+        return clock == null ? sourceMs : clock.nextMs();
     }
 
     /** Returns whether the node's time can only be derived from the newest timestamp that it got in any task. */

@@ -133,11 +133,19 @@ public final class OperatorClocks {
         return shared.getOrDefault(key, otherwise);
     }
 
-    /** Recomputes all watermarks from the sources without changing a time, and returns whether a clock can advance. */
-    boolean readSources() {
+    /** Recomputes all watermarks from the sources without changing a time. */
+    void readSources() {
         link();
         nodes.values().forEach(NodeTime::readParents);
+    }
+
+    boolean canAdvance() {
         return clocks.values().stream().anyMatch(clock -> clock.nextMs() > clock.timeMs());
+    }
+
+    /** Returns whether the next pass may make a held result due. */
+    boolean wouldReleaseResults() {
+        return clocks.values().stream().anyMatch(SharedClock::wouldReleaseResults);
     }
 
     /**

@@ -114,6 +114,18 @@ final class SharedClock implements OperatorClock {
         return Math.max(nextMs, Math.min(storesMs, input.timeOf(observedMs, sharedNewestMs(), parentMs)));
     }
 
+    /** Returns whether {@link #nextMs} changes the operator's earliest possible result, or reaches an announced one. */
+    boolean wouldReleaseResults() {
+        long nextMs = dueMs == null ? timeMs : nextMs();
+        if (nextMs == timeMs) {
+            return false;
+        }
+        long earliestMs = timeMs == NONE ? Long.MIN_VALUE : earliestResult.applyAsLong(timeMs);
+        return earliestMs == Long.MIN_VALUE
+                || earliestMs != earliestResult.applyAsLong(nextMs)
+                || (dueMs() > timeMs && dueMs() <= nextMs);
+    }
+
     private long sharedNewestMs() {
         return task.shared(NodeTime.newestKey(lastUser().name()), NONE);
     }

@@ -2,6 +2,7 @@ package io.streamwright.task.time;
 
 import com.google.common.collect.Sets;
 import com.google.common.math.LongMath;
+import com.google.common.primitives.Longs;
 import io.streamwright.assign.TaskSpec;
 import io.streamwright.errors.StreamsException;
 import io.streamwright.log.LogTopics;
@@ -38,6 +39,9 @@ public final class UpstreamMonitor {
 
     private static final Logger LOG = LoggerFactory.getLogger(UpstreamMonitor.class);
     private static final long QUIET_SAMPLE_INTERVAL_MS = 500;
+
+    /** With more partitions than this, the shortest interval grows in proportion, since each reading covers them all. */
+    private static final int PARTITIONS_PER_SAMPLE_INTERVAL = 128;
 
     /** The time without a change after which the application is quiet. It covers the default idle time. */
     private static final long QUIET_AFTER_MS = 1_500;
@@ -204,7 +208,11 @@ public final class UpstreamMonitor {
         changedAtMs = sample.version() == latest.version() ? changedAtMs : now.observedMs();
         boolean quiet = now.observedMs() - changedAtMs > QUIET_AFTER_MS;
         long lag = sample.lag();
-        urgentIntervalMs = quiet || lag > CATCH_UP_RECORDS ? QUIET_SAMPLE_INTERVAL_MS : SAMPLE_INTERVAL_MS;
+        long shortestMs = Longs.constrainToRange(
+                SAMPLE_INTERVAL_MS * now.positions().size() / PARTITIONS_PER_SAMPLE_INTERVAL,
+                SAMPLE_INTERVAL_MS,
+                QUIET_SAMPLE_INTERVAL_MS);
+        urgentIntervalMs = quiet || lag > CATCH_UP_RECORDS ? QUIET_SAMPLE_INTERVAL_MS : shortestMs;
         boolean idle = quiet
                 && lag == 0
                 && now.positions().keySet().stream().allMatch(partition -> now.isSilent(partition, earlier));

@@ -179,6 +179,15 @@ class UpstreamMonitorTest implements Clock {
         assertThat(watermarkAfter(100)).as("caught up").isEqualTo(700);
     }
 
+    @ParameterizedTest
+    @CsvSource({"127, 10", "255, 5", "1023, 2"})
+    void manyPartitions_areSampledLessOften(int partitions, int perSecond) {
+        sourcePartitions = partitions;
+        layOutSources(partitions);
+
+        assertThat(samplesDuring(1_000)).isEqualTo(perSecond);
+    }
+
     @Test
     void progressThatNoResultWaitsFor_isSampledTwiceASecond() {
         UpstreamSample first = monitor.latest(nowMs, false);
