@@ -117,7 +117,7 @@ class CommitterTest {
         brokers.offline.add(SIDE);
         CompletableFuture<?> recovered = recovering.commit();
         CompletableFuture<?> failed = failing.commit();
-        runUntil(recovered::isDone, instance);
+        run(instance); // for half of the timeout
 
         assertThat(recovered).isCompleted();
         assertThat(failed).isNotDone();
