@@ -15,6 +15,7 @@ import io.streamwright.topology.SinkNode;
 import io.streamwright.topology.SourceNode;
 import io.streamwright.topology.StoreNode;
 import io.streamwright.topology.SubTopology;
+import io.streamwright.topology.TableJoins;
 import io.streamwright.topology.TopicRef;
 import io.streamwright.topology.TopologyNode;
 import java.util.ArrayList;
@@ -49,6 +50,9 @@ final class TopologyCheck {
         loops(blueprint).forEach(LOG::warn);
         refuseReadingLateRecords(
                 blueprint, settings.applicationId(), settings.task().time().lateRecordsTopic());
+        if (!settings.task().time().watermarks()) {
+            blueprint.subTopologies().forEach(TopologyCheck::refuseLoadingBehindRepartition);
+        }
         Serde<?> keySerde = settings.keySerde().get();
         Serde<?> valueSerde = settings.valueSerde().get();
         List<String> missing = new ArrayList<>();
@@ -85,6 +89,16 @@ final class TopologyCheck {
                     + ". Name them where the topology reads, writes, groups or stores (Consumed.with,"
                     + " Produced.with, Grouped.with, Materialized.with, StreamJoined.with), or set"
                     + " default.key.serde and default.value.serde");
+        }
+    }
+
+    private static void refuseLoadingBehindRepartition(SubTopology part) {
+        for (TableJoins.Pair pair : part.tableJoins().waits()) {
+            if (pair.loadsFirst() && pair.isRepartitioned()) {
+                throw new TopologyException("source " + part.label(pair.table()) + " reads the repartitioned rows of a"
+                        + " source with Consumed.withLoadFirst(), and only watermarks tell when they are complete:"
+                        + " remove that option or watermarks.enabled=false");
+            }
         }
     }
 

@@ -135,11 +135,8 @@ final class RecordPipeline implements TransactionParticipant {
                 new EmissionBudget(settings.transactionTimeoutMs(), context.environment()::monotonicMs, size, limits);
         time.forEachSink(graph::reportTo);
         context.clocks().limitEmissions(emissions::takeResult);
-        this.tables = rollback.register(new TableGate(
-                definition.subTopology().tableJoins(),
-                definition.inputs(),
-                inputs,
-                (stream, table, timestamp) -> false));
+        this.tables = rollback.register(
+                new TableGate(definition.subTopology().tableJoins(), definition.inputs(), inputs, time));
         context.drops().warnOfUnmatchedWhile(tables::hasUnreadRows);
     }
 
@@ -227,7 +224,7 @@ final class RecordPipeline implements TransactionParticipant {
 
     /** Returns whether {@link #process} has anything to do. */
     boolean hasWork(long nowMs) {
-        time.poll(nowMs, context.punctuations().hasStreamTimeSchedule());
+        time.poll(nowMs, context.punctuations().hasStreamTimeSchedule() || tables.isWaiting());
         tables.poll();
         return commitsStart
                 || hasInitWrites

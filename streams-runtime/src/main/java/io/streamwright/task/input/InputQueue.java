@@ -6,6 +6,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -125,6 +126,11 @@ public final class InputQueue {
             }
         }
         return firstBatch.head;
+    }
+
+    /** Returns the timestamp of the record that {@link #peek} returned. */
+    public long nextTimestamp() {
+        return Objects.requireNonNull(firstBatch.head).record().timestamp();
     }
 
     /** Returns whether {@link #peek} would deserialize nothing, and so call no exception handler. */

@@ -133,10 +133,14 @@ public final class TableGate implements TransactionalState {
         return true;
     }
 
+    /** Returns whether the earliest record waits for a table. */
+    public boolean isWaiting() {
+        return blocking != null;
+    }
+
     /** Returns what the earliest record waits for, if it does. */
     public Optional<TableWait> waiting() {
         return Optional.ofNullable(blocking)
-                .filter(link -> link.stream.queue.size() > 0)
                 .map(link ->
                         new TableWait(link.stream.queue.partition(), link.table.queue.partition(), !link.isLoaded));
     }
@@ -144,7 +148,8 @@ public final class TableGate implements TransactionalState {
     /** Returns whether the table of a join has unread rows in an input that is not loaded first. */
     public boolean hasUnreadRows(String join) {
         for (Input table : tablesByJoin.get(join)) {
-            if ((table.queue.size() > 0 || taskInputs.lag(table.queue).orElse(0) > 0)
+            InputQueue rows = table.queue;
+            if ((rows.size() > 0 || taskInputs.lag(rows).orElse(0) > 0 || upstream.hasUnreadInput(rows))
                     && loads.stream().noneMatch(link -> link.table == table)) {
                 return true;
             }
@@ -159,13 +164,15 @@ public final class TableGate implements TransactionalState {
     }
 
     /** The progress of the tasks that write a task's repartition topics. */
-    @FunctionalInterface
     public interface Upstream {
         /**
          * Returns whether a repartitioned table may lack rows up to a timestamp that existed upstream when the stream's
          * next record arrived.
          */
         boolean isAhead(InputQueue stream, InputQueue table, long timestamp);
+
+        /** Returns whether the tasks that write a table's partition had unread input when they were last seen. */
+        boolean hasUnreadInput(InputQueue table);
     }
 
     private static final class Input {
@@ -178,13 +185,10 @@ public final class TableGate implements TransactionalState {
             this.index = index;
         }
 
-        long timestamp() {
-            return Objects.requireNonNull(queue.peek()).record().timestamp();
-        }
-
         /** Compares the next records as {@link InputQueues#earliest} does. */
         boolean precedes(Input other) {
-            return timestamp() < other.timestamp() || (timestamp() == other.timestamp() && index < other.index);
+            int order = Long.compare(queue.nextTimestamp(), other.queue.nextTimestamp());
+            return order < 0 || (order == 0 && index < other.index);
         }
     }
 
@@ -220,7 +224,7 @@ public final class TableGate implements TransactionalState {
                     || (table.queue.size() > 0 && table.precedes(stream))
                     || (pair.isRepartitioned()
                             && !queues.neverWaits()
-                            && upstream.isAhead(stream.queue, table.queue, stream.timestamp()));
+                            && upstream.isAhead(stream.queue, table.queue, stream.queue.nextTimestamp()));
         }
 
         private boolean isLoading() {

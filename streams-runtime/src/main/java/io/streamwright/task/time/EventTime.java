@@ -5,6 +5,7 @@ import com.google.common.math.LongMath;
 import io.streamwright.processor.TaskId;
 import io.streamwright.task.input.InputQueue;
 import io.streamwright.task.input.SavedTimes;
+import io.streamwright.task.input.TableGate;
 import io.streamwright.task.input.TaskTime;
 import io.streamwright.topology.SubTopology;
 import java.util.Collection;
@@ -34,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Confined to the task's thread. All of its state commits with the offsets.
  */
-public final class EventTime {
+public final class EventTime implements TableGate.Upstream {
     /** How often a task that needs samples must check the {@link UpstreamMonitor} for a new one. */
     public static final long POLL_INTERVAL_MS = UpstreamMonitor.SAMPLE_INTERVAL_MS / 2;
 
@@ -210,18 +211,20 @@ public final class EventTime {
                                         != confirmedIdleAt.getOrDefault(input.queue(), SavedTimes.NONE));
     }
 
-    /**
-     * Returns whether a stream record must wait for a table that is read from a repartition topic: upstream tasks may still
-     * have earlier rows that existed when the record was written.
-     *
-     * @param timestamp the timestamp of the stream's next record
-     */
+    @Override
     public boolean isAhead(InputQueue stream, InputQueue table, long timestamp) {
+        String topic = table.partition().topic();
         InputWatermark rows = inputs.of(table);
         canAdvance |= rows.apply();
-        return layout.trackedTopics().contains(table.partition().topic())
+        return layout.trackedTopics().contains(topic)
                 && rows.timeMs() < timestamp
+                && !(layout.isOrdered(topic) && table.size() > 0 && table.nextTimestamp() >= timestamp)
                 && stream.consumedOffset() >= rows.complete().endOffsets().getOrDefault(stream.partition(), 0L);
+    }
+
+    @Override
+    public boolean hasUnreadInput(InputQueue table) {
+        return sample.topic(table.partition().topic()).writersWithUnreadInput() > 0;
     }
 
     /** Returns whether a transaction is needed even without input: to emit results, punctuate or commit progress. */

@@ -26,6 +26,7 @@ final class TimeFlow {
     private final SetMultimap<String, String> sinksByTopic = HashMultimap.create();
     private final Set<String> userProcessors = new HashSet<>();
     private final boolean buffersInMemory;
+    private final boolean waitsForTables;
 
     TimeFlow(SubTopology subTopology, Blueprint topology, String applicationId) {
         for (TopologyNode node : subTopology.nodes()) {
@@ -54,6 +55,7 @@ final class TimeFlow {
             users.stream().skip(1).forEach(reader -> storeWriters.put(reader, users.get(0)));
         }
         this.buffersInMemory = timedStores.stream().anyMatch(TimeFlow::isInMemory);
+        this.waitsForTables = subTopology.tableJoins().waitsForUpstream();
     }
 
     private static boolean followsTime(StoreNode store) {
@@ -66,9 +68,12 @@ final class TimeFlow {
                 && builder.spec().location().equals(Optional.of(StoreLocation.IN_MEMORY));
     }
 
-    /** Returns whether there is a store that expires or buffers by time, or a user's processor, which may use time. */
+    /**
+     * Returns whether there is a store that expires or buffers by time, a stream that waits for a repartitioned table,
+     * or a user's processor, which may use time.
+     */
     boolean usesTime() {
-        return !storeUsers.isEmpty() || !userProcessors.isEmpty();
+        return !storeUsers.isEmpty() || waitsForTables || !userProcessors.isEmpty();
     }
 
     /** Returns whether an in-memory store keeps entries until time advances, and so fills the heap while time waits. */

@@ -32,6 +32,7 @@ final class WatermarkLayout {
     private final Set<String> tracked = new LinkedHashSet<>();
 
     private final Set<String> watermarked = new HashSet<>();
+    private final Set<String> ordered = new HashSet<>();
     private final SetMultimap<String, TopicPartition> partitionsByTopic = HashMultimap.create();
     private final SetMultimap<String, TopicPartition> writerInputs = HashMultimap.create();
     private final Set<String> sharedKeys = new HashSet<>();
@@ -82,23 +83,30 @@ final class WatermarkLayout {
         }
         writers.get(topic).forEach(writer -> writer.inputs.forEach(input -> track(input.topic())));
         tracked.add(topic);
-        if (settings.advancesWhenIdle() || !keepsOrder(topic)) {
+        if (keepsOrder(topic)) {
+            ordered.add(topic);
+        }
+        if (settings.advancesWhenIdle()
+                || !isOrdered(topic)
+                || readers.get(topic).stream().anyMatch(reader -> reader.inputs().size() > 1)) {
             watermarked.add(topic);
         }
     }
 
     /**
-     * Returns whether the records of a repartition topic reach downstream operators in the order in which a single
-     * upstream task read them from one partition, so that there is nothing slower for event time to wait for.
+     * Returns whether a repartition topic has its records in the order in which a single upstream task read them from
+     * one partition, so that there is no slower writer to wait for.
      */
+    boolean isOrdered(String topic) {
+        return ordered.contains(topic);
+    }
+
     private boolean keepsOrder(String topic) {
         Writer first = writers.get(topic).get(0);
         return writers.get(topic).size() == 1
                 && first.inputs.size() == 1
                 && !flow(first.task).usesTime()
-                && first.inputs.stream().noneMatch(input -> watermarked.contains(input.topic()))
-                && readers.get(topic).stream()
-                        .allMatch(reader -> reader.inputs().size() == 1);
+                && first.inputs.stream().noneMatch(input -> watermarked.contains(input.topic()));
     }
 
     @SuppressWarnings("ReferenceEquality") // a layout's list is replaced as a whole, and comparing it would be slow
