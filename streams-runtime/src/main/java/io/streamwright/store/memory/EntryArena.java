@@ -33,6 +33,8 @@ final class EntryArena implements KeyOrder.Keys {
     static final byte DIRTY = 1;
     /** State of an entry that was replaced by one at another address. */
     static final byte REPLACED = 2;
+    /** State of a dirty entry whose key is not on disk, so that its deletion need not be written either. */
+    static final byte NEW = 3;
 
     private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.nativeOrder());
     private static final int REFERENCED = 1;
@@ -177,6 +179,11 @@ final class EntryArena implements KeyOrder.Keys {
 
     void state(int address, byte state) {
         chunk(address)[offset(address)] = state;
+    }
+
+    boolean isDirty(int address) {
+        byte state = state(address);
+        return state == DIRTY || state == NEW;
     }
 
     /** Returns whether the entry was read since the last eviction. */

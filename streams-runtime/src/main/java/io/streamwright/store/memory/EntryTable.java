@@ -99,12 +99,21 @@ final class EntryTable {
         }
     }
 
-    /** Sets a value that has to be written to disk; null deletes the key. */
-    void putDirty(byte[] key, byte @Nullable [] value) {
+    /**
+     * Sets a value that has to be written to disk; null deletes the key. A key that is added and deleted between two
+     * writes, as in a store that is used as a queue, never reaches the disk.
+     *
+     * @param isComplete whether the table is known to have an entry for the key if the disk has one
+     */
+    void putDirty(byte[] key, byte @Nullable [] value, boolean isComplete) {
         int hash = KeyBytes.hash(key);
         int slot = slotOf(key, hash);
         int address = (int) slots[slot];
+        boolean isNew = isComplete && (address == EntryArena.NONE || isAbsentFromDisk(address));
         if (address == EntryArena.NONE) {
+            if (isNew && value == null) {
+                return;
+            }
             address = insert(slot, hash, key, value);
         } else if (!arena.overwrite(address, value)) {
             boolean referenced = arena.isReferenced(address);
@@ -112,9 +121,14 @@ final class EntryTable {
             address = insert(slot, hash, key, value);
             arena.referenced(address, referenced);
         }
-        if (arena.state(address) != EntryArena.DIRTY) {
-            markDirty(address);
+        if (!arena.isDirty(address) && !(isNew && value == null)) {
+            markDirty(address, isNew ? EntryArena.NEW : EntryArena.DIRTY);
         }
+    }
+
+    private boolean isAbsentFromDisk(int address) {
+        byte state = arena.state(address);
+        return state == EntryArena.NEW || (state == EntryArena.CLEAN && arena.isTombstone(address));
     }
 
     /** Adds a value that was read from disk, unless the table has an entry for the key, which is at least as new. */
@@ -169,7 +183,7 @@ final class EntryTable {
         } else if (order != null) {
             order.remove(key);
         }
-        if (arena.state(address) == EntryArena.DIRTY) {
+        if (arena.isDirty(address)) {
             dirtyBytes -= arena.sizeBytes(address);
         }
         entries--;
@@ -177,19 +191,19 @@ final class EntryTable {
         arena.state(address, EntryArena.REPLACED);
     }
 
-    private void markDirty(int address) {
+    private void markDirty(int address, byte state) {
         if (dirtyCount == dirty.length) {
             dirty = Arrays.copyOf(dirty, 2 * dirtyCount);
         }
         dirty[dirtyCount++] = address;
         dirtyBytes += arena.sizeBytes(address);
-        arena.state(address, EntryArena.DIRTY);
+        arena.state(address, state);
     }
 
     EntryArena copyDirty() {
         EntryArena copy = new EntryArena();
         for (int index = 0; index < dirtyCount; index++) {
-            if (arena.state(dirty[index]) == EntryArena.DIRTY) {
+            if (arena.isDirty(dirty[index])) {
                 copy.append(arena, dirty[index]);
             }
         }
@@ -198,7 +212,7 @@ final class EntryTable {
 
     void markClean() {
         for (int index = 0; index < dirtyCount; index++) {
-            if (arena.state(dirty[index]) == EntryArena.DIRTY) {
+            if (arena.isDirty(dirty[index])) {
                 arena.state(dirty[index], EntryArena.CLEAN);
             }
         }
@@ -262,8 +276,8 @@ final class EntryTable {
         int address = arena.append(source, sourceAddress);
         int hash = arena.keyHash(address);
         occupy(freeSlot(hash), hash, address);
-        if (arena.state(address) == EntryArena.DIRTY) {
-            markDirty(address);
+        if (arena.isDirty(address)) {
+            markDirty(address, arena.state(address));
         }
         return address;
     }

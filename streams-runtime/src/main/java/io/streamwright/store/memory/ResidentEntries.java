@@ -112,7 +112,7 @@ final class ResidentEntries {
         for (List<byte[]> keys : Lists.partition(changes.keys(), TOUCHED_KEYS)) {
             table.prefetch(keys);
             for (byte[] key : keys) {
-                table.putDirty(key, changes.values().get(next++));
+                table.putDirty(key, changes.values().get(next++), isCompleteFrom(Bytes.wrap(key)));
             }
         }
         position = OptionalLong.of(update.position());

@@ -68,6 +68,19 @@ final class TieredStorageTest {
     }
 
     @Test
+    void keyAddedAndDeletedBetweenFlushes_neverReachesTheDisk() {
+        try (TieredStorage storage = open(disk, AMPLE)) {
+            commit(storage, 0, 1, 1);
+            storage.flush();
+            commit(storage, 0, 3, 2);
+            storage.write(List.of(new StoreUpdate(
+                    STORE, 3, receiver -> LongStream.of(0, 1, 9).forEach(key -> receiver.accept(key(key), null)))));
+        }
+        assertThat(disk.batches).containsExactly(List.of(key(0)), List.of(key(0), key(2)));
+        assertThat(disk.store(STORE).get(key(0))).isNull();
+    }
+
+    @Test
     void dueFlush_waitsForThoseOfOtherTasks_butOnlyTwiceAsLong() {
         FakeDisk stalled = new FakeDisk();
         List<TieredStorage> others = Stream.generate(() -> open(stalled, AMPLE))
