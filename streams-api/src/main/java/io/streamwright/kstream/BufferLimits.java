@@ -8,7 +8,7 @@ import java.util.Map;
  * The configuration of a suppression buffer, for use by the engine.
  *
  * @param maxRecords the maximum number of buffered keys
- * @param maxBytes the approximate memory limit
+ * @param maxBytes the limit for the approximate size of the buffered updates
  * @param emitsEarly whether a full buffer emits its oldest updates instead of failing
  * @param loggingEnabled whether the buffer has a changelog
  * @param logConfig the changelog topic's configuration; empty if there is no changelog

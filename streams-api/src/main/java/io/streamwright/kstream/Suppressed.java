@@ -49,7 +49,7 @@ public sealed interface Suppressed<K extends @Nullable Object> extends NamedOper
     Suppressed<K> withName(String name);
 
     /**
-     * Configures the suppression buffer, which is held in memory and restored from a changelog after a crash.
+     * Configures the suppression buffer, a persistent store that spills to disk and has a changelog.
      * Immutable: each method returns a copy.
      *
      * @param <BC> the kind of buffer
@@ -76,7 +76,7 @@ public sealed interface Suppressed<K extends @Nullable Object> extends NamedOper
             return unbounded().emitEarlyWhenFull().withMaxBytes(byteLimit);
         }
 
-        /** Returns a buffer that is limited only by the heap. */
+        /** Returns a buffer that is limited only by the disk. */
         static StrictBufferConfig unbounded() {
             return new StrictBuffer(BufferLimits.NONE);
         }
@@ -96,7 +96,7 @@ public sealed interface Suppressed<K extends @Nullable Object> extends NamedOper
          */
         BC withMaxBytes(long byteLimit);
 
-        /** Removes the limits, so that the buffer is limited only by the heap. */
+        /** Removes the limits, so that the buffer is limited only by the disk. */
         StrictBufferConfig withNoBound();
 
         /**

@@ -44,9 +44,10 @@ public record BufferStoreSpec<K, V>(
         return false;
     }
 
+    /** Without a changelog, a buffer starts empty like an in-memory store, although it too can spill to disk. */
     @Override
     public Optional<StoreLocation> location() {
-        return Optional.of(StoreLocation.IN_MEMORY);
+        return Optional.of(loggingEnabled ? StoreLocation.PERSISTENT : StoreLocation.IN_MEMORY);
     }
 
     @Override

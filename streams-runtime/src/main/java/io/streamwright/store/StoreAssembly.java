@@ -205,7 +205,8 @@ final class StoreAssembly {
 
             @Override
             public <K, V> OpenStore buffer(BufferStoreSpec<K, V> spec) {
-                CommittedStorage storage = inMemory();
+                CommittedStorage storage =
+                        spec.loggingEnabled() ? persistent() : emptyDatabase(directory, layout(definition, spec));
                 TransactionalStore bytes = bytes(spec.name(), storage);
                 StoreKeys keys = new SuppressionBuffer.Keys(spec.name());
                 return open(definition, keys, storage, bytes, new SuppressionBuffer<>(spec));
@@ -332,6 +333,16 @@ final class StoreAssembly {
             persistent = database(options.directory(), layouts);
         }
         return persistent;
+    }
+
+    /**
+     * Opens a database for a store that may spill to disk, but starts empty. Without a changelog, the disk is behind
+     * after a crash, and a suppression buffer would emit its updates again.
+     */
+    private CommittedStorage emptyDatabase(CustomDirectory directory, StoreLayout layout) {
+        CommittedStorage storage = database(directory.root().resolve("spilled"), List.of(layout));
+        storage.reset(layout.name());
+        return storage;
     }
 
     private CommittedStorage database(Path directory, List<StoreLayout> layouts) {

@@ -7,15 +7,17 @@ import io.streamwright.metrics.Samples;
 import io.streamwright.processor.api.RecordMetadata;
 import io.streamwright.state.BufferStoreSpec;
 import io.streamwright.store.buffer.BufferFormat;
+import io.streamwright.store.buffer.BufferSummary;
 import io.streamwright.store.buffer.BufferedUpdate;
 import io.streamwright.store.buffer.TimeOrder;
 import io.streamwright.store.committed.KeyRange;
 import io.streamwright.store.committed.StoreUpdate;
 import io.streamwright.store.committed.ValueLayout;
 import io.streamwright.store.view.StoreBytes;
-import io.streamwright.store.view.StoreIterator;
 import io.streamwright.topology.TimeOrderedBuffer;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.function.Function;
@@ -27,18 +29,25 @@ import org.jspecify.annotations.Nullable;
 /**
  * The store in which {@code suppress()} buffers updates.
  *
- * <p>Updates are stored by key. An in-memory index orders them by time; it is corrected entry by entry on rollback and
- * rebuilt after a restore.
+ * <p>Updates are stored by key, with an index by time and a summary beside them ({@link BufferFormat}). All three commit,
+ * roll back and spill to disk together. The heap holds only a copy of the summary and of the start of the index.
  *
  * <p>Confined to the task's thread.
  */
 final class SuppressionBuffer<K, V> extends TypedStore<K, V>
         implements TimeOrderedBuffer<K, V>, TransactionalStore.Follower {
+    private static final byte[] NOTHING = {};
+
     private final BufferStoreSpec<K, V> spec;
     private final Sampler changes = new Sampler();
     private final Samples counts = new Samples();
     private final Samples sizes = new Samples();
-    /** The index of the buffered updates by time, in eviction order; null until it is first needed. */
+
+    /** Whether this instance learns of every change to the store. A view for queries does not, and so caches nothing. */
+    private boolean caches;
+
+    // Both null until they are first needed.
+    private @Nullable BufferSummary summary;
     private @Nullable TimeOrder order;
 
     SuppressionBuffer(BufferStoreSpec<K, V> spec) {
@@ -53,8 +62,9 @@ final class SuppressionBuffer<K, V> extends TypedStore<K, V>
 
     @Override
     protected void opened(StoreBytes bytes) {
-        order = null;
+        restored();
         if (bytes instanceof TransactionalStore transactions) {
+            caches = true;
             transactions.follow(this);
         }
     }
@@ -67,87 +77,96 @@ final class SuppressionBuffer<K, V> extends TypedStore<K, V>
     }
 
     private void sampleSize() {
-        TimeOrder known = order;
+        BufferSummary known = summary;
         if (known != null) {
-            counts.record(known.size());
+            counts.record(known.records());
             sizes.record((double) known.bytes());
         }
     }
 
-    private TimeOrder order() {
-        TimeOrder known = order;
-        if (known == null) {
-            known = new TimeOrder();
-            try (StoreIterator updates = binding().bytes().iterate(BufferFormat.UPDATES, true)) {
-                for (; updates.isValid(); updates.advance()) {
-                    known.add(keyOf(updates.key()), BufferedUpdate.of(updates.value()));
-                }
-            }
-            order = known;
+    private BufferSummary summary() {
+        if (summary == null || !caches) {
+            summary = BufferSummary.of(binding().bytes().get(BufferSummary.KEY));
         }
-        return known;
+        return summary;
     }
 
-    private static Bytes keyOf(Bytes stored) {
-        byte[] key = BufferFormat.key(stored);
-        if (key == null) {
-            throw new IllegalArgumentException("no buffered update has key " + stored);
+    private void save(BufferSummary next) {
+        if (!next.equals(summary)) {
+            binding().bytes().put(BufferSummary.KEY, next.toBytes());
+            summary = next;
         }
-        return Bytes.wrap(key);
+    }
+
+    private TimeOrder order() {
+        if (order == null || !caches) {
+            order = new TimeOrder(binding().bytes());
+        }
+        return order;
     }
 
     @Override
-    public void rolledBack(Bytes stored, byte @Nullable [] dropped, byte @Nullable [] kept) {
-        TimeOrder known = order;
-        if (known == null || stored.equals(BufferFormat.CLOCK)) {
-            return;
+    public void rolledBack(Bytes stored, byte @Nullable [] kept) {
+        if (stored.equals(BufferSummary.KEY)) {
+            summary = BufferSummary.of(kept);
+        } else if (BufferFormat.isIndexEntry(stored)) {
+            indexed(stored, kept);
         }
-        Bytes key = keyOf(stored);
-        if (dropped != null) {
-            known.remove(key, BufferedUpdate.of(dropped));
-        }
-        if (kept != null) {
-            known.add(key, BufferedUpdate.of(kept));
+    }
+
+    private void indexed(Bytes entry, byte @Nullable [] value) {
+        if (value == null) {
+            order().removed(entry);
+        } else {
+            order().added(entry);
         }
     }
 
     @Override
     public void restored() {
+        summary = null;
         order = null;
     }
 
     @Override
     public long streamTimeMs() {
-        return BufferFormat.time(binding().bytes().get(BufferFormat.CLOCK));
+        return summary().streamTimeMs();
     }
 
     @Override
     public void advance(long streamTimeMs) {
-        if (streamTimeMs > streamTimeMs()) {
-            binding().bytes().put(BufferFormat.CLOCK, BufferFormat.time(streamTimeMs));
-        }
+        save(summary().at(streamTimeMs));
     }
 
     @Override
     public void put(long timeMs, Update<K, V> update) {
         Binding<K, V> binding = binding();
-        Bytes key = binding.serdes().key(update.key());
-        Bytes stored = BufferFormat.stored(key.get());
+        byte[] key = binding.serdes().key(update.key()).get();
+        Bytes stored = BufferFormat.stored(key);
         byte[] old = valueBytes(binding, update.oldValue());
         byte[] now = valueBytes(binding, update.newValue());
-        byte[] replaced = binding.bytes().get(stored);
+        BufferedUpdate before = parse(binding.bytes().get(stored));
         BufferedUpdate added;
-        if (replaced == null) {
+        if (before == null) {
             added = new BufferedUpdate(timeMs, cause(update), old, old, now);
+            index(BufferFormat.indexEntry(timeMs, key), NOTHING);
         } else {
-            BufferedUpdate before = BufferedUpdate.of(replaced);
             added = new BufferedUpdate(before.timeMs(), cause(update), before.prior(), old, now);
         }
-        order().add(key, added);
-        binding.bytes().put(stored, added.toBytes());
+        save(summary().replacing(key, before, added));
+        binding.bytes().put(stored, added.toBytes()); // last, because the latest write logs stream time
         if (changes.next()) {
             sampleSize();
         }
+    }
+
+    private static @Nullable BufferedUpdate parse(byte @Nullable [] stored) {
+        return stored == null ? null : BufferedUpdate.of(stored);
+    }
+
+    private void index(Bytes entry, byte @Nullable [] value) {
+        binding().bytes().put(entry, value);
+        indexed(entry, value);
     }
 
     private static <K, V> byte @Nullable [] valueBytes(Binding<K, V> binding, @Nullable V value) {
@@ -176,32 +195,34 @@ final class SuppressionBuffer<K, V> extends TypedStore<K, V>
 
     @Override
     public long firstTimeMs() {
-        return order().size() == 0 ? NOTHING_WAITS_MS : order().firstTimeMs();
+        Bytes entry = order().first();
+        return entry == null ? NOTHING_WAITS_MS : BufferFormat.indexedTime(entry);
     }
 
     @Override
     public Update<K, V> takeFirst() {
         Binding<K, V> binding = binding();
-        if (order().size() == 0) {
+        Bytes entry = order().first();
+        if (entry == null) {
             throw new NoSuchElementException("no update waits in store " + name());
         }
-        Bytes key = order().firstKey();
-        Bytes stored = BufferFormat.stored(key.get());
-        byte[] bytes = binding.bytes().get(stored);
-        if (bytes == null) {
+        byte[] key = BufferFormat.indexedKey(entry);
+        Bytes stored = BufferFormat.stored(key);
+        BufferedUpdate first = parse(binding.bytes().get(stored));
+        if (first == null) {
             throw new IllegalStateException(
-                    "store " + name() + " has no update of key " + key + ", which is in its order");
+                    "store " + name() + " has no update of key " + Bytes.wrap(key) + ", which is in its index");
         }
-        BufferedUpdate first = BufferedUpdate.of(bytes);
         Update<K, V> update = new Update<>(
-                binding.serdes().readKey(key),
+                binding.serdes().readKey(Bytes.wrap(key)),
                 value(binding, first.now()),
                 value(binding, first.prior()),
                 first.cause().timestamp(),
                 new RecordHeaders(first.cause().headers()),
                 origin(first.cause()));
-        order().remove(key, first);
-        binding.bytes().put(stored, null);
+        index(entry, null);
+        save(summary().replacing(key, first, null));
+        binding.bytes().put(stored, null); // last, as in put
         return update;
     }
 
@@ -217,17 +238,17 @@ final class SuppressionBuffer<K, V> extends TypedStore<K, V>
 
     @Override
     public int records() {
-        return order().size();
+        return summary().records();
     }
 
     @Override
     public long bytes() {
-        return order().bytes();
+        return summary().bytes();
     }
 
     @Override
     public boolean persistent() {
-        return false;
+        return spec.loggingEnabled();
     }
 
     /** The input record that caused an update. */
@@ -242,14 +263,14 @@ final class SuppressionBuffer<K, V> extends TypedStore<K, V>
 
         @Override
         public @Nullable Logged toChangelog(Overlay.Write write, ValueLayout values) {
-            byte[] key = BufferFormat.key(Bytes.wrap(write.key()));
+            byte[] key = BufferFormat.key(write.key());
             return key == null ? null : Logged.of(key, write, values);
         }
 
         @Override
         public Function<Overlay.Write, Header[]> headers(TransactionalStore bytes, ValueLayout values) {
             Overlay.Write latest = bytes.open().latest();
-            long timeMs = BufferFormat.time(bytes.get(BufferFormat.CLOCK));
+            long timeMs = BufferSummary.of(bytes.get(BufferSummary.KEY)).streamTimeMs();
             return write -> BufferFormat.headers(write.value(), write == latest, timeMs);
         }
 
@@ -261,21 +282,37 @@ final class SuppressionBuffer<K, V> extends TypedStore<K, V>
         @Override
         public StoreUpdate restoring(
                 TransactionalStore bytes, List<LogRecord> records, ValueLayout values, StoreUpdate update) {
-            return new StoreUpdate(update.store(), update.position(), receiver -> {
-                long before = BufferFormat.time(bytes.committedValue(BufferFormat.CLOCK));
-                long reached = before;
-                for (LogRecord record : records) {
-                    byte[] key = record.key();
-                    if (key != null) {
-                        BufferFormat.check(store, record);
-                        reached = Math.max(reached, BufferFormat.timeOf(record));
-                        receiver.accept(BufferFormat.stored(key), record.value());
-                    }
+            BufferSummary summary = BufferSummary.of(bytes.committedValue(BufferSummary.KEY));
+            Map<Bytes, byte @Nullable []> latest = new LinkedHashMap<>();
+            for (LogRecord record : records) {
+                byte[] key = record.key();
+                if (key != null) {
+                    BufferFormat.check(store, record);
+                    summary = summary.at(BufferFormat.timeOf(record));
+                    latest.put(Bytes.wrap(key), record.value());
                 }
-                if (reached > before) {
-                    receiver.accept(BufferFormat.CLOCK, BufferFormat.time(reached));
+            }
+            Map<Bytes, byte @Nullable []> changes = new LinkedHashMap<>();
+            for (Map.Entry<Bytes, byte @Nullable []> change : latest.entrySet()) {
+                byte[] key = change.getKey().get();
+                Bytes stored = BufferFormat.stored(key);
+                BufferedUpdate before = parse(bytes.committedValue(stored));
+                BufferedUpdate after = parse(change.getValue());
+                if (before != null) {
+                    changes.put(BufferFormat.indexEntry(before.timeMs(), key), null);
                 }
-            });
+                if (after != null) {
+                    changes.put(BufferFormat.indexEntry(after.timeMs(), key), NOTHING);
+                }
+                if (before != null || after != null) { // in a full restore, most updates have already left again
+                    changes.put(stored, change.getValue());
+                }
+                summary = summary.replacing(key, before, after);
+            }
+            if (!latest.isEmpty()) {
+                changes.put(BufferSummary.KEY, summary.toBytes());
+            }
+            return new StoreUpdate(update.store(), update.position(), receiver -> changes.forEach(receiver::accept));
         }
     }
 }

@@ -55,10 +55,9 @@ public class TransactionalStore implements StoreBytes {
         /**
          * Called for each key whose write is rolled back.
          *
-         * @param dropped the uncommitted value; null for a deletion
          * @param kept the committed value; null if there is none
          */
-        void rolledBack(Bytes key, byte @Nullable [] dropped, byte @Nullable [] kept);
+        void rolledBack(Bytes key, byte @Nullable [] kept);
 
         /** Called after a restore or reset has changed the committed entries. */
         void restored();
@@ -361,11 +360,11 @@ public class TransactionalStore implements StoreBytes {
         Follower derived = follower;
         if (derived != null && !closed) {
             Overlay older = committing;
-            open.forEach((key, value) -> derived.rolledBack(key, value, committedValue(key)));
+            open.forEach((key, value) -> derived.rolledBack(key, committedValue(key)));
             if (older != null) {
                 older.forEach((key, value) -> {
                     if (open.find(key) == null) {
-                        derived.rolledBack(key, value, committedValue(key));
+                        derived.rolledBack(key, committedValue(key));
                     }
                 });
             }

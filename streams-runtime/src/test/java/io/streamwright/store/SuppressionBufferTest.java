@@ -3,9 +3,12 @@ package io.streamwright.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.collect.Lists;
 import io.streamwright.log.LogRecord;
 import io.streamwright.processor.api.RecordMetadata;
 import io.streamwright.state.BufferStoreSpec;
+import io.streamwright.store.buffer.BufferFormat;
+import io.streamwright.store.buffer.BufferSummary;
 import io.streamwright.store.committed.StoreInvariantException;
 import io.streamwright.topology.TimeOrderedBuffer;
 import io.streamwright.topology.TimeOrderedBuffer.Update;
@@ -14,21 +17,28 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.Random;
+import java.util.TreeSet;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.kafka.common.utils.Bytes;
 import org.apache.kafka.streams.kstream.Suppressed;
 import org.apache.kafka.streams.test.TestRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Updates that wait belong to the transaction, and come back from a changelog as Kafka Streams writes it. */
 final class SuppressionBufferTest {
@@ -38,9 +48,13 @@ final class SuppressionBufferTest {
     private Path directory;
 
     private TaskStores open() {
-        return new TaskSetup(directory)
-                .logged(new BufferStoreSpec<>(STORE, Serdes.String(), Serdes.String(), true, Map.of()).builder())
-                .open();
+        return setup("first", true).open();
+    }
+
+    private TaskSetup setup(String instance, boolean logged) {
+        var builder = new BufferStoreSpec<>(STORE, Serdes.String(), Serdes.String(), logged, Map.of()).builder();
+        TaskSetup setup = new TaskSetup(directory.resolve(instance));
+        return logged ? setup.logged(builder) : setup.with(new TaskStore(builder, Optional.empty(), false));
     }
 
     private static TimeOrderedBuffer<String, String> buffer(TaskStores stores) {
@@ -157,11 +171,11 @@ final class SuppressionBufferTest {
                 put(buffer, "k" + key, "v", key);
             }
             TaskSetup.commit(stores);
-            List<String> asked = new ArrayList<>();
+            List<Bytes> asked = new ArrayList<>();
             stores.bytes(STORE).follow(new TransactionalStore.Follower() {
                 @Override
-                public void rolledBack(org.apache.kafka.common.utils.Bytes key, byte[] dropped, byte[] kept) {
-                    asked.add(new String(key.get(), 1, key.get().length - 1, StandardCharsets.UTF_8));
+                public void rolledBack(Bytes key, byte[] kept) {
+                    asked.add(key);
                 }
 
                 @Override
@@ -174,7 +188,15 @@ final class SuppressionBufferTest {
             // when
             stores.rollback();
             // then
-            assertThat(asked).containsExactly("k0", "new");
+            byte[] taken = "k0".getBytes(StandardCharsets.UTF_8);
+            byte[] added = "new".getBytes(StandardCharsets.UTF_8);
+            assertThat(asked)
+                    .containsExactlyInAnyOrder(
+                            BufferFormat.stored(taken),
+                            BufferFormat.indexEntry(0, taken),
+                            BufferFormat.stored(added),
+                            BufferFormat.indexEntry(1, added),
+                            BufferSummary.KEY);
         }
     }
 
@@ -233,7 +255,7 @@ final class SuppressionBufferTest {
             commit(stores, changelog);
             expected = drain(buffer);
         }
-        try (TaskStores stores = open()) {
+        try (TaskStores stores = setup("second", true).open()) {
             // when, in two parts
             stores.restore(STORE, changelog.subList(0, 3), 3);
             assertThat(buffer(stores).records()).isEqualTo(1);
@@ -241,6 +263,148 @@ final class SuppressionBufferTest {
             // then
             assertThat(buffer(stores).streamTimeMs()).isEqualTo(30);
             assertThat(drain(buffer(stores))).isEqualTo(expected).hasSize(2);
+        }
+    }
+
+    @Test
+    void reopenedBuffer_continuesFromLocalStateWithoutReadingItsUpdates() {
+        long position;
+        long bytes;
+        try (TaskStores stores = open()) {
+            for (int key = 0; key < 5_000; key++) {
+                put(buffer(stores), "k" + key, "v", key);
+            }
+            TaskSetup.commit(stores);
+            position = stores.position(STORE);
+            bytes = buffer(stores).bytes();
+        }
+        try (TaskStores stores = setup("first", true).evictingIf(true).open()) {
+            TimeOrderedBuffer<String, String> buffer = buffer(stores);
+            assertThat(stores.position(STORE)).isEqualTo(position);
+            assertThat(buffer.records()).isEqualTo(5_000);
+            assertThat(buffer.bytes()).isEqualTo(bytes);
+            assertThat(buffer.streamTimeMs()).isEqualTo(4_999);
+            assertThat(buffer.firstTimeMs()).isZero();
+            assertThat(diskReads(stores)).isLessThan(5);
+        }
+    }
+
+    private static long diskReads(TaskStores stores) {
+        return stores.named(STORE).storage().store(STORE).cacheMisses();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void bufferWithoutAChangelog_spillsToDiskAndStartsEmpty(boolean loggedAfterwards) {
+        try (TaskStores stores = setup("first", false).evictingIf(true).open()) {
+            for (int key = 0; key < 500; key++) {
+                put(buffer(stores), "k" + key, "v", key);
+            }
+            TaskSetup.commit(stores);
+            assertThat(drain(buffer(stores))).hasSize(500);
+            assertThat(diskReads(stores)).isGreaterThan(400);
+        }
+        try (TaskStores stores = setup("first", loggedAfterwards).open()) {
+            assertThat(buffer(stores).records()).isZero();
+            assertThat(buffer(stores).firstTimeMs()).isEqualTo(TimeOrderedBuffer.NOTHING_WAITS_MS);
+        }
+    }
+
+    /** The buffer grows beyond the cached part of its index and beyond its memory, then shrinks. */
+    @ParameterizedTest
+    @ValueSource(ints = {50_000, 1 << 24})
+    void randomUpdatesCommitsAndAborts_bufferAndItsReplicaAgreeWithAModel(int memoryMaxBytes) {
+        Random random = new Random(memoryMaxBytes);
+        List<LogRecord> changelog = new ArrayList<>();
+        Model committed = new Model();
+        long bytes;
+        try (TaskStores stores =
+                setup("first", true).memoryMaxBytes(memoryMaxBytes).open()) {
+            TimeOrderedBuffer<String, String> buffer = buffer(stores);
+            Model open = new Model();
+            for (int round = 0; round < 40; round++) {
+                double takes = round % 20 < 12 ? 0.15 : 0.7;
+                open.change(buffer, random, takes);
+                Model sealed = open.copy();
+                List<LogRecord> written = new ArrayList<>();
+                stores.writeChanges((partition, timestamp, key, value, headers) ->
+                        written.add(new LogRecord(changelog.size() + written.size(), timestamp, key, value, headers)));
+                stores.seal();
+                open.change(buffer, random, takes);
+                if (round % 4 != 2) {
+                    changelog.addAll(written);
+                    stores.commit(Map.of(TaskSetup.changelogOf(STORE), (long) changelog.size()));
+                    committed = sealed;
+                }
+                if (round % 4 >= 2) {
+                    stores.rollback();
+                    open = committed.copy();
+                }
+            }
+            bytes = buffer.bytes();
+            committed.copy().drain(buffer);
+        }
+        try (TaskStores replica =
+                setup("second", true).memoryMaxBytes(memoryMaxBytes).open()) {
+            for (List<LogRecord> batch : Lists.partition(changelog, 1_500)) {
+                replica.restore(STORE, batch, batch.get(batch.size() - 1).offset() + 1);
+            }
+            assertThat(buffer(replica).bytes()).isEqualTo(bytes);
+            committed.drain(buffer(replica));
+        }
+    }
+
+    /** The expected content of a buffer. */
+    private static final class Model {
+        private final Map<String, Held> byKey = new HashMap<>();
+        private final TreeSet<Held> byTime =
+                new TreeSet<>(Comparator.comparingLong(Held::timeMs).thenComparing(Held::key));
+        private long streamTimeMs = -1;
+
+        private record Held(long timeMs, String key, String value) {}
+
+        Model copy() {
+            Model copy = new Model();
+            copy.byKey.putAll(byKey);
+            copy.byTime.addAll(byTime);
+            copy.streamTimeMs = streamTimeMs;
+            return copy;
+        }
+
+        void change(TimeOrderedBuffer<String, String> buffer, Random random, double takes) {
+            for (int step = 0; step < 400; step++) {
+                if (!byKey.isEmpty() && random.nextDouble() < takes) {
+                    take(buffer);
+                    continue;
+                }
+                String key = "k" + random.nextInt(8_000);
+                long timeMs = Math.max(0, streamTimeMs) + random.nextInt(200) - 198;
+                Held before = byKey.get(key);
+                Held held = new Held(before == null ? timeMs : before.timeMs, key, "v".repeat(random.nextInt(9)));
+                put(buffer, key, held.value, timeMs);
+                streamTimeMs = Math.max(streamTimeMs, timeMs);
+                byKey.put(key, held);
+                byTime.remove(held);
+                byTime.add(held);
+            }
+            assertThat(buffer.records()).isEqualTo(byKey.size());
+        }
+
+        private void take(TimeOrderedBuffer<String, String> buffer) {
+            long timeMs = buffer.firstTimeMs();
+            Update<String, String> first = buffer.takeFirst();
+            assertThat(new Held(timeMs, first.key(), first.newValue())).isEqualTo(byTime.pollFirst());
+            byKey.remove(first.key());
+        }
+
+        void drain(TimeOrderedBuffer<String, String> buffer) {
+            assertThat(buffer.streamTimeMs()).isEqualTo(streamTimeMs);
+            assertThat(buffer.records()).isEqualTo(byKey.size()).isGreaterThan(1_024);
+            while (!byKey.isEmpty()) {
+                take(buffer);
+            }
+            assertThat(buffer.firstTimeMs()).isEqualTo(TimeOrderedBuffer.NOTHING_WAITS_MS);
+            assertThat(buffer.bytes()).isZero();
         }
     }
 

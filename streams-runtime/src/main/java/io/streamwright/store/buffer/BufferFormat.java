@@ -13,17 +13,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * The store and changelog formats of a suppression buffer.
  *
- * <p>The store holds the updates by key, plus one entry for stream time. Changelog records hold the updates with a
- * format version header, compatible with Kafka Streams. The last record of a transaction carries stream time in an
- * extra header, which Kafka Streams ignores. That header is omitted if the update's own timestamp gives stream time.
+ * <p>The store has three kinds of entries, of which only the updates are logged:
+ *
+ * <pre>
+ * 0                        the {@link BufferSummary}
+ * 1, record key            a {@link BufferedUpdate}
+ * 2, time (8), record key  nothing: the time index, in eviction order
+ * </pre>
+ *
+ * <p>Changelog records hold the updates with a format version header, compatible with Kafka Streams. The last record of
+ * a transaction carries stream time in an extra header, which Kafka Streams ignores. That header is omitted if the
+ * update's own timestamp gives stream time.
  */
 public final class BufferFormat {
-    /**
-     * The reserved key under which a suppression buffer stores its stream time. It sorts before the keys of all
-     * buffered updates.
-     */
-    public static final Bytes CLOCK = Bytes.wrap(new byte[] {0});
-
     /** Stream time before the first update. */
     public static final long NO_TIME_MS = -1;
 
@@ -31,8 +33,11 @@ public final class BufferFormat {
     public static final String STREAM_TIME = "streamwright.streamTime";
 
     private static final byte UPDATE = 1;
-    /** The key range of the updates. */
-    public static final KeyRange UPDATES = KeyRange.ofPrefix(Bytes.wrap(new byte[] {UPDATE}));
+    private static final byte INDEXED = 2;
+    private static final int INDEXED_KEY_AT = 1 + Long.BYTES;
+
+    /** The key range of the time index. */
+    static final KeyRange INDEX = KeyRange.ofPrefix(Bytes.wrap(new byte[] {INDEXED}));
 
     private static final Header VERSION = new RecordHeader("v", new byte[] {3});
     private static final Header[] OF_AN_UPDATE = {VERSION};
@@ -47,19 +52,38 @@ public final class BufferFormat {
         return Bytes.wrap(stored);
     }
 
-    /** Returns the record key for a store key, or null for {@link #CLOCK}. */
-    public static byte @Nullable [] key(Bytes stored) {
-        return stored.equals(CLOCK) ? null : Arrays.copyOfRange(stored.get(), 1, stored.get().length);
+    /** Returns the record key for a store key, or null if it is not that of an update. */
+    public static byte @Nullable [] key(byte[] stored) {
+        return stored[0] == UPDATE ? Arrays.copyOfRange(stored, 1, stored.length) : null;
     }
 
-    /** Serializes stream time. */
-    public static byte[] time(long streamTimeMs) {
+    /** Returns the store key of an update's index entry. The sign bit is flipped, so that negative times sort first. */
+    public static Bytes indexEntry(long timeMs, byte[] key) {
+        return Bytes.wrap(ByteBuffer.allocate(INDEXED_KEY_AT + key.length)
+                .put(INDEXED)
+                .putLong(timeMs ^ Long.MIN_VALUE)
+                .put(key)
+                .array());
+    }
+
+    public static boolean isIndexEntry(Bytes stored) {
+        return stored.get()[0] == INDEXED;
+    }
+
+    public static long indexedTime(Bytes entry) {
+        return ByteBuffer.wrap(entry.get()).getLong(1) ^ Long.MIN_VALUE;
+    }
+
+    public static byte[] indexedKey(Bytes entry) {
+        return Arrays.copyOfRange(entry.get(), INDEXED_KEY_AT, entry.get().length);
+    }
+
+    private static byte[] time(long streamTimeMs) {
         return ByteBuffer.allocate(Long.BYTES).putLong(streamTimeMs).array();
     }
 
-    /** Deserializes stream time; returns {@link #NO_TIME_MS} if {@code stored} is null. */
-    public static long time(byte @Nullable [] stored) {
-        return stored == null ? NO_TIME_MS : ByteBuffer.wrap(stored).getLong();
+    private static long time(byte @Nullable [] header) {
+        return header == null ? NO_TIME_MS : ByteBuffer.wrap(header).getLong();
     }
 
     /**

@@ -1,69 +1,62 @@
 package io.streamwright.store.buffer;
 
-import java.util.NavigableMap;
-import java.util.NoSuchElementException;
-import java.util.TreeMap;
+import io.streamwright.store.committed.KeyRange;
+import io.streamwright.store.view.StoreBytes;
+import io.streamwright.store.view.StoreIterator;
+import java.util.Arrays;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 import org.apache.kafka.common.utils.Bytes;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Indexes buffered updates and their sizes in eviction order: by time, then by serialized key.
+ * Caches the first entries of a suppression buffer's time index.
+ *
+ * <p>The cache holds exactly the store's index entries below {@code unread}. A small buffer is therefore scanned only
+ * once, and a large one once for every {@link #MAX_CACHED} updates that leave it.
  *
  * <p>Confined to the task's thread.
  */
 public final class TimeOrder {
-    private final NavigableMap<Place, Long> places = new TreeMap<>();
-    private long bytes;
+    private static final int MAX_CACHED = 1_024;
 
-    public TimeOrder() {}
+    private final StoreBytes store;
+    private final NavigableSet<byte[]> cached = new TreeSet<>(Arrays::compareUnsigned);
 
-    private record Place(long timeMs, Bytes key) implements Comparable<Place> {
-        @Override
-        public int compareTo(Place other) {
-            int byTime = Long.compare(timeMs, other.timeMs);
-            return byTime != 0 ? byTime : key.compareTo(other.key);
+    /** The key from which index entries are only in the store; null if all are cached. */
+    private @Nullable Bytes unread = BufferFormat.INDEX.start();
+
+    public TimeOrder(StoreBytes store) {
+        this.store = store;
+    }
+
+    /** Notes that the store has an index entry. */
+    public void added(Bytes entry) {
+        if (unread == null || Arrays.compareUnsigned(entry.get(), unread.get()) < 0) {
+            cached.add(entry.get());
+            if (cached.size() > MAX_CACHED) {
+                unread = Bytes.wrap(cached.last());
+                cached.pollLast();
+            }
         }
     }
 
-    /** Adds an update, or replaces that of the same time and key. */
-    public void add(Bytes key, BufferedUpdate update) {
-        long counted = update.countedBytes(key.get().length);
-        Long before = places.put(new Place(update.timeMs(), key), counted);
-        bytes += counted - (before == null ? 0 : before);
+    /** Notes that the store does not have an index entry. */
+    public void removed(Bytes entry) {
+        cached.remove(entry.get());
     }
 
-    /** Removes an update that was added. */
-    public void remove(Bytes key, BufferedUpdate update) {
-        Long counted = places.remove(new Place(update.timeMs(), key));
-        if (counted == null) {
-            throw new IllegalStateException("no update of time " + update.timeMs() + " waits for key " + key);
+    /** Returns the index entry of the earliest update; null if there is none. */
+    public @Nullable Bytes first() {
+        if (cached.isEmpty() && unread != null) {
+            // Starting behind the entries that have left avoids scanning their tombstones.
+            try (StoreIterator entries = store.iterate(new KeyRange(unread, BufferFormat.INDEX.end()), true)) {
+                for (; entries.isValid() && cached.size() < MAX_CACHED; entries.advance()) {
+                    cached.add(entries.key().get());
+                }
+                unread = entries.isValid() ? entries.key() : null;
+            }
         }
-        bytes -= counted;
-    }
-
-    /**
-     * Returns the key of the earliest update.
-     *
-     * @throws NoSuchElementException if there is none
-     */
-    public Bytes firstKey() {
-        return places.firstKey().key();
-    }
-
-    /**
-     * Returns the time of the earliest update.
-     *
-     * @throws NoSuchElementException if there is none
-     */
-    public long firstTimeMs() {
-        return places.firstKey().timeMs();
-    }
-
-    public int size() {
-        return places.size();
-    }
-
-    /** Returns the total size that counts toward the buffer's byte limit. */
-    public long bytes() {
-        return bytes;
+        return cached.isEmpty() ? null : Bytes.wrap(cached.first());
     }
 }
