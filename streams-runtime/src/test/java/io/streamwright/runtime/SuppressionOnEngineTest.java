@@ -63,7 +63,7 @@ final class SuppressionOnEngineTest extends SharedGroupFixture {
     }
 
     @Test
-    void onePartitionHoldsTimeBack_backlogOfTheOtherIsCopiedAndItsWindowsWaitOnDisk() {
+    void onePartitionHoldsTimeBack_backlogOfTheOtherIsCopiedAndBuffered() {
         int backlog = 300_000;
         String in = id + "-skewed";
         harness.createTopic(in, 2);
