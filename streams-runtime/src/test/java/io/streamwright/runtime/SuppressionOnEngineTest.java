@@ -43,9 +43,11 @@ final class SuppressionOnEngineTest extends SharedGroupFixture {
         writeAt(0);
         awaitCaughtUp(first, second);
         await().atMost(LONG)
-                .untilAsserted(() -> assertThat(second.allLocalStorePartitionLags().get("held-store"))
-                        .hasSize(PARTITIONS)
-                        .allSatisfy((partition, lag) -> assertThat(lag.offsetLag()).isZero()));
+                .untilAsserted(
+                        () -> assertThat(second.allLocalStorePartitionLags().get("held-store"))
+                                .hasSize(PARTITIONS)
+                                .allSatisfy((partition, lag) ->
+                                        assertThat(lag.offsetLag()).isZero()));
 
         first.close();
 

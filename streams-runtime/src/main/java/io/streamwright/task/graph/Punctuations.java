@@ -180,7 +180,9 @@ public final class Punctuations implements TransactionalState {
         }
         Map<Cadence, List<Schedule>> byCadence = new LinkedHashMap<>();
         for (Schedule schedule : made) {
-            byCadence.computeIfAbsent(schedule.cadence, any -> new ArrayList<>()).add(schedule);
+            byCadence
+                    .computeIfAbsent(schedule.cadence, any -> new ArrayList<>())
+                    .add(schedule);
         }
         Map<Cadence, Long> savedByPosition = savedByPosition(made, saved);
         Map<String, Long> dueTimes = new HashMap<>();
