@@ -88,7 +88,8 @@ class UpstreamMonitorTest implements Clock {
                 .windowedBy(TimeWindows.ofSizeWithNoGrace(Duration.ofSeconds(1)))
                 .count();
         if (suppresses) {
-            counts.suppress(Suppressed.untilWindowCloses(Suppressed.BufferConfig.unbounded()));
+            counts.suppress(Suppressed.untilWindowCloses(
+                    Suppressed.BufferConfig.unbounded().withLoggingDisabled()));
         }
         monitor(builder);
     }
