@@ -86,8 +86,7 @@ class ErrorTableWalkTest {
         Set<List<?>> seen = new HashSet<>();
         return cases.filter(one -> Boolean.getBoolean("walk.all")
                 || seen.addAll(List.<List<?>>of(
-                        List.of(one.exception(), one.api()),
-                        List.of(one.category(), one.call(), one.tookEffect()))));
+                        List.of(one.exception(), one.api()), List.of(one.category(), one.call(), one.tookEffect()))));
     }
 
     @ParameterizedTest(name = "{0}")

@@ -386,7 +386,9 @@ public final class SimulatedApp implements AutoCloseable, Clock {
 
     @Override
     public void close() {
-        try (log; client; producer) {
+        try (log;
+                client;
+                producer) {
             if (app.isRunning()) {
                 app.stop();
             }

@@ -144,10 +144,12 @@ class LargeEmissionTest {
         settings.put("default.value.serde", Serdes.StringSerde.class);
         var driver = new TopologyTestDriver(builder.build(), settings);
         driver.commitByHand();
+        driver.crash(); // a backlog is processed faster than single records
         TestInputTopic<String, String> in = input(driver, "in");
         for (int key = 0; key < KEYS; key++) {
             in.pipeInput("key-" + key, "", key % 10);
         }
+        driver.restart();
         driver.commitEachRecord();
         return driver;
     }

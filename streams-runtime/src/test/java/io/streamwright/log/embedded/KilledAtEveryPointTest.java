@@ -85,7 +85,8 @@ final class KilledAtEveryPointTest {
                 .flatMap(steps -> reached.apply(steps).stream())
                 .distinct()
                 .sorted();
-        for (FaultPoint point : QuickShare.of(points, doing.ordinal() % SHARES, SHARES).toList()) {
+        for (FaultPoint point :
+                QuickShare.of(points, doing.ordinal() % SHARES, SHARES).toList()) {
             List<KilledLog> coming = logs.stream()
                     .filter(log -> reached.apply(log.steps).contains(point))
                     .toList();

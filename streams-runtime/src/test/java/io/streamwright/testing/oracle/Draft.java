@@ -87,7 +87,8 @@ final class Draft {
 
     /** Writes a node's records to the output, without the ticks. */
     void write(String node, KStream<?, Long> records) {
-        records.filterNot((key, value) -> Workload.isTick(RandomTables.keyOf(key).name()))
+        records.filterNot(
+                        (key, value) -> Workload.isTick(RandomTables.keyOf(key).name()))
                 .selectKey((key, value) -> node + " " + RandomTables.keyOf(key))
                 .to(OUTPUT, Produced.with(Serdes.String(), Serdes.Long()));
     }

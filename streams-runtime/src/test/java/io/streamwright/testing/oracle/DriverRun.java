@@ -39,7 +39,8 @@ final class DriverRun implements AutoCloseable {
         Properties settings = generated.settings();
         settings.put(StreamsConfig.STATE_DIR_CONFIG, directory.toString());
         Map<String, Integer> partitions = Stream.concat(generated.sources().stream(), Stream.of(Workload.ROWS))
-                .collect(Collectors.toMap(topic -> topic, topic -> generated.workload().partitions()));
+                .collect(Collectors.toMap(
+                        topic -> topic, topic -> generated.workload().partitions()));
         driver = new TopologyTestDriver(generated.topology(), settings, Instant.EPOCH, partitions);
     }
 

@@ -106,14 +106,17 @@ final class RandomStreams {
     private void repartition(Node from) {
         int partitions = draft.workload().partitions();
         int between = draft.dice().between(1, 4);
-        KStream<String, Long> moved =
-                between == partitions ? from.stream : from.stream.repartition(Repartitioned.numberOfPartitions(between));
+        KStream<String, Long> moved = between == partitions
+                ? from.stream
+                : from.stream.repartition(Repartitioned.numberOfPartitions(between));
         add(
                 "repartition" + (between == partitions ? "" : " twice, through " + between + " partitions,") + " of "
                         + from.name,
                 moved.repartition(Repartitioned.numberOfPartitions(partitions)),
                 from.expected.stream(),
-                between == partitions ? from.lineage.rekeyed() : from.lineage.rekeyed().with(Trait.MERGED),
+                between == partitions
+                        ? from.lineage.rekeyed()
+                        : from.lineage.rekeyed().with(Trait.MERGED),
                 from.shiftMs);
     }
 
@@ -178,9 +181,7 @@ final class RandomStreams {
                 from.expected.stream()
                         .filter(event -> type.keeps(event.value(), values.get(event.key())))
                         .map(event -> new Event(
-                                event.key(),
-                                UserCode.join(event.value(), values.get(event.key())),
-                                event.timestamp())),
+                                event.key(), UserCode.join(event.value(), values.get(event.key())), event.timestamp())),
                 from.lineage,
                 from.shiftMs);
     }
@@ -195,7 +196,8 @@ final class RandomStreams {
         add(
                 "process of " + from.name + ", subtracting " + SHIFT_MS + " from timestamps",
                 from.stream.process(earlier),
-                from.expected.stream().map(event -> new Event(event.key(), event.value(), event.timestamp() - SHIFT_MS)),
+                from.expected.stream()
+                        .map(event -> new Event(event.key(), event.value(), event.timestamp() - SHIFT_MS)),
                 from.lineage.rekeyed().with(Trait.SHIFTED, Trait.PROCESSED),
                 from.shiftMs + SHIFT_MS);
     }
@@ -206,8 +208,8 @@ final class RandomStreams {
         ProcessorSupplier<String, Long, String, Long> multiply = () -> new ContextualProcessor<>() {
             @Override
             public void process(Record<String, Long> record) {
-                boolean floods = record.key().startsWith(Workload.heartbeat(2))
-                        && record.timestamp() >= Workload.WRONG_CLOCK_MS;
+                boolean floods =
+                        record.key().startsWith(Workload.heartbeat(2)) && record.timestamp() >= Workload.WRONG_CLOCK_MS;
                 for (int copy = floods ? copies : 1; copy > 0; copy--) {
                     context().forward(record);
                 }

@@ -86,7 +86,9 @@ final class RandomTables {
         add(
                 "source, nonce=" + nonce,
                 draft.builder()
-                        .table(topic, Consumed.with(Serdes.String(), nonce ? UserCode.longsWithNonce() : Serdes.Long())),
+                        .table(
+                                topic,
+                                Consumed.with(Serdes.String(), nonce ? UserCode.longsWithNonce() : Serdes.Long())),
                 Batch.latest(draft.workload().of(topic)),
                 Kind.UNWINDOWED,
                 Lineage.ofSource(topic),
@@ -130,10 +132,7 @@ final class RandomTables {
         KTable<Windowed<String>, AtomicLong> sums = cogroups
                 ? windows.sum(both, grace, cached)
                 : windows.sum(
-                        grouped,
-                        grace,
-                        onClose ? EmitStrategy.onWindowClose() : EmitStrategy.onWindowUpdate(),
-                        cached);
+                        grouped, grace, onClose ? EmitStrategy.onWindowClose() : EmitStrategy.onWindowUpdate(), cached);
         add(
                 text + ", " + windows + ", grace=" + grace.toMillis(),
                 sums.mapValues(AtomicLong::get),
@@ -162,8 +161,9 @@ final class RandomTables {
         pickFinalResults()
                 .ifPresent(from -> streams.add(
                         "stream of " + from.name + ", rekeyed",
-                        resultsOf(from).selectKey((key, value) -> keyOf(key).name()).repartition(
-                                Repartitioned.with(Serdes.String(), Serdes.Long())),
+                        resultsOf(from)
+                                .selectKey((key, value) -> keyOf(key).name())
+                                .repartition(Repartitioned.with(Serdes.String(), Serdes.Long())),
                         eventsOf(from, RowKey::name),
                         from.lineage.rekeyed(),
                         0));
@@ -177,10 +177,7 @@ final class RandomTables {
                     draft.addWindow(from.lineage);
                     Duration grace = streams.grace();
                     KTable<Windowed<Object>, AtomicLong> sums = windows.sum(
-                            resultsOf(from).groupByKey(),
-                            grace,
-                            EmitStrategy.onWindowClose(),
-                            dice().oneIn(2));
+                            resultsOf(from).groupByKey(), grace, EmitStrategy.onWindowClose(), dice().oneIn(2));
                     draft.addDelay();
                     return node(
                             "sum of " + from.name + " by its windows, " + windows + ", grace=" + grace.toMillis(),

@@ -74,13 +74,18 @@ final class RandomTopology {
         repeat(
                 "a",
                 focus.aggregations,
-                () -> tables.aggregate(streams.pickRecent(), focus == Focus.WINDOWS || !draft.dice().oneIn(3)));
+                () -> tables.aggregate(
+                        streams.pickRecent(),
+                        focus == Focus.WINDOWS || !draft.dice().oneIn(3)));
         repeat("t", focus.tableOperators, () -> tables.grow(focus == Focus.WINDOWS));
         tables.addFinalResults(tables.nodes());
         if (choices.has(Feature.WINDOWS_BEHIND_WINDOWS)) {
             addWindowsBehindWindows();
         }
-        step(Feature.TIME_TO_LIVE, "expire", () -> tables.expire(streams.pickRecent()).ifPresent(results::add));
+        step(
+                Feature.TIME_TO_LIVE,
+                "expire",
+                () -> tables.expire(streams.pickRecent()).ifPresent(results::add));
         if (choices.has(Feature.PUNCTUATIONS)) {
             repeat("p", 2, () -> probes.add(Probe.behind(streams.pickRecent(), draft)));
         }
@@ -225,7 +230,8 @@ final class RandomTopology {
 
     /** Compares two multisets, and reports only their difference. */
     static <T> void assertSame(String what, List<T> actual, List<T> expected) {
-        Multiset<T> missing = Multisets.difference(ImmutableMultiset.copyOf(expected), ImmutableMultiset.copyOf(actual));
+        Multiset<T> missing =
+                Multisets.difference(ImmutableMultiset.copyOf(expected), ImmutableMultiset.copyOf(actual));
         Multiset<T> extra = Multisets.difference(ImmutableMultiset.copyOf(actual), ImmutableMultiset.copyOf(expected));
         if (!missing.isEmpty() || !extra.isEmpty()) {
             throw new AssertionError(what + " lacks " + missing + " and should not have " + extra);

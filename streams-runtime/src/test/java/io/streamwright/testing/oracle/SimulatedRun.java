@@ -190,7 +190,8 @@ final class SimulatedRun implements AutoCloseable {
         return app.metrics().keySet().stream()
                 .filter(name -> name.name().equals("operator-drops-total")
                         && name.tags().get("reason").equals("late"))
-                .map(name -> name.tags().get("processor-node-id") + " in " + name.tags().get("task-id"))
+                .map(name -> name.tags().get("processor-node-id") + " in "
+                        + name.tags().get("task-id"))
                 .sorted()
                 .toList();
     }

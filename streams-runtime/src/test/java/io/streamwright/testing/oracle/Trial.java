@@ -64,8 +64,10 @@ final class Trial {
 
     /** Returns what to omit, in the order that saves most time: features, operators from the last, runs of records. */
     private static List<List<String>> groups(List<String> steps) {
-        List<String> features = steps.stream().filter(step -> step.matches("[A-Z_]+")).toList();
-        List<String> records = steps.stream().filter(step -> step.matches("r\\d+")).toList();
+        List<String> features =
+                steps.stream().filter(step -> step.matches("[A-Z_]+")).toList();
+        List<String> records =
+                steps.stream().filter(step -> step.matches("r\\d+")).toList();
         List<String> others = new ArrayList<>(Lists.reverse(steps));
         others.removeAll(features);
         others.removeAll(records);

@@ -43,7 +43,8 @@ record WindowShape(Kind kind, int sizeMs, int advanceMs) {
 
     Map<RowKey, Long> newestTimestamps(List<Event> events) {
         Map<RowKey, Long> newest = new HashMap<>();
-        events.forEach(event -> windowsOf(event, events).forEach(key -> newest.merge(key, event.timestamp(), Math::max)));
+        events.forEach(
+                event -> windowsOf(event, events).forEach(key -> newest.merge(key, event.timestamp(), Math::max)));
         return newest;
     }
 
