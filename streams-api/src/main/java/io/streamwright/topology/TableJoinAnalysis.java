@@ -75,7 +75,8 @@ final class TableJoinAnalysis {
                     && sink.target() instanceof SinkNode.FixedTopic fixed
                     && repartitionTopics.contains(fixed.topic().name())) {
                 // By its parents, because a foreign-key join adds one after the sink.
-                sink.parents().forEach(parent -> writersByTopic.putAll(fixed.topic().name(), sourcesOf.get(parent)));
+                sink.parents()
+                        .forEach(parent -> writersByTopic.putAll(fixed.topic().name(), sourcesOf.get(parent)));
             }
         }
         for (TopologyNode node : nodes) {

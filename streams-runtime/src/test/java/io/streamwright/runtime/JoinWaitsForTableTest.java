@@ -46,7 +46,8 @@ final class JoinWaitsForTableTest {
                 .toTable();
         join(builder.stream(orders), table);
         try (var harness = onKafka
-                ? new AppHarness(directory, Logs.installed(), KafkaBroker.shared().address())
+                ? new AppHarness(
+                        directory, Logs.installed(), KafkaBroker.shared().address())
                 : new AppHarness(directory)) {
             harness.createTopic(out, 1);
             write(harness, customers, "row-", TODAY_MS);
@@ -70,8 +71,7 @@ final class JoinWaitsForTableTest {
                 assertThat(app.awaitCaughtUp(AppHarness.LONG)).isTrue();
 
                 assertThat(harness.read(out)).isEmpty();
-                await()
-                        .atMost(AppHarness.LONG)
+                await().atMost(AppHarness.LONG)
                         .untilAsserted(() -> assertThat(drops(app)).isEqualTo(CUSTOMERS));
             }
         }

@@ -63,8 +63,8 @@ final class TableWaitTest {
                 rekeyed(rows.selectKey((key, row) -> "via-" + key).repartition())),
         AGGREGATED_AND_FILTERED((builder, rows) ->
                 rows.groupBy((key, row) -> row).reduce((old, row) -> row).filter((key, row) -> true)),
-        REGROUPED((builder, rows) ->
-                rows.toTable().groupBy(KeyValue::pair).reduce((old, row) -> row, (old, row) -> old)),
+        REGROUPED(
+                (builder, rows) -> rows.toTable().groupBy(KeyValue::pair).reduce((old, row) -> row, (old, row) -> old)),
         JOINED((builder, rows) -> builder.<String, String>table("other").outerJoin(rekeyed(rows), ROW)),
         JOINED_BY_FOREIGN_KEY((builder, rows) ->
                 rows.toTable().leftJoin(builder.<String, String>table("other"), row -> row, (row, none) -> row));

@@ -213,8 +213,10 @@ public final class TableGate implements TransactionalState {
         void findEnd() {
             if (!isLoaded && !pair.isRepartitioned()) {
                 // The minimum, because the end of a topic that was truncated or recreated would never be reached.
-                taskInputs.lag(table.queue).ifPresent(lag -> endOffset = OptionalLong.of(
-                        Math.min(endOffset.orElse(Long.MAX_VALUE), table.queue.fetchedOffset() + lag)));
+                taskInputs
+                        .lag(table.queue)
+                        .ifPresent(lag -> endOffset = OptionalLong.of(
+                                Math.min(endOffset.orElse(Long.MAX_VALUE), table.queue.fetchedOffset() + lag)));
             }
         }
 
