@@ -57,7 +57,7 @@ enum Feature {
 
     /** The features that run unless others are chosen. */
     private static final ImmutableSet<Feature> DEFAULT =
-            Sets.immutableEnumSet(EnumSet.complementOf(EnumSet.of(REKEYED_TABLES, DRIVER_WITH_ONE_PARTITION)));
+            Sets.immutableEnumSet(EnumSet.complementOf(EnumSet.of(DRIVER_WITH_ONE_PARTITION)));
 
     private final int oneSeedIn;
 
