@@ -49,10 +49,15 @@ import io.streamwright.kstream.ValueMapperWithKey;
 import io.streamwright.kstream.ValueTransformerWithKeySupplier;
 import io.streamwright.processor.api.FixedKeyProcessorSupplier;
 import io.streamwright.state.BufferStoreSpec;
+import io.streamwright.state.BuiltInDslStoreSuppliers;
+import io.streamwright.state.DefaultedStoreBuilder;
+import io.streamwright.state.DslStoreSuppliers;
 import io.streamwright.state.KeyValueStore;
+import io.streamwright.state.StoreBuilder;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
@@ -403,13 +408,16 @@ record PlannedTable<K extends @Nullable Object, V extends @Nullable Object>(
         String storeName = given != null ? given + "-store" : recorder.storeName(SUPPRESS);
         SuppressTable.Rule rule =
                 new SuppressTable.Rule(node, storeName, until.waitMs().isEmpty(), waitMs, until.limits());
-        BufferStoreSpec<K, V> buffer = new BufferStoreSpec<>(
-                storeName,
-                serdes.key(),
-                serdes.value(),
-                until.limits().loggingEnabled(),
-                until.limits().logConfig());
-        Suppression step = recorder.add(id -> new Suppression(id, List.of(origin), rule, buffer::builder));
+        Function<DslStoreSuppliers, StoreBuilder<?>> buffer = kind -> new BufferStoreSpec<>(
+                        storeName,
+                        serdes.key(),
+                        serdes.value(),
+                        until.limits().loggingEnabled(),
+                        until.limits().logConfig(),
+                        kind instanceof BuiltInDslStoreSuppliers.InMemoryDslStoreSuppliers)
+                .builder();
+        Suppression step = recorder.add(
+                id -> new Suppression(id, List.of(origin), rule, () -> DefaultedStoreBuilder.of(null, buffer)));
         return new PlannedTable<>(recorder, step.id(), serdes, null);
     }
 

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param valueSerde the value serde; null selects the configured default
  * @param loggingEnabled whether changes go to a changelog topic
  * @param logConfig settings of the changelog topic; empty if there is none
+ * @param inMemory whether the buffer stays on the heap; otherwise it spills to disk
  * @param <K> the keys
  * @param <V> the values
  */
@@ -22,7 +23,8 @@ public record BufferStoreSpec<K, V>(
         @Nullable Serde<K> keySerde,
         @Nullable Serde<V> valueSerde,
         boolean loggingEnabled,
-        Map<String, String> logConfig)
+        Map<String, String> logConfig,
+        boolean inMemory)
         implements StoreSpec<BufferStoreSpec<K, V>> {
 
     /** Validates the specification and copies the changelog configuration. */
@@ -31,6 +33,16 @@ public record BufferStoreSpec<K, V>(
             throw new IllegalArgumentException("a store needs a name, got an empty one");
         }
         logConfig = loggingEnabled ? Map.copyOf(logConfig) : Map.of();
+    }
+
+    /** Creates the specification of a buffer that spills to disk. */
+    public BufferStoreSpec(
+            String name,
+            @Nullable Serde<K> keySerde,
+            @Nullable Serde<V> valueSerde,
+            boolean loggingEnabled,
+            Map<String, String> logConfig) {
+        this(name, keySerde, valueSerde, loggingEnabled, logConfig, false);
     }
 
     /** Returns a store builder for this specification. */
@@ -47,17 +59,17 @@ public record BufferStoreSpec<K, V>(
     /** Without a changelog, a buffer starts empty like an in-memory store, although it too can spill to disk. */
     @Override
     public Optional<StoreLocation> location() {
-        return Optional.of(loggingEnabled ? StoreLocation.PERSISTENT : StoreLocation.IN_MEMORY);
+        return Optional.of(loggingEnabled && !inMemory ? StoreLocation.PERSISTENT : StoreLocation.IN_MEMORY);
     }
 
     @Override
     public BufferStoreSpec<K, V> withChangelog(Map<String, String> config) {
-        return new BufferStoreSpec<>(name, keySerde, valueSerde, true, config);
+        return new BufferStoreSpec<>(name, keySerde, valueSerde, true, config, inMemory);
     }
 
     @Override
     public BufferStoreSpec<K, V> withoutChangelog() {
-        return new BufferStoreSpec<>(name, keySerde, valueSerde, false, Map.of());
+        return new BufferStoreSpec<>(name, keySerde, valueSerde, false, Map.of(), inMemory);
     }
 
     /** Returns this specification unchanged, because caching does not apply to buffers. */

@@ -35,6 +35,18 @@ final class SuppressionOnEngineTest extends SharedGroupFixture {
     }
 
     @Test
+    void inMemoryStoresByDefault_bufferStaysOnTheHeapAndIsRestored() throws InterruptedException {
+        writeAt(0);
+        for (int start = 0; start < 2; start++) {
+            try (StreamsApp app = counting("only", "default.dsl.store", "in_memory")) {
+                awaitCaughtUp(app);
+            }
+        }
+
+        assertThat(restored).hasValue(KEYS.size());
+    }
+
+    @Test
     void standbyTakesOver_restoresNothingAndEmitsEachWindowOnce() throws InterruptedException {
         StreamsApp first = counting("first", "num.standby.replicas", "1");
         StreamsApp second = counting("second", "num.standby.replicas", "1");
