@@ -140,7 +140,7 @@ final class OffsetReader {
             }
             Map<TopicPartition, CompletableFuture<Long>> results = new HashMap<>();
             byTopic.forEach(ofTopic -> results.putAll(request(ofTopic, query)));
-            return results;
+            return Map.copyOf(results);
         }
     }
 
@@ -150,17 +150,16 @@ final class OffsetReader {
             return;
         }
         CompletableFuture<?>[] all = results.toArray(CompletableFuture<?>[]::new);
-        CompletableFuture<Boolean> enough = CompletableFuture.anyOf(all)
-                .handle((first, failure) -> CompletableFuture.allOf(all)
-                        .handle((none, anyFailure) -> true)
-                        .completeOnTimeout(false, SLOW_MS, TimeUnit.MILLISECONDS))
-                .thenCompose(rest -> rest);
         try {
-            enough.get();
+            CompletableFuture.anyOf(all).handle((first, failure) -> true).get();
+            CompletableFuture.allOf(all)
+                    .handle((none, failure) -> true)
+                    .completeOnTimeout(false, SLOW_MS, TimeUnit.MILLISECONDS)
+                    .get();
         } catch (InterruptedException e) {
             throw new InterruptException(e);
         } catch (ExecutionException e) {
-            throw new IllegalStateException("failures were handled", e);
+            throw new IllegalStateException("the caller reads each failure from its own result", e);
         }
     }
 }
