@@ -1,6 +1,7 @@
 package io.streamwright.topology;
 
 import io.streamwright.processor.StateStore;
+import io.streamwright.processor.api.ProcessingContext;
 import io.streamwright.processor.api.Record;
 import io.streamwright.processor.api.RecordMetadata;
 import java.util.List;
@@ -12,9 +13,22 @@ import java.util.function.LongUnaryOperator;
  *
  * <p>Used only on the task's worker thread.
  */
-public interface OperatorNotes {
+public interface OperatorNotes extends ProcessingContext, OriginContext, CacheAccounting {
     /** Returned by {@link #closedMs} if no window of the store has closed yet. */
     long NONE_CLOSED_MS = -1;
+
+    /**
+     * Returns the internal side of the context that a task has passed to an operator.
+     *
+     * @throws IllegalArgumentException if the context is not a task's
+     */
+    static OperatorNotes of(ProcessingContext context) {
+        if (context instanceof OperatorNotes internal) {
+            return internal;
+        }
+        throw new IllegalArgumentException("a DSL operator needs the context of a task, but got "
+                + context.getClass().getName() + ": test the topology with TopologyTestDriver");
+    }
 
     /**
      * Counts the current record as dropped. A late record is also written to {@code late.records.topic}, if that is

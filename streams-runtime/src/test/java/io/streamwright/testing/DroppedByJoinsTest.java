@@ -3,7 +3,7 @@ package io.streamwright.testing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.StreamsBuilder;
-import io.streamwright.dsl.operator.DroppedRecords;
+import io.streamwright.dsl.operator.AggregateStream;
 import io.streamwright.kstream.Consumed;
 import io.streamwright.kstream.GlobalKTable;
 import io.streamwright.kstream.JoinWindows;
@@ -13,7 +13,6 @@ import io.streamwright.kstream.Produced;
 import io.streamwright.kstream.StreamJoined;
 import io.streamwright.kstream.ValueJoiner;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
 import java.util.stream.Stream;
@@ -25,10 +24,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.slf4j.Marker;
-import org.slf4j.event.Level;
-import org.slf4j.helpers.LegacyAbstractLogger;
-import org.slf4j.helpers.MessageFormatter;
 
 /** Every join counts the records that it drops for a null key or value, and logs their positions. */
 final class DroppedByJoinsTest {
@@ -137,55 +132,20 @@ final class DroppedByJoinsTest {
     }
 
     @Test
-    void droppedRecord_isSaidWithItsPlace() {
-        KeepingLogger logger = new KeepingLogger();
-        MockProcessorContext<String, String> context = new MockProcessorContext<>();
-        context.setRecordMetadata("in", 3, 17);
-        DroppedRecords.report(logger, context, "it has no key");
-        assertThat(logger.lines)
-                .containsExactly("WARN task=0_0 record dropped: it has no key; topic=in partition=3 offset=17;"
-                        + " 1 so far at this operator, not all of them logged;"
-                        + " filter such records out or complete them upstream");
-    }
+    void droppedRecord_isLoggedWithItsPosition() {
+        var builder = new StreamsBuilder();
+        builder.stream("in", Consumed.with(TEXT, TEXT)).groupByKey().count();
+        try (var driver = new TopologyTestDriver(builder.build())) {
+            var in = driver.createInputTopic("in", new StringSerializer(), new StringSerializer());
 
-    private static final class KeepingLogger extends LegacyAbstractLogger {
-        private static final long serialVersionUID = 1L;
-        private final transient List<String> lines = new ArrayList<>();
+            List<String> warnings = Warnings.of(AggregateStream.class, () -> in.pipeInput(null, "no key"));
 
-        @Override
-        protected String getFullyQualifiedCallerName() {
-            return "";
-        }
-
-        @Override
-        protected void handleNormalizedLoggingCall(
-                Level level, Marker marker, String message, Object[] arguments, Throwable failure) {
-            lines.add(level + " " + MessageFormatter.basicArrayFormat(message, arguments));
-        }
-
-        @Override
-        public boolean isTraceEnabled() {
-            return true;
-        }
-
-        @Override
-        public boolean isDebugEnabled() {
-            return true;
-        }
-
-        @Override
-        public boolean isInfoEnabled() {
-            return true;
-        }
-
-        @Override
-        public boolean isWarnEnabled() {
-            return true;
-        }
-
-        @Override
-        public boolean isErrorEnabled() {
-            return true;
+            assertThat(warnings)
+                    .singleElement()
+                    .asString()
+                    .contains("task=0_0 record dropped: ")
+                    .endsWith("; topic=in partition=0 offset=0; 1 so far at this operator, not all of them logged;"
+                            + " filter such records out or complete them upstream");
         }
     }
 }

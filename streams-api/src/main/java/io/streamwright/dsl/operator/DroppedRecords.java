@@ -26,13 +26,11 @@ public final class DroppedRecords {
 
     /** Counts the current record as dropped by an inner join, because the table has no row for its key. */
     public static void unmatched(Logger logger, ProcessingContext context) {
-        if (context instanceof OperatorNotes) {
-            drop(logger, context, DropReason.UNMATCHED, "the joined table has no row for its key, but has unread rows");
-        }
+        drop(logger, context, DropReason.UNMATCHED, "the joined table has no row for its key, but has unread rows");
     }
 
     private static void drop(Logger logger, ProcessingContext context, DropReason reason, String detail) {
-        long count = context instanceof OperatorNotes notes ? notes.dropped(reason, detail) : 1;
+        long count = OperatorNotes.of(context).dropped(reason, detail);
         if (count > 0) {
             String origin = context.recordMetadata()
                     .map(record -> "topic=" + record.topic() + " partition=" + record.partition() + " offset="

@@ -6,7 +6,7 @@ import io.streamwright.kstream.Windowed;
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.Record;
 import io.streamwright.processor.api.RecordMetadata;
-import io.streamwright.topology.CacheAccounting;
+import io.streamwright.topology.OperatorNotes;
 import io.streamwright.topology.Prefetch;
 import io.streamwright.topology.StoredRow;
 import io.streamwright.topology.WriteOrderTable;
@@ -32,9 +32,8 @@ import org.jspecify.annotations.Nullable;
  * @param <V> the values
  */
 final class PendingUpdates<K, V> {
-    private final ProcessorContext<K, Change<V>> context;
+    private final OperatorNotes context;
     private final boolean sendsOldValues;
-    private final CacheAccounting accounting;
 
     /** During {@link #emit}, also holds the updates already forwarded. */
     private WriteOrderTable<Pending<K, V>> byKey = new WriteOrderTable<>(0);
@@ -42,10 +41,9 @@ final class PendingUpdates<K, V> {
     private int unforwarded;
 
     PendingUpdates(ProcessorContext<K, Change<V>> context, boolean sendsOldValues) {
-        this.context = context;
-        this.accounting = context instanceof CacheAccounting counting ? counting : () -> {};
+        this.context = OperatorNotes.of(context);
         this.sendsOldValues = sendsOldValues;
-        accounting.prefetchWith(hashes -> byKey.prefetch(hashes));
+        this.context.prefetchWith(hashes -> byKey.prefetch(hashes));
     }
 
     /**
@@ -80,7 +78,7 @@ final class PendingUpdates<K, V> {
 
     private void count() {
         unforwarded++;
-        accounting.countCachedUpdate();
+        context.countCachedUpdate();
     }
 
     private static @Nullable Headers copy(Header[] originals) {
@@ -138,7 +136,7 @@ final class PendingUpdates<K, V> {
             unreadable.add(e);
             return;
         }
-        Origins.forward(context, update, Optional.ofNullable(pending.origin));
+        context.forward(update, Optional.ofNullable(pending.origin));
     }
 
     private void dropForwarded() {

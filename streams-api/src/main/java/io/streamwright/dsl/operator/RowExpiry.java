@@ -32,9 +32,9 @@ final class RowExpiry<K> {
      * record's timestamp while other upstream tasks may still deliver older records that would keep the row alive.
      */
     long timeOfUpdate(long recordTimestamp) {
-        return context instanceof OperatorNotes notes
-                ? Math.max(context.currentStreamTimeMs(), Math.min(recordTimestamp, notes.inOrderTimeMs()))
-                : context.currentStreamTimeMs();
+        return Math.max(
+                context.currentStreamTimeMs(),
+                Math.min(recordTimestamp, OperatorNotes.of(context).inOrderTimeMs()));
     }
 
     /** Returns the keys of expired rows, oldest first. */

@@ -21,8 +21,7 @@ public final class TableStores {
 
     /** Returns the store of a table further upstream in the same task. */
     public static StateStore upstream(ProcessingContext context, String store) {
-        return withoutHeaders(
-                context instanceof OperatorNotes notes ? notes.taskStore(store) : context.getStateStore(store));
+        return withoutHeaders(OperatorNotes.of(context).taskStore(store));
     }
 
     private static StateStore withoutHeaders(StateStore store) {

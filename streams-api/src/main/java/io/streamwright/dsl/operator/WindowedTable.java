@@ -16,6 +16,6 @@ public record WindowedTable(String store, WindowClosing closing) {
      * closed. Negative if none has closed.
      */
     public long closedEndMs(ProcessingContext context) {
-        return context instanceof OperatorNotes notes ? notes.timeMs(store) - closing.delayMs() : -1;
+        return OperatorNotes.of(context).timeMs(store) - closing.delayMs();
     }
 }

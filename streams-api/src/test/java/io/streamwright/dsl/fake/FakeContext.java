@@ -12,6 +12,9 @@ import io.streamwright.processor.api.FixedKeyRecord;
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.Record;
 import io.streamwright.processor.api.RecordMetadata;
+import io.streamwright.topology.DropReason;
+import io.streamwright.topology.OperatorClock;
+import io.streamwright.topology.OperatorNotes;
 import java.io.File;
 import java.time.Duration;
 import java.time.Instant;
@@ -20,12 +23,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongUnaryOperator;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
 
 /** A processor context that captures forwarded records or hands them to the test. */
-public final class FakeContext<K, V> implements ProcessorContext<K, V>, FixedKeyProcessorContext<K, V> {
+public final class FakeContext<K, V> implements ProcessorContext<K, V>, FixedKeyProcessorContext<K, V>, OperatorNotes {
 
     /** Receives forwarded records; the child is null for a record sent to all children. */
     public interface Forwarding<K, V> {
@@ -36,6 +40,8 @@ public final class FakeContext<K, V> implements ProcessorContext<K, V>, FixedKey
     private final Map<String, StateStore> stores = new HashMap<>();
     private final List<Record<? extends K, ? extends V>> forwarded = new ArrayList<>();
     private final List<String> children = new ArrayList<>();
+    private final Map<String, OperatorClock> clocks = new HashMap<>();
+    private final Map<String, Long> closings = new HashMap<>();
     private Forwarding<K, V> forwarding = (record, child) -> {};
     private Optional<RecordMetadata> origin = Optional.empty();
 
@@ -175,6 +181,96 @@ public final class FakeContext<K, V> implements ProcessorContext<K, V>, FixedKey
     @Override
     public long currentStreamTimeMs() {
         return 0;
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // operators forward the types of their context
+    public <K2, V2> void forward(Record<K2, V2> record, Optional<RecordMetadata> recordOrigin) {
+        forward((Record<K, V>) record);
+    }
+
+    @Override
+    public void countCachedUpdate() {}
+
+    @Override
+    public long dropped(DropReason reason, String detail) {
+        return 1;
+    }
+
+    @Override
+    public void withOrigin(Optional<RecordMetadata> recordOrigin, long timestamp, Runnable work) {
+        work.run();
+    }
+
+    @Override
+    public OperatorClock clock(String name, long observedMs, LongUnaryOperator earliestResult, Runnable listener) {
+        return clocks.computeIfAbsent(name, any -> new RecordClock(observedMs));
+    }
+
+    @Override
+    public long timeMs(String clock) {
+        return clocks.containsKey(clock) ? clocks.get(clock).timeMs() : OperatorClock.NONE;
+    }
+
+    @Override
+    public long inOrderTimeMs() {
+        return currentStreamTimeMs();
+    }
+
+    @Override
+    public long closedMs(String store) {
+        return closings.getOrDefault(store, NONE_CLOSED_MS);
+    }
+
+    @Override
+    public void closed(String store, long closeMs) {
+        closings.put(store, closeMs);
+    }
+
+    @Override
+    public boolean afterForward(List<String> ancestors, Record<?, ?> record) {
+        return false;
+    }
+
+    @Override
+    public StateStore taskStore(String name) {
+        return stores.get(name);
+    }
+
+    /** Follows the highest timestamp, and never pauses an emission. */
+    private static final class RecordClock implements OperatorClock {
+        private final Map<String, Long> notes = new HashMap<>();
+        private long timeMs;
+
+        RecordClock(long timeMs) {
+            this.timeMs = timeMs;
+        }
+
+        @Override
+        public long timeMs() {
+            return timeMs;
+        }
+
+        @Override
+        public long observe(long timestamp) {
+            timeMs = Math.max(timeMs, timestamp);
+            return timeMs;
+        }
+
+        @Override
+        public boolean mayEmit() {
+            return true;
+        }
+
+        @Override
+        public long note(String key) {
+            return notes.getOrDefault(key, NONE);
+        }
+
+        @Override
+        public void setNote(String key, long value) {
+            notes.put(key, value);
+        }
     }
 
     private record Origin(String topic, int partition, long offset) implements RecordMetadata {}

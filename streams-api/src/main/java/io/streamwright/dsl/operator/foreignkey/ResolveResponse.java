@@ -180,9 +180,7 @@ public final class ResolveResponse<K, V, KO, VO, VOut>
     private void drop(Record<K, SubscriptionResponse<VO>> record, @Nullable V value, boolean mayDelete) {
         // No warning: this is routine for a row that changes quickly, and no result is lost.
         logger.debug("task={} stale foreign-key response dropped", context().taskId());
-        if (context() instanceof OperatorNotes notes) {
-            notes.dropped(DropReason.SUPERSEDED, "a response for an older value of the row");
-        }
+        OperatorNotes.of(context()).dropped(DropReason.SUPERSEDED, "a response for an older value of the row");
         Bytes key = asking().keyBytes(record.headers(), record.key());
         boolean isReplaced = renewals.containsKey(key)
                 || (!mayDelete && asking().isSuperseded(key, record.value().rowHash()));

@@ -83,8 +83,7 @@ public final class JoinSharedTable extends ContextualProcessor<Object, Object, O
     }
 
     private boolean awaitSharedTable(Record<Object, Object> record) {
-        return context() instanceof OperatorNotes notes
-                && notes.afterForward(rule.sharedTables(), record.withValue(ALL_DELIVERED));
+        return OperatorNotes.of(context()).afterForward(rule.sharedTables(), record.withValue(ALL_DELIVERED));
     }
 
     /**

@@ -1,7 +1,6 @@
 package io.streamwright.dsl.operator.join;
 
 import io.streamwright.dsl.operator.DroppedRecords;
-import io.streamwright.dsl.operator.Origins;
 import io.streamwright.kstream.ValueJoinerWithKey;
 import io.streamwright.processor.api.ContextualProcessor;
 import io.streamwright.processor.api.EmitOnCommit;
@@ -105,8 +104,8 @@ public final class JoinStreamTable<K extends @Nullable Object, V, VTable, VOut e
         GracePeriod.Waiting<K, V> waits = Objects.requireNonNull(waiting);
         for (Waited<K, V> due = waits.next(); due != null; due = waits.mayContinue() ? waits.next() : null) {
             Record<K, V> record = due.record();
-            if (!join(record, due.origin()) && context() instanceof OperatorNotes notes) {
-                notes.withOrigin(due.origin(), record.timestamp(), () -> reportMissingRow(record));
+            if (!join(record, due.origin())) {
+                OperatorNotes.of(context()).withOrigin(due.origin(), record.timestamp(), () -> reportMissingRow(record));
             }
         }
     }
@@ -118,7 +117,7 @@ public final class JoinStreamTable<K extends @Nullable Object, V, VTable, VOut e
         VTable row = key == null ? null : ValueAndTimestamp.getValueOrNull(opened.findAsOf(key, record.timestamp()));
         boolean isJoined = row != null || (keepsUnmatched && !isLate(record));
         if (row != null || keepsUnmatched) {
-            Origins.forward(context(), record.withValue(joiner.apply(key, record.value(), row)), origin);
+            OperatorNotes.of(context()).forward(record.withValue(joiner.apply(key, record.value(), row)), origin);
         }
         return isJoined;
     }

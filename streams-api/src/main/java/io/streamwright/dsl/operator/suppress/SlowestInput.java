@@ -41,8 +41,8 @@ final class SlowestInput {
      */
     long finalEndMs(long maxEndMs) {
         long endMs = Math.min(maxEndMs, upstream.settledEndMs(context, this::isAwaited));
-        if (endMs > upstream.settledEndMs(context, any -> true) && context instanceof OperatorNotes notes) {
-            notes.closed(buffer, endMs);
+        if (endMs > upstream.settledEndMs(context, any -> true)) {
+            OperatorNotes.of(context).closed(buffer, endMs);
         }
         return endMs;
     }
@@ -61,7 +61,7 @@ final class SlowestInput {
      * treated that window as final while an upstream aggregation was idle.
      */
     boolean isLate(long windowEndMs) {
-        return context instanceof OperatorNotes notes && windowEndMs <= notes.closedMs(buffer);
+        return windowEndMs <= OperatorNotes.of(context).closedMs(buffer);
     }
 
     private record Progress(long endMs, long sinceMs) {}

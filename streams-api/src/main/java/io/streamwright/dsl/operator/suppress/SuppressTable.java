@@ -4,7 +4,6 @@ import com.google.common.math.LongMath;
 import io.streamwright.dsl.operator.Change;
 import io.streamwright.dsl.operator.Clocks;
 import io.streamwright.dsl.operator.DroppedRecords;
-import io.streamwright.dsl.operator.Origins;
 import io.streamwright.dsl.operator.UpstreamWindows;
 import io.streamwright.errors.StreamsException;
 import io.streamwright.kstream.BufferLimits;
@@ -15,6 +14,7 @@ import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.ProcessorSupplier;
 import io.streamwright.processor.api.Record;
 import io.streamwright.topology.OperatorClock;
+import io.streamwright.topology.OperatorNotes;
 import io.streamwright.topology.TimeOrderedBuffer;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -184,7 +184,6 @@ public final class SuppressTable<K, V> extends ContextualProcessor<K, Change<V>,
             return; // nothing was emitted for this window, so no tombstone is needed
         }
         Change<V> change = new Change<>(update.newValue(), update.oldValue());
-        Origins.forward(
-                context(), new Record<>(update.key(), change, update.timestamp(), update.headers()), update.origin());
+        OperatorNotes.of(context()).forward(new Record<>(update.key(), change, update.timestamp(), update.headers()), update.origin());
     }
 }

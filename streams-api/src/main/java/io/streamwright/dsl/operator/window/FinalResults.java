@@ -8,6 +8,7 @@ import io.streamwright.processor.StateStore;
 import io.streamwright.processor.api.ProcessingContext;
 import io.streamwright.state.KeyValueIterator;
 import io.streamwright.topology.OperatorClock;
+import io.streamwright.topology.OperatorNotes;
 import io.streamwright.topology.WindowScanOrder;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +29,7 @@ final class FinalResults<K, S> implements AutoCloseable, UnforwardedUpdates.Emis
     private static final String ROWS_DONE = "rows-done";
 
     private final StateStore store;
-    private final Closings closings;
+    private final OperatorNotes context;
     private final OperatorClock clock;
     private final Rows<K, S> rows;
 
@@ -43,9 +44,9 @@ final class FinalResults<K, S> implements AutoCloseable, UnforwardedUpdates.Emis
      */
     private long rowsDone;
 
-    private FinalResults(StateStore store, Closings closings, OperatorClock clock, Rows<K, S> rows) {
+    private FinalResults(OperatorNotes context, StateStore store, OperatorClock clock, Rows<K, S> rows) {
         this.store = store;
-        this.closings = closings;
+        this.context = context;
         this.clock = clock;
         this.rows = rows;
         this.fromMs = clock.note(FROM);
@@ -60,7 +61,7 @@ final class FinalResults<K, S> implements AutoCloseable, UnforwardedUpdates.Emis
      */
     static <K, S> FinalResults<K, S> open(
             ProcessingContext context, TableRole role, StateStore store, OperatorClock clock, Rows<K, S> rows) {
-        FinalResults<K, S> results = new FinalResults<>(store, new Closings(context, store.name()), clock, rows);
+        FinalResults<K, S> results = new FinalResults<>(OperatorNotes.of(context), store, clock, rows);
         role.unforwarded().ifPresent(unforwarded -> unforwarded.enterEmission(store, results));
         return results;
     }
@@ -72,18 +73,22 @@ final class FinalResults<K, S> implements AutoCloseable, UnforwardedUpdates.Emis
      * @param closeMs stream time minus the grace period, and for sessions also minus the inactivity gap
      */
     void emitUpTo(long closeMs) {
-        long closedMs = closings.lastMs();
+        long closedMs = closedMs();
         if (rowsDone != OperatorClock.NONE) {
             emitRange(closedMs);
         }
         if (rowsDone == OperatorClock.NONE && closeMs > closedMs) {
-            closings.reach(closeMs);
+            context.closed(store.name(), closeMs);
             if (rows.mayClose(closedMs, closeMs)) {
                 fromMs = closedMs;
                 rowsDone = 0;
                 emitRange(closeMs);
             }
         }
+    }
+
+    private long closedMs() {
+        return context.closedMs(store.name());
     }
 
     private void emitRange(long toMs) {
@@ -121,7 +126,7 @@ final class FinalResults<K, S> implements AutoCloseable, UnforwardedUpdates.Emis
     @Override
     @SuppressWarnings("unchecked") // the key and the store belong to one table
     public boolean hasEmitted(Windowed<?> key, long closeMs) {
-        long toMs = closings.lastMs();
+        long toMs = closedMs();
         if (rowsDone == OperatorClock.NONE || closeMs <= fromMs || closeMs > toMs) {
             return closeMs <= toMs;
         }
