@@ -5,6 +5,7 @@ import io.streamwright.processor.api.ProcessingContext;
 import io.streamwright.processor.api.Record;
 import io.streamwright.processor.api.RecordMetadata;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongUnaryOperator;
 
@@ -81,6 +82,18 @@ public interface OperatorNotes extends ProcessingContext, OriginContext, CacheAc
 
     /** Records that final results have been emitted for the windows that close up to {@code closeMs}. */
     void closed(String store, long closeMs);
+
+    /**
+     * Records in a window or session store, and so in its changelog, that final results of its windows were emitted.
+     * Unlike {@link #closed}, this survives the loss of the offset metadata. It costs a changelog record in this
+     * transaction, so call it only after emitting. The time of the store's clock is recorded too.
+     *
+     * @param progress named numbers that say how far the emission has come; others keep their values
+     */
+    void logEmission(String store, Map<String, Long> progress);
+
+    /** Returns the number last passed to {@link #logEmission} under a name, or {@link OperatorClock#NONE}. */
+    long loggedEmission(String store, String name);
 
     /**
      * Defers a record: it is delivered to this processor once an upstream node's current {@code forward} call has

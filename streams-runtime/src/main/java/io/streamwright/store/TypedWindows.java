@@ -10,6 +10,7 @@ import io.streamwright.state.ValueAndTimestamp;
 import io.streamwright.store.committed.KeyRange;
 import io.streamwright.store.view.StoreBytes;
 import io.streamwright.store.view.StoreIterator;
+import io.streamwright.store.window.Emitted;
 import io.streamwright.store.window.WindowHeader;
 import io.streamwright.store.window.WindowLayout;
 import io.streamwright.store.window.WindowsSpec;
@@ -39,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * @param <V> the value type without timestamp or headers
  */
 abstract class TypedWindows<K, V> extends TypedStore<K, V>
-        implements StreamTimeKeeper, ExpiringStore, WindowScanOrder<K>, TableStore<Windowed<K>, V> {
+        implements StreamTimeKeeper, EmissionKeeper, ExpiringStore, WindowScanOrder<K>, TableStore<Windowed<K>, V> {
     private static final Logger LOG = LoggerFactory.getLogger(TypedWindows.class);
 
     private final WindowsSpec spec;
@@ -111,6 +112,20 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V>
     @Override
     public boolean hasExpired(long timeMs) {
         return timeMs < layout().firstLiveMs(header(binding()));
+    }
+
+    @Override
+    public Emitted emitted() {
+        return Emitted.of(binding().bytes().get(Emitted.KEY));
+    }
+
+    @Override
+    public void log(Emitted emitted) {
+        StoreBytes bytes = binding().bytes();
+        if (bytes.get(WindowHeader.KEY) == null) { // entries without it would belong to another type of store
+            bytes.put(WindowHeader.KEY, layout().fresh().toBytes());
+        }
+        bytes.put(Emitted.KEY, emitted.toBytes());
     }
 
     @Override

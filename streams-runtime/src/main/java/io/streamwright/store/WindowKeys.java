@@ -9,12 +9,14 @@ import io.streamwright.store.committed.StoreUpdate;
 import io.streamwright.store.committed.ValueLayout;
 import io.streamwright.store.view.StoreBytes;
 import io.streamwright.store.view.StoreIterator;
+import io.streamwright.store.window.Emitted;
 import io.streamwright.store.window.KeyForm;
 import io.streamwright.store.window.WindowHeader;
 import io.streamwright.store.window.WindowLayout;
 import io.streamwright.store.window.WindowsSpec;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import org.apache.kafka.common.header.Header;
@@ -23,7 +25,7 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /** Converts between store keys and changelog keys for window and session stores, applying the retention. */
-record WindowKeys(WindowLayout layout) implements StoreKeys {
+record WindowKeys(WindowLayout layout, StoreBytes entries) implements StoreKeys {
     /**
      * The name of the changelog record header that holds the oldest window time still kept, so that a restore keeps the
      * same windows. It is added as the last header, and only while the store keeps windows beyond its retention period.
@@ -47,7 +49,7 @@ record WindowKeys(WindowLayout layout) implements StoreKeys {
         } else if (header.form() != spec.form()) {
             throw otherKind(spec);
         }
-        return new WindowKeys(WindowLayout.of(spec, header));
+        return new WindowKeys(WindowLayout.of(spec, header), store);
     }
 
     private static StoreInvariantException otherKind(WindowsSpec spec) {
@@ -59,13 +61,28 @@ record WindowKeys(WindowLayout layout) implements StoreKeys {
     @Override
     public @Nullable Logged toChangelog(Overlay.Write write, ValueLayout values) {
         Bytes stored = Bytes.wrap(write.key());
+        if (stored.equals(Emitted.KEY)) {
+            return emittedRecord(write);
+        }
         byte[] key = stored.equals(WindowHeader.KEY) ? null : layout.toChangelog(stored);
         return key == null ? null : Logged.of(key, write, values);
     }
 
+    /** Takes the store's newest timestamp, because earlier releases derive their stream time from all records. */
+    private Logged emittedRecord(Overlay.Write write) {
+        WindowHeader header = Objects.requireNonNull(WindowHeader.of(entries.get(WindowHeader.KEY)));
+        return new Logged(
+                Emitted.changelogKey(layout.spec().form()),
+                layout.droppedMs(header) > 0 ? new byte[0] : null,
+                header.newestMs() >= 0 ? header.newestMs() : Math.max(0, write.timestamp()));
+    }
+
     @Override
     public Function<Overlay.Write, Header[]> headers(TransactionalStore store, ValueLayout values) {
-        Function<Overlay.Write, Header[]> ofRow = StoreKeys.super.headers(store, values);
+        Function<Overlay.Write, Header[]> ofWindow = StoreKeys.super.headers(store, values);
+        Function<Overlay.Write, Header[]> ofRow = write -> Arrays.equals(write.key(), Emitted.KEY.get())
+                ? new Header[] {new RecordHeader(Emitted.HEADER, write.value())}
+                : ofWindow.apply(write);
         long fromMs = WindowHeader.retainedFromMs(store.get(WindowHeader.KEY));
         if (fromMs == WindowHeader.NOT_RETAINED) {
             return ofRow;
@@ -100,7 +117,7 @@ record WindowKeys(WindowLayout layout) implements StoreKeys {
         WindowHeader after = before;
         for (LogRecord record : records) {
             byte[] key = record.key();
-            if (key != null) {
+            if (key != null && Emitted.entryIn(record, form) == null) {
                 int sequence = Math.max(after.sequence(), form.sequenceOf(key));
                 after = after.after(form.timeOf(key), record.timestamp(), sequence)
                         .retainingFrom(retainedFromMs(record.headers()))
@@ -121,7 +138,10 @@ record WindowKeys(WindowLayout layout) implements StoreKeys {
         for (LogRecord record : records) {
             byte[] key = record.key();
             byte[] value = record.value();
-            if (key != null && layout.spec().form().timeOf(key) >= firstLiveMs) {
+            byte[] emitted = Emitted.entryIn(record, layout.spec().form());
+            if (emitted != null) {
+                receiver.accept(Emitted.KEY, emitted);
+            } else if (key != null && layout.spec().form().timeOf(key) >= firstLiveMs) {
                 byte[] stored =
                         value == null ? null : values.encode(value, record.timestamp(), rowHeaders(record.headers()));
                 layout.forEachPlace(key, place -> receiver.accept(place, stored));

@@ -1,8 +1,10 @@
 package io.streamwright.dsl.operator;
 
 import io.streamwright.processor.api.ProcessingContext;
+import io.streamwright.topology.OperatorNotes;
 import io.streamwright.topology.TimeOrderedBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 
 /**
@@ -42,6 +44,14 @@ public record UpstreamWindows(
             }
         }
         return endMs;
+    }
+
+    /**
+     * Records in the aggregations' stores that a suppression has emitted final results, so that those windows stay
+     * closed. Its own changelog cannot keep that, because compaction leaves nothing of an empty buffer.
+     */
+    public void logEmission(OperatorNotes context, Map<String, Long> progress) {
+        aggregations.forEach(aggregation -> context.logEmission(aggregation.store(), progress));
     }
 
     /**

@@ -228,6 +228,14 @@ public final class FakeContext<K, V> implements ProcessorContext<K, V>, FixedKey
     }
 
     @Override
+    public void logEmission(String store, Map<String, Long> progress) {}
+
+    @Override
+    public long loggedEmission(String store, String name) {
+        return OperatorClock.NONE; // operators are never recreated here
+    }
+
+    @Override
     public boolean afterForward(List<String> ancestors, Record<?, ?> record) {
         return false;
     }

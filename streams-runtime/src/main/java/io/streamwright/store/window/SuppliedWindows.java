@@ -42,6 +42,7 @@ public abstract class SuppliedWindows implements SuppliedEntries {
     private final KeyForm form;
     private final NavigableMap<Bytes, byte[]> beyondRetention = new TreeMap<>();
     private WindowHeader header;
+    private byte @Nullable [] emitted;
 
     private SuppliedWindows(WindowsSpec spec) {
         this.layout = WindowLayout.of(spec, null);
@@ -89,6 +90,9 @@ public abstract class SuppliedWindows implements SuppliedEntries {
     public byte @Nullable [] get(Bytes stored) {
         if (stored.equals(WindowHeader.KEY)) {
             return header.toBytes();
+        }
+        if (stored.equals(Emitted.KEY)) {
+            return emitted;
         }
         long timeMs = layout.timeOf(stored);
         return timeMs < layout.retentionStartMs(header)
@@ -151,7 +155,9 @@ public abstract class SuppliedWindows implements SuppliedEntries {
         });
         update.dropped().ifPresent(range -> range.of(beyondRetention).clear());
         update.changes().forEach((stored, value) -> {
-            if (!stored.equals(WindowHeader.KEY)) {
+            if (stored.equals(Emitted.KEY)) {
+                emitted = value;
+            } else if (!stored.equals(WindowHeader.KEY)) {
                 apply(stored, value);
             }
         });

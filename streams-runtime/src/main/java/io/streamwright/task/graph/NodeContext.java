@@ -12,6 +12,7 @@ import io.streamwright.processor.api.FixedKeyRecord;
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.Record;
 import io.streamwright.processor.api.RecordMetadata;
+import io.streamwright.store.EmissionKeeper;
 import io.streamwright.task.fault.RecordFaults;
 import io.streamwright.topology.CacheAccounting;
 import io.streamwright.topology.DropReason;
@@ -275,6 +276,17 @@ final class NodeContext
     @Override
     public void closed(String store, long closeMs) {
         task.time().close(store, closeMs);
+    }
+
+    @Override
+    public void logEmission(String store, Map<String, Long> progress) {
+        EmissionKeeper keeper = (EmissionKeeper) task.store(store);
+        keeper.log(keeper.emitted().with(timeMs(store), progress));
+    }
+
+    @Override
+    public long loggedEmission(String store, String name) {
+        return ((EmissionKeeper) task.store(store)).emitted().progress().getOrDefault(name, OperatorClock.NONE);
     }
 
     @Override

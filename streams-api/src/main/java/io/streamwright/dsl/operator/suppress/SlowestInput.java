@@ -24,15 +24,34 @@ final class SlowestInput {
      */
     private static final long IDLE_MS = 60_000;
 
-    private final ProcessingContext context;
+    private final OperatorNotes context;
     private final UpstreamWindows upstream;
     private final String buffer;
+    private final String closedName;
     private final Map<String, Progress> progressByStore = new HashMap<>();
 
     SlowestInput(ProcessingContext context, UpstreamWindows upstream, String buffer) {
-        this.context = context;
+        this.context = OperatorNotes.of(context);
         this.upstream = upstream;
         this.buffer = buffer;
+        this.closedName = "closed/" + buffer;
+    }
+
+    /** Continues from the greater of the window ends in the offset metadata and in the aggregations' stores. */
+    void reconcile() {
+        long loggedMs = upstream.aggregations().stream()
+                .mapToLong(input -> context.loggedEmission(input.store(), closedName))
+                .reduce(OperatorNotes.NONE_CLOSED_MS, Math::max);
+        if (loggedMs > context.closedMs(buffer)) {
+            context.closed(buffer, loggedMs);
+        } else if (loggedMs < context.closedMs(buffer)) {
+            upstream.logEmission(context, progress());
+        }
+    }
+
+    /** Returns what must be logged with emitted results, so that {@link #isLate} does not depend on offset metadata. */
+    Map<String, Long> progress() {
+        return Map.of(closedName, context.closedMs(buffer));
     }
 
     /**
@@ -42,7 +61,7 @@ final class SlowestInput {
     long finalEndMs(long maxEndMs) {
         long endMs = Math.min(maxEndMs, upstream.settledEndMs(context, this::isAwaited));
         if (endMs > upstream.settledEndMs(context, any -> true)) {
-            OperatorNotes.of(context).closed(buffer, endMs);
+            context.closed(buffer, endMs);
         }
         return endMs;
     }
@@ -61,7 +80,7 @@ final class SlowestInput {
      * treated that window as final while an upstream aggregation was idle.
      */
     boolean isLate(long windowEndMs) {
-        return windowEndMs <= OperatorNotes.of(context).closedMs(buffer);
+        return windowEndMs <= context.closedMs(buffer);
     }
 
     private record Progress(long endMs, long sinceMs) {}

@@ -16,6 +16,7 @@ import io.streamwright.processor.api.Record;
 import io.streamwright.topology.OperatorClock;
 import io.streamwright.topology.OperatorNotes;
 import io.streamwright.topology.TimeOrderedBuffer;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -75,6 +76,7 @@ public final class SuppressTable<K, V> extends ContextualProcessor<K, Change<V>,
         if (rule.untilWindowCloses
                 && (upstream.hasSeveralPaths() || !upstream.buffers().isEmpty())) {
             slowest = new SlowestInput(context, upstream, rule.store);
+            slowest.reconcile();
         }
         if (opened.records() > 0) {
             logger.info(
@@ -135,8 +137,13 @@ public final class SuppressTable<K, V> extends ContextualProcessor<K, Change<V>,
     }
 
     private void emitUpTo(TimeOrderedBuffer<K, V> waiting, long dueMs) {
+        boolean hasEmitted = false;
         while (waiting.records() > 0 && waiting.firstTimeMs() <= dueMs && (isTooFull(waiting) || clock().mayEmit())) {
             emitFirst(waiting);
+            hasEmitted = true;
+        }
+        if (hasEmitted && rule.untilWindowCloses) {
+            upstream.logEmission(OperatorNotes.of(context()), slowest == null ? Map.of() : slowest.progress());
         }
         while (isTooFull(waiting)) {
             if (!rule.limits.emitsEarly()) {

@@ -10,6 +10,7 @@ import io.streamwright.state.KeyValueIterator;
 import io.streamwright.topology.OperatorClock;
 import io.streamwright.topology.OperatorNotes;
 import io.streamwright.topology.WindowScanOrder;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,12 +20,17 @@ import org.jspecify.annotations.Nullable;
  * <p>Closed windows stay in the store for queries, so progress is committed as the time range being emitted and the
  * number of its rows already done. The rows of that range no longer change, and nothing expires during a pause.
  *
+ * <p>Progress is logged in the store whenever a window was due, which makes it independent of the offsets. It is also in
+ * the offset metadata if there is room, because Kafka Streams and earlier releases read and advance only that copy. The
+ * copy that is further ahead applies.
+ *
  * <p>Confined to the task's thread.
  *
  * @param <K> the keys
  * @param <S> the stored values
  */
 final class FinalResults<K, S> implements AutoCloseable, UnforwardedUpdates.Emission {
+    private static final String CLOSED = "closed";
     private static final String FROM = "from";
     private static final String ROWS_DONE = "rows-done";
 
@@ -62,8 +68,39 @@ final class FinalResults<K, S> implements AutoCloseable, UnforwardedUpdates.Emis
     static <K, S> FinalResults<K, S> open(
             ProcessingContext context, TableRole role, StateStore store, OperatorClock clock, Rows<K, S> rows) {
         FinalResults<K, S> results = new FinalResults<>(OperatorNotes.of(context), store, clock, rows);
+        results.reconcile();
         role.unforwarded().ifPresent(unforwarded -> unforwarded.enterEmission(store, results));
         return results;
+    }
+
+    /** Brings the progress from the offset metadata and the progress in the store to the greater of the two. */
+    private void reconcile() {
+        long loggedClosedMs = context.loggedEmission(store.name(), CLOSED);
+        long loggedRowsDone = context.loggedEmission(store.name(), ROWS_DONE);
+        // As an unsigned number NONE is the greatest, as befits a range that is complete.
+        int order = loggedClosedMs == closedMs()
+                ? Long.compareUnsigned(loggedRowsDone, rowsDone)
+                : Long.compare(loggedClosedMs, closedMs());
+        if (order > 0) {
+            context.closed(store.name(), loggedClosedMs);
+            fromMs = context.loggedEmission(store.name(), FROM);
+            rowsDone = loggedRowsDone;
+            noteRange();
+        } else if (order < 0 && (loggedRowsDone != OperatorClock.NONE || hasWindowsClosedAfter(loggedClosedMs))) {
+            log();
+        }
+    }
+
+    private boolean hasWindowsClosedAfter(long timeMs) {
+        boolean found = false;
+        if (rows.mayClose(timeMs, closedMs())) {
+            try (KeyValueIterator<Windowed<K>, S> range = rows.open(timeMs, closedMs())) {
+                for (; range.hasNext(); range.next()) { // to the end, because the rows track the open windows meanwhile
+                    found |= rows.closes(range, timeMs, closedMs());
+                }
+            }
+        }
+        return found;
     }
 
     /**
@@ -75,14 +112,14 @@ final class FinalResults<K, S> implements AutoCloseable, UnforwardedUpdates.Emis
     void emitUpTo(long closeMs) {
         long closedMs = closedMs();
         if (rowsDone != OperatorClock.NONE) {
-            emitRange(closedMs);
+            emitRange(closedMs, true);
         }
         if (rowsDone == OperatorClock.NONE && closeMs > closedMs) {
             context.closed(store.name(), closeMs);
             if (rows.mayClose(closedMs, closeMs)) {
                 fromMs = closedMs;
                 rowsDone = 0;
-                emitRange(closeMs);
+                emitRange(closeMs, false);
             }
         }
     }
@@ -91,26 +128,40 @@ final class FinalResults<K, S> implements AutoCloseable, UnforwardedUpdates.Emis
         return context.closedMs(store.name());
     }
 
-    private void emitRange(long toMs) {
+    private void emitRange(long toMs, boolean isResumed) {
         KeyValueIterator<Windowed<K>, S> range = remaining(toMs);
+        boolean isAnyDue = isResumed;
         try {
             while (range.hasNext()) {
                 if (!rows.closes(range, fromMs, toMs)) {
                     range.next();
-                } else if (clock.mayEmit()) {
-                    rowsDone++;
-                    rows.emit(range.next());
-                } else {
+                    continue;
+                }
+                isAnyDue = true;
+                if (!clock.mayEmit()) {
                     return;
                 }
+                rowsDone++;
+                rows.emit(range.next());
             }
             close();
             fromMs = OperatorClock.NONE;
             rowsDone = OperatorClock.NONE;
         } finally {
-            clock.setNote(FROM, fromMs);
-            clock.setNote(ROWS_DONE, rowsDone);
+            noteRange();
+            if (isAnyDue) {
+                log();
+            }
         }
+    }
+
+    private void noteRange() {
+        clock.setNote(FROM, fromMs);
+        clock.setNote(ROWS_DONE, rowsDone);
+    }
+
+    private void log() {
+        context.logEmission(store.name(), Map.of(CLOSED, closedMs(), FROM, fromMs, ROWS_DONE, rowsDone));
     }
 
     private KeyValueIterator<Windowed<K>, S> remaining(long toMs) {
