@@ -8,4 +8,10 @@ public interface EmissionKeeper {
 
     /** Replaces the record in the open transaction. */
     void log(Emitted emitted);
+
+    /**
+     * Returns a stream time that the store's operator must have reached, because results were emitted or windows have
+     * expired by it; -1 if neither has happened.
+     */
+    long reachedTimeMs();
 }

@@ -129,6 +129,14 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V>
     }
 
     @Override
+    public long reachedTimeMs() {
+        long firstLiveMs = layout().firstLiveMs(header(binding()));
+        // A sliding window can start a millisecond after the newest record.
+        long expiredAtMs = firstLiveMs == 0 ? -1 : Math.min(streamTimeMs(), firstLiveMs + spec.retentionMs() - 2);
+        return Math.max(emitted().timeMs(), expiredAtMs);
+    }
+
+    @Override
     public boolean scansBefore(Windowed<K> one, Windowed<K> other) {
         return scanned(one).compareTo(scanned(other)) < 0;
     }

@@ -30,7 +30,7 @@ import io.streamwright.task.input.TableWait;
 import io.streamwright.task.input.TaskInputs;
 import io.streamwright.task.rollback.RollbackRegistry;
 import io.streamwright.task.time.EventTime;
-import io.streamwright.task.time.SavedDetail;
+import io.streamwright.task.time.OperatorClocks;
 import io.streamwright.task.time.UpstreamMonitor;
 import io.streamwright.transaction.LogCallFailedException;
 import io.streamwright.transaction.TaskWriter;
@@ -91,7 +91,7 @@ final class RecordPipeline implements TransactionParticipant {
     private final Samples latenessMs = new Samples();
 
     private @Nullable RuntimeException restoreFailure;
-    private SavedDetail savedDetail = SavedDetail.ALL;
+    private boolean hasReportedCompactTimes;
     private long records;
     private long enforcedRecords;
     private long recordsAtSeal;
@@ -462,26 +462,26 @@ final class RecordPipeline implements TransactionParticipant {
         return Maps.transformValues(queues.consumedOffsets(), OffsetAndMetadata::new);
     }
 
-    /** Encodes the task's times in as much detail as fits. Once reduced, the detail stays so until the task is reopened. */
     private String metadata(InputQueue queue) {
-        while (true) {
-            SavedTimes saved = time.save(queue, savedDetail);
-            context.punctuations().save(saved, records == recordsAtSeal && !context.hasWrites());
-            String metadata =
-                    new CommittedTime(queue.partitionTime(), context.time().closings(), saved).encode();
-            if (metadata.length() <= CommittedTime.MAX_LENGTH || savedDetail == SavedDetail.INPUTS_ONLY) {
-                return metadata;
-            }
-            savedDetail = savedDetail == SavedDetail.ALL ? SavedDetail.WITHOUT_OPERATORS : SavedDetail.INPUTS_ONLY;
-            LOG.warn(
-                    "task {} omits {} from its offset metadata, which would exceed {} bytes; move some of its branches to"
-                            + " another sub-topology, see Limits in docs/time.md",
-                    context.environment().taskId(),
-                    savedDetail == SavedDetail.INPUTS_ONLY
-                            ? "the watermarks of its outputs"
-                            : "the times of its operators",
-                    CommittedTime.MAX_LENGTH);
+        var dueTimes = new SavedTimes();
+        context.punctuations().save(dueTimes, records == recordsAtSeal && !context.hasWrites());
+        Map<String, Long> closings = context.time().closings();
+        SavedTimes saved = time.save(queue);
+        saved.merge(dueTimes);
+        String metadata = new CommittedTime(queue.partitionTime(), closings, saved).encode();
+        if (metadata.length() <= CommittedTime.MAX_LENGTH) {
+            return metadata;
         }
+        if (!hasReportedCompactTimes) {
+            hasReportedCompactTimes = true;
+            LOG.warn(
+                    "task {} commits its times in a compact form, because they take {} characters; read \"Offset metadata\""
+                            + " in docs/state.md before Kafka Streams or an earlier release runs it",
+                    context.environment().taskId(),
+                    metadata.length());
+        }
+        return CommittedTime.compact(queue.partitionTime(), closings, time.saveCompact(queue), time.table(), dueTimes)
+                .encode();
     }
 
     @Override
@@ -548,11 +548,15 @@ final class RecordPipeline implements TransactionParticipant {
             CommittedTime metadata = position == null ? CommittedTime.NONE : CommittedTime.decode(position.metadata());
             inputs.seek(queue, offset, metadata.partitionTime());
             offsets.put(queue.partition(), offset);
+            time.table().unpack(metadata.saved());
             saved.merge(metadata.saved());
             metadata.closings().forEach(context.time()::close);
             commitsStart |= position == null && inputs.startOffsets().isMoving(queue.partition());
         }
         context.transactionBeginsAt(offsets);
+        if (!committed.isEmpty() && committed.values().stream().allMatch(offset -> offset.metadata().isEmpty())) {
+            OperatorClocks.markTimesOmitted(saved); // a tool has set the offsets
+        }
         time.rewind(saved);
         context.punctuations().restore(saved, graph::init);
         hasInitWrites = context.hasWrites();

@@ -2,6 +2,7 @@ package io.streamwright.log.kafka;
 
 import java.util.Map;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.OffsetMetadataTooLarge;
 
@@ -27,5 +28,24 @@ record OffsetLimits(BrokerSettings broker) {
                 }
             }
         });
+    }
+
+    /**
+     * Gives its type back to a broker's rejection of the metadata, of which the producer keeps only the text. That
+     * happens if the broker's limit is below the default. Returns other failures as they are.
+     */
+    static RuntimeException explain(RuntimeException failure, Map<TopicPartition, OffsetAndMetadata> offsets) {
+        if (failure.getClass() != KafkaException.class
+                || !String.valueOf(failure.getMessage()).contains("metadata field of the offset request was too large")) {
+            return failure;
+        }
+        int longest = offsets.values().stream()
+                .mapToInt(offset -> offset.metadata().length())
+                .max()
+                .orElse(0);
+        var typed = new OffsetMetadataTooLarge("the broker rejected offset metadata of " + longest
+                + " characters; raise its " + BrokerSettings.MAX_OFFSET_METADATA + ", to at least 1024 for an application");
+        typed.initCause(failure);
+        return typed;
     }
 }

@@ -27,8 +27,14 @@ public record CommittedTime(long partitionTime, Map<String, Long> closings, Save
     private static final byte VERSION = 2;
     private static final int CLOSING_BYTES = Integer.BYTES + Long.BYTES;
 
-    /** The longest metadata that a broker accepts by default ({@code offset.metadata.max.bytes}). */
-    public static final int MAX_LENGTH = 4_096;
+    /** The longest metadata, which suits brokers with an {@code offset.metadata.max.bytes} of 1024 or more. */
+    public static final int MAX_LENGTH = 996;
+
+    /** The room for closings and saved times. */
+    private static final int ROOM_BYTES = MAX_LENGTH / 4 * 3 - 1 - Long.BYTES - Integer.BYTES;
+
+    /** The room that closings and due times leave to the table. */
+    private static final int MIN_TABLE_BYTES = 160;
 
     /** No time is known. */
     public static final long UNKNOWN = -1;
@@ -44,12 +50,32 @@ public record CommittedTime(long partitionTime, Map<String, Long> closings, Save
         this(partitionTime, closings, new SavedTimes());
     }
 
+    /**
+     * Returns a form that fits {@link #MAX_LENGTH}. It keeps the closings if all of them fit, then as many due times as
+     * fit, and packs the entries of the table into the rest. Earlier releases do not read those.
+     *
+     * @param saved must have an entry that is not in the table; it becomes part of the result
+     * @param dueTimes those of punctuations
+     */
+    public static CommittedTime compact(
+            long partitionTime, Map<String, Long> closings, SavedTimes saved, TimeTable table, SavedTimes dueTimes) {
+        SavedTimes cells = table.extract(saved);
+        int optionalBytes = ROOM_BYTES - saved.sizeBytes() - MIN_TABLE_BYTES;
+        Map<String, Long> kept = sizeBytes(closings) <= optionalBytes ? closings : Map.of();
+        saved.addFitting(dueTimes, optionalBytes - sizeBytes(kept));
+        saved.setPacked(table.pack(cells, ROOM_BYTES - sizeBytes(kept) - saved.sizeBytes()));
+        return new CommittedTime(partitionTime, kept, saved);
+    }
+
+    private static int sizeBytes(Map<String, Long> closings) {
+        return closings.keySet().stream()
+                .mapToInt(store -> CLOSING_BYTES + store.getBytes(StandardCharsets.UTF_8).length)
+                .sum();
+    }
+
     /** Encodes this as offset metadata. */
     public String encode() {
-        int size = saved.sizeBytes()
-                + closings.keySet().stream()
-                        .mapToInt(store -> CLOSING_BYTES + store.getBytes(StandardCharsets.UTF_8).length)
-                        .sum();
+        int size = saved.sizeBytes() + sizeBytes(closings);
         ByteBuffer bytes = ByteBuffer.allocate(1 + Long.BYTES + (size == 0 ? 0 : Integer.BYTES + size));
         bytes.put(VERSION).putLong(partitionTime);
         if (size > 0) {

@@ -2,8 +2,11 @@ package io.streamwright.task.input;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.collect.Iterables;
 import com.google.common.hash.Hashing;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Named numbers that a task saves in the metadata of its committed offsets: event-time progress on repartition topics,
  * each operator's event time and the due times of punctuations.
  *
- * <p>A broker limits offset metadata to 4 kB, so each value is stored with a 64-bit fingerprint instead of its name.
+ * <p>A broker limits offset metadata, so each value is stored with a 64-bit fingerprint instead of its name.
  * The names are therefore part of the stored format.
  *
  * <p>Confined to the task's thread.
@@ -29,6 +32,9 @@ public final class SavedTimes {
      */
     private final Map<Long, Long> values = new TreeMap<>();
 
+    /** The entries that a {@link TimeTable} has packed; they are not in {@code values} until it unpacks them. */
+    private byte[] packed = {};
+
     public long get(String name) {
         return get(name, NONE);
     }
@@ -41,13 +47,44 @@ public final class SavedTimes {
         values.put(fingerprint(name), value);
     }
 
-    public void remove(String name) {
-        values.remove(fingerprint(name));
+    @Nullable
+    Long find(String name) {
+        return values.get(fingerprint(name));
+    }
+
+    /** Removes an entry, and returns its value; null if there was none. */
+    @Nullable
+    Long remove(String name) {
+        return values.remove(fingerprint(name));
+    }
+
+    byte[] packed() {
+        return packed;
+    }
+
+    void setPacked(byte[] table) {
+        packed = table;
+    }
+
+    /** Adds as many of the other entries as fit into {@code maxBytes}. */
+    void addFitting(SavedTimes other, int maxBytes) {
+        Iterables.limit(other.values.entrySet(), Math.max(0, maxBytes / ENTRY_BYTES))
+                .forEach(entry -> values.put(entry.getKey(), entry.getValue()));
     }
 
     /** Adds other entries. Of two with the same name, the greater value stays. */
     public void merge(SavedTimes other) {
         other.values.forEach((name, value) -> values.merge(name, value, Math::max));
+    }
+
+    /** Returns the merged entries, which must not be changed. */
+    public static SavedTimes union(List<SavedTimes> all) {
+        if (all.size() == 1) {
+            return all.get(0);
+        }
+        var merged = new SavedTimes();
+        all.forEach(merged::merge);
+        return merged;
     }
 
     private static long fingerprint(String name) {
@@ -56,13 +93,14 @@ public final class SavedTimes {
 
     /** Returns the serialized size of the entries, including their count prefix; 0 if there are none. */
     int sizeBytes() {
-        return values.isEmpty() ? 0 : Integer.BYTES + values.size() * ENTRY_BYTES;
+        return values.isEmpty() ? 0 : Integer.BYTES + values.size() * ENTRY_BYTES + packed.length;
     }
 
     void writeTo(ByteBuffer bytes) {
         if (!values.isEmpty()) {
             bytes.putInt(values.size());
             values.forEach((name, value) -> bytes.putLong(name).putLong(value));
+            bytes.put(packed);
         }
     }
 
@@ -71,12 +109,14 @@ public final class SavedTimes {
         for (int left = bytes.hasRemaining() ? bytes.getInt() : 0; left > 0; left--) {
             saved.values.put(bytes.getLong(), bytes.getLong());
         }
+        saved.packed = new byte[bytes.remaining()];
+        bytes.get(saved.packed);
         return saved;
     }
 
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof SavedTimes saved && values.equals(saved.values);
+        return other instanceof SavedTimes saved && values.equals(saved.values) && Arrays.equals(packed, saved.packed);
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.streamwright.task.input.InputQueue;
 import io.streamwright.task.input.SavedTimes;
 import io.streamwright.task.input.TableGate;
 import io.streamwright.task.input.TaskTime;
+import io.streamwright.task.input.TimeTable;
 import io.streamwright.topology.SubTopology;
 import java.util.Collection;
 import java.util.Comparator;
@@ -364,17 +365,33 @@ public final class EventTime implements TableGate.Upstream {
     }
 
     /** Returns the times to save in the offset metadata of the partition that {@code queue} buffers. */
-    public SavedTimes save(InputQueue queue, SavedDetail detail) {
+    public SavedTimes save(InputQueue queue) {
+        SavedTimes saved = saveProgress(queue, inputs.watermarkMs());
+        clocks.saveTimes(saved);
+        return saved;
+    }
+
+    /** Like {@link #save}, but the only entries whose number depends on the topology are those of the {@link #table}. */
+    public SavedTimes saveCompact(InputQueue queue) {
+        SavedTimes saved = saveProgress(queue, OptionalLong.empty());
+        OperatorClocks.markTimesOmitted(saved);
+        OutputProgress.saveLatest(outputs.values(), saved);
+        return saved;
+    }
+
+    public TimeTable table() {
+        return flow.table();
+    }
+
+    private SavedTimes saveProgress(InputQueue queue, OptionalLong inputMs) {
         SavedTimes saved = new SavedTimes();
         inputs.of(queue).save(saved);
-        clocks.save(saved, detail == SavedDetail.ALL);
-        if (detail == SavedDetail.ALL && (needs().passes || !outputs.isEmpty())) {
+        clocks.save(saved);
+        if (needs().passes || !outputs.isEmpty()) {
             clocks.saveShifts(saved);
         }
-        if (detail != SavedDetail.INPUTS_ONLY) {
-            OptionalLong inputMs = inputs.watermarkMs();
-            outputs.values().forEach(output -> output.save(saved, inputMs));
-        }
+        OutputProgress.renumber(outputs.values());
+        outputs.values().forEach(output -> output.save(saved, inputMs));
         if (confirming().anyMatch(inputs.of(queue)::equals)) {
             saved.put(idleKey(queue), confirmedIdleAt.getOrDefault(queue, SavedTimes.NONE));
         }

@@ -93,9 +93,11 @@ public final class NodeTime {
     /**
      * Returns the named clock for this node's operator, creating it on first use. Backs {@link
      * io.streamwright.topology.OperatorNotes#clock}.
+     *
+     * @param loggedMs a time that the clock has reached according to its store, in case the offsets do not have it
      */
-    public OperatorClock open(String clockName, long observedMs, LongUnaryOperator earliestResult, Runnable listener) {
-        SharedClock opened = task.clock(clockName, observedMs, earliestResult);
+    public OperatorClock open(String clockName, long observedMs, long loggedMs, LongUnaryOperator earliestResult, Runnable listener) {
+        SharedClock opened = task.clock(clockName, observedMs, loggedMs, earliestResult);
         opened.addUser(this, listener);
         clock = opened;
         return opened;

@@ -78,7 +78,7 @@ final class OffsetReader {
         topics.lastCommittedOffsets(group, partitions)
                 .forEach((partition, committed) -> positions.put(
                         partition,
-                        new Reading.Position(committed.offset(), CommittedTime.decode(committed.metadata()))));
+                        new Reading.Position(committed.offset(), layout.decode(committed.metadata()))));
         Map<TopicPartition, Long> starts = startOffsets(Set.copyOf(Sets.difference(partitions, positions.keySet())), newFailures);
         starts.forEach(
                 (partition, offset) -> positions.put(partition, new Reading.Position(offset, CommittedTime.NONE)));

@@ -91,9 +91,14 @@ public final class OperatorClocks {
         return found == null ? OperatorClock.NONE : found.timeMs();
     }
 
-    SharedClock clock(String name, long observedMs, LongUnaryOperator earliestResult) {
+    SharedClock clock(String name, long observedMs, long loggedMs, LongUnaryOperator earliestResult) {
         linked = false;
-        long unsavedMs = areTimesOmitted() ? OperatorClock.NONE : observedMs;
+        if (areTimesOmitted() && !clocks.containsKey(name)) {
+            // The clock starts behind. It must catch up, and finish any emission, before the task takes a record.
+            paused = true;
+            resuming = true;
+        }
+        long unsavedMs = areTimesOmitted() ? loggedMs : observedMs;
         return clocks.computeIfAbsent(
                 name, any -> new SharedClock(this, name, observedMs, unsavedMs, earliestResult, committed));
     }
@@ -229,14 +234,20 @@ public final class OperatorClocks {
                 .map(first -> new TimeStatus.Pending(labels.apply(first.operator()), first.timeMs(), first.dueMs()));
     }
 
-    void save(SavedTimes saved, boolean withTimes) {
+    void save(SavedTimes saved) {
         if (paused) {
             saved.put(PAUSED, 1);
         }
-        if (!withTimes) {
-            saved.put(TIMES_OMITTED, 1);
-        }
-        clocks.values().forEach(clock -> clock.save(saved, withTimes));
+        clocks.values().forEach(clock -> clock.save(saved));
+    }
+
+    void saveTimes(SavedTimes saved) {
+        clocks.values().forEach(clock -> clock.saveTime(saved));
+    }
+
+    /** Notes that {@code saved} says nothing about the clocks, which then start from what their stores have logged. */
+    public static void markTimesOmitted(SavedTimes saved) {
+        saved.put(TIMES_OMITTED, 1);
     }
 
     void saveShifts(SavedTimes saved) {
@@ -246,8 +257,7 @@ public final class OperatorClocks {
     /** Discards the clocks after a rollback. The recreated operators continue from the times in {@code saved}. */
     void rewind(SavedTimes saved) {
         committed = saved;
-        // Clocks without a saved time start from nothing, and must catch up before a late record can reopen a window.
-        paused = isPaused(saved) || areTimesOmitted();
+        paused = isPaused(saved);
         resuming = paused;
         clocks.clear();
         nodes.values().forEach(node -> node.rewind(saved));

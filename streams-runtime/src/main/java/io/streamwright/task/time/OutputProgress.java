@@ -3,6 +3,10 @@ package io.streamwright.task.time;
 import static io.streamwright.task.time.Watermark.UNKNOWN;
 
 import io.streamwright.task.input.SavedTimes;
+import io.streamwright.task.input.TimeTable;
+import io.streamwright.task.input.TimeTable.Rounding;
+import java.util.Collection;
+import java.util.List;
 import java.util.OptionalLong;
 
 /**
@@ -12,21 +16,70 @@ import java.util.OptionalLong;
  * <p>Confined to the thread that creates it.
  */
 public final class OutputProgress {
+    private static final String LATEST = "output/records";
+
     private final String key;
 
+    /** A number that grows with each record; after {@link #renumber}, beyond those of the task's other outputs. */
     private long records;
+
+    private boolean hasNewRecords;
     private long newestMs = UNKNOWN;
     private long timeMs = UNKNOWN;
     private long limitMs = UNKNOWN;
     private long delayMs;
 
     OutputProgress(String topic) {
-        this.key = "output/" + topic + "/";
+        this.key = key(topic);
+    }
+
+    private static String key(String topic) {
+        return "output/" + topic + "/";
+    }
+
+    /** Returns the names that are saved for the topics. A lower time, a longer delay and a later record only delay readers. */
+    static List<TimeTable.Column> columns(Collection<String> topics) {
+        return List.of(
+                column(topics, "records", Rounding.UP),
+                column(topics, "max", Rounding.DOWN),
+                column(topics, "watermark", Rounding.DOWN),
+                column(topics, "limit", Rounding.DOWN),
+                column(topics, "held", Rounding.UP));
+    }
+
+    private static TimeTable.Column column(Collection<String> topics, String name, Rounding rounding) {
+        return new TimeTable.Column(topics.stream().sorted().map(topic -> key(topic) + name).toList(), rounding);
+    }
+
+    /**
+     * Gives the outputs with new records a number above all earlier ones. Readers can then tell from a rounded number that
+     * an output has had none, by comparing it with the highest number of an earlier commit.
+     */
+    static void renumber(Collection<OutputProgress> outputs) {
+        long next = highestNumber(outputs) + 1;
+        for (OutputProgress output : outputs) {
+            output.records = output.hasNewRecords ? next : output.records;
+            output.hasNewRecords = false;
+        }
+    }
+
+    private static long highestNumber(Collection<OutputProgress> outputs) {
+        return outputs.stream().mapToLong(OutputProgress::records).reduce(0, Math::max);
+    }
+
+    static void saveLatest(Collection<OutputProgress> outputs, SavedTimes saved) {
+        saved.put(LATEST, highestNumber(outputs));
+    }
+
+    /** Returns the highest number of the task's outputs if they were packed; otherwise {@link SavedTimes#NONE}. */
+    static long latest(SavedTimes saved) {
+        return saved.get(LATEST);
     }
 
     /** Notes a record for the topic. */
     public void written(long timestamp) {
         records++;
+        hasNewRecords = true;
         newestMs = Math.max(newestMs, timestamp);
     }
 
@@ -94,6 +147,7 @@ public final class OutputProgress {
      */
     boolean load(SavedTimes saved, long partitionTimeMs) {
         records = saved.get(key + "records", 0);
+        hasNewRecords = false;
         newestMs = saved.get(key + "max");
         timeMs = saved.get(key + "watermark");
         delayMs = saved.get(key + "held", 0);

@@ -185,13 +185,16 @@ final class SharedClock implements OperatorClock {
         notes.put(name, value);
     }
 
-    /** Saves the notes, and the time unless it equals the newest timestamp, which the operator's store has. */
-    void save(SavedTimes saved, boolean withTimes) {
-        if (withTimes && timeMs != observedMs) {
+    /** Saves the time unless it equals the newest timestamp, which the operator's store has. */
+    void saveTime(SavedTimes saved) {
+        if (timeMs != observedMs) {
             saved.put(key, timeMs);
         }
-        if (withTimes
-                && task.sharesNewest()
+    }
+
+    /** Saves the notes, and the newest timestamp if other tasks need it. */
+    void save(SavedTimes saved) {
+        if (task.sharesNewest()
                 && observedMs != NONE
                 && users.stream().anyMatch(NodeTime::needsSharedNewest)) {
             saved.put(NodeTime.newestKey(lastUser().name()), observedMs);

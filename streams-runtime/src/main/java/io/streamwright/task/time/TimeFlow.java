@@ -5,6 +5,7 @@ import com.google.common.collect.SetMultimap;
 import io.streamwright.state.KeyValueStoreSpec;
 import io.streamwright.state.SpecifiedStoreBuilder;
 import io.streamwright.state.StoreLocation;
+import io.streamwright.task.input.TimeTable;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.ProcessorNode;
 import io.streamwright.topology.SinkNode;
@@ -12,10 +13,12 @@ import io.streamwright.topology.SourceNode;
 import io.streamwright.topology.StoreNode;
 import io.streamwright.topology.SubTopology;
 import io.streamwright.topology.TopologyNode;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /** Describes how the nodes, stores and repartition topics of a sub-topology depend on event time. Immutable. */
@@ -27,6 +30,7 @@ final class TimeFlow {
     private final Set<String> userProcessors = new HashSet<>();
     private final boolean buffersInMemory;
     private final boolean waitsForTables;
+    private final TimeTable table;
 
     TimeFlow(SubTopology subTopology, Blueprint topology, String applicationId) {
         for (TopologyNode node : subTopology.nodes()) {
@@ -56,6 +60,19 @@ final class TimeFlow {
         }
         this.buffersInMemory = timedStores.stream().anyMatch(TimeFlow::isInMemory);
         this.waitsForTables = subTopology.tableJoins().waitsForUpstream();
+        List<TimeTable.Column> columns = new ArrayList<>(OutputProgress.columns(sinksByTopic.keySet()));
+        columns.add(lowerBounds(storeUsers.keySet(), NodeTime::newestKey));
+        columns.add(lowerBounds(userProcessors, NodeTime::shiftKey));
+        this.table = new TimeTable(columns);
+    }
+
+    private static TimeTable.Column lowerBounds(Set<String> nodes, UnaryOperator<String> key) {
+        return new TimeTable.Column(nodes.stream().sorted().map(key).toList(), TimeTable.Rounding.DOWN);
+    }
+
+    /** Returns the names of the times that a task saves for each of its nodes and outputs. */
+    TimeTable table() {
+        return table;
     }
 
     private static boolean followsTime(StoreNode store) {

@@ -5,6 +5,7 @@ import static io.streamwright.task.time.Watermark.UNKNOWN;
 
 import com.google.common.math.LongMath;
 import io.streamwright.task.input.SavedTimes;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -181,7 +182,7 @@ record TopicProgress(
                 Map<String, TopicProgress> upstream) {
             Committed current = Committed.of(spec, now);
             Committed before = Committed.of(spec, earlier);
-            boolean isSilent = current.records == before.records
+            boolean isSilent = current.hasWrittenNothingSince(before)
                     && !current.paused
                     && spec.inputs().stream()
                             .allMatch(input -> now.endOffsets().containsKey(input) && now.hasConsumed(input, earlier));
@@ -218,33 +219,43 @@ record TopicProgress(
      * time stands in for it.
      *
      * @param records a number that changes whenever it may have written
+     * @param latest see {@link OutputProgress#latest}
      * @param knownMs the highest time that it is known to have written or emitted up to
      */
     private record Committed(
-            long records, long timeMs, long newestMs, long knownMs, long limitMs, long delayMs, boolean paused) {
+            long records, long latest, long timeMs, long newestMs, long knownMs, long limitMs, long delayMs, boolean paused) {
 
         static Committed of(WatermarkLayout.Writer writer, Reading reading) {
-            var saved = new SavedTimes();
+            List<SavedTimes> all = new ArrayList<>();
             long partitionTimeMs = UNKNOWN;
             long offsetSum = 0;
             for (TopicPartition input : writer.inputs()) {
                 Reading.Position position = reading.position(input);
-                saved.merge(position.time().saved());
+                all.add(position.time().saved());
                 partitionTimeMs = Math.max(partitionTimeMs, position.time().partitionTime());
                 offsetSum += position.offset();
             }
             var output = new OutputProgress(writer.topic());
+            SavedTimes saved = SavedTimes.union(all);
+            long latest = OutputProgress.latest(saved);
             if (!output.load(saved, partitionTimeMs) && partitionTimeMs != UNKNOWN) {
-                return new Committed(offsetSum, partitionTimeMs, partitionTimeMs, UNKNOWN, partitionTimeMs, 0, false);
+                // Progress that another version of the topology has packed is unknown, but may be behind its input.
+                long timeMs = latest == SavedTimes.NONE ? partitionTimeMs : UNKNOWN;
+                return new Committed(offsetSum, SavedTimes.NONE, timeMs, timeMs, UNKNOWN, timeMs, 0, false);
             }
             return new Committed(
                     output.records(),
+                    latest,
                     output.timeMs(),
                     output.newestMs(),
                     Math.max(output.timeMs(), output.newestMs()),
                     output.limitMs(),
                     output.delayMs(),
                     OperatorClocks.isPaused(saved));
+        }
+
+        boolean hasWrittenNothingSince(Committed before) {
+            return records == before.records || (records <= before.latest && before.latest <= latest);
         }
 
         /**

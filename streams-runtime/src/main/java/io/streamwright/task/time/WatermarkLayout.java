@@ -7,6 +7,7 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.SetMultimap;
 import io.streamwright.assign.TaskSpec;
 import io.streamwright.processor.TaskId;
+import io.streamwright.task.input.CommittedTime;
 import io.streamwright.topology.Blueprint;
 import java.util.Collections;
 import java.util.HashMap;
@@ -116,6 +117,13 @@ final class WatermarkLayout {
 
     TimeSettings settings() {
         return settings;
+    }
+
+    /** Decodes the offset metadata of any task. */
+    CommittedTime decode(String metadata) {
+        CommittedTime time = CommittedTime.decode(metadata);
+        flows.values().forEach(flow -> flow.table().unpack(time.saved()));
+        return time;
     }
 
     TimeFlow flow(TaskId task) {
