@@ -554,7 +554,9 @@ final class RecordPipeline implements TransactionParticipant {
             commitsStart |= position == null && inputs.startOffsets().isMoving(queue.partition());
         }
         context.transactionBeginsAt(offsets);
-        if (!committed.isEmpty() && committed.values().stream().allMatch(offset -> offset.metadata().isEmpty())) {
+        if (!committed.isEmpty()
+                && committed.values().stream()
+                        .allMatch(offset -> offset.metadata().isEmpty())) {
             OperatorClocks.markTimesOmitted(saved); // a tool has set the offsets
         }
         time.rewind(saved);

@@ -140,8 +140,10 @@ final class EmittedResultsTest {
     void suppressedWindowClosedWhileAJoinedInputWasIdle_staysClosedWithoutMetadata() {
         var builder = new StreamsBuilder();
         emit(counts(builder.stream("in"), "counts")
-                .outerJoin(counts(builder.stream("other"), "others"), (left, right) -> right == null ? left : -1L,
-Materialized.with(null, Serdes.Long()))
+                .outerJoin(
+                        counts(builder.stream("other"), "others"),
+                        (left, right) -> right == null ? left : -1L,
+                        Materialized.with(null, Serdes.Long()))
                 .suppress(untilWindowCloses()));
         write("in", "a", 1);
         write("in", "b", 11);

@@ -87,8 +87,7 @@ class OffsetMetadataLimitTest {
             orders.write(0, 10);
 
             try (StreamsApp app = orders.start(true)) {
-                assertThat(AppHarness.awaitFailure(app))
-                        .hasStackTraceContaining("raise its offset.metadata.max.bytes");
+                assertThat(AppHarness.awaitFailure(app)).hasStackTraceContaining("raise its offset.metadata.max.bytes");
             }
         }
     }

@@ -65,10 +65,14 @@ final class EmittedTest {
             return switch (this) {
                 case WINDOWS, WINDOWS_BY_TIME ->
                     Stores.windowStoreBuilder(
-                            Stores.persistentWindowStore(STORE, RETENTION, SIZE, false), Serdes.String(), Serdes.String());
+                            Stores.persistentWindowStore(STORE, RETENTION, SIZE, false),
+                            Serdes.String(),
+                            Serdes.String());
                 case WINDOWS_IN_MEMORY ->
                     Stores.windowStoreBuilder(
-                            Stores.inMemoryWindowStore(STORE, RETENTION, SIZE, false), Serdes.String(), Serdes.String());
+                            Stores.inMemoryWindowStore(STORE, RETENTION, SIZE, false),
+                            Serdes.String(),
+                            Serdes.String());
                 case SESSIONS, SESSIONS_BY_TIME ->
                     Stores.sessionStoreBuilder(
                             Stores.persistentSessionStore(STORE, RETENTION), Serdes.String(), Serdes.String());
@@ -80,7 +84,8 @@ final class EmittedTest {
 
         org.apache.kafka.streams.state.StoreSupplier<?> ofKafkaStreams() {
             return switch (this) {
-                case WINDOWS -> org.apache.kafka.streams.state.Stores.persistentWindowStore(STORE, RETENTION, SIZE, false);
+                case WINDOWS ->
+                    org.apache.kafka.streams.state.Stores.persistentWindowStore(STORE, RETENTION, SIZE, false);
                 case WINDOWS_IN_MEMORY ->
                     org.apache.kafka.streams.state.Stores.inMemoryWindowStore(STORE, RETENTION, SIZE, false);
                 case WINDOWS_BY_TIME ->
@@ -133,8 +138,10 @@ final class EmittedTest {
     @EnumSource
     void kafkaStreams_restoresOnlyTheWindows(Kind kind) throws IOException {
         for (long timeMs : new long[] {5, RECENT_MS}) {
-            org.apache.kafka.streams.processor.StateStore store = kind.ofKafkaStreams().get();
-            RecordBatchingStateRestoreCallback callback = init(store, Files.createDirectory(directory.resolve("kafka-" + timeMs)));
+            org.apache.kafka.streams.processor.StateStore store =
+                    kind.ofKafkaStreams().get();
+            RecordBatchingStateRestoreCallback callback =
+                    init(store, Files.createDirectory(directory.resolve("kafka-" + timeMs)));
             try {
                 // one by one and in reverse, as if the window was written again and the topic compacted
                 for (LogRecord record : Lists.reverse(changelog(kind, timeMs))) {
@@ -172,8 +179,17 @@ final class EmittedTest {
 
     private static ConsumerRecord<byte[], byte[]> consumed(LogRecord record) {
         return new ConsumerRecord<>(
-                "changelog", 0, record.offset(), record.timestamp(), TimestampType.CREATE_TIME, 0, 0,
-                record.key(), record.value(), new RecordHeaders(record.headers()), Optional.empty());
+                "changelog",
+                0,
+                record.offset(),
+                record.timestamp(),
+                TimestampType.CREATE_TIME,
+                0,
+                0,
+                record.key(),
+                record.value(),
+                new RecordHeaders(record.headers()),
+                Optional.empty());
     }
 
     /** Returns the changelog of one window and one emission. */

@@ -311,7 +311,8 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
             GroupMembership membership,
             ConsumerGroupMetadata member,
             RuntimeException thrown) {
-        RuntimeException failure = OffsetLimits.explain(KafkaFailures.ofRecords("offsets of group " + member.groupId(), thrown), offsets);
+        RuntimeException failure =
+                OffsetLimits.explain(KafkaFailures.ofRecords("offsets of group " + member.groupId(), thrown), offsets);
         if (failure instanceof CommitFailedException refused) {
             return KafkaMembership.refusal(membership, member, refused);
         }

@@ -36,15 +36,17 @@ record OffsetLimits(BrokerSettings broker) {
      */
     static RuntimeException explain(RuntimeException failure, Map<TopicPartition, OffsetAndMetadata> offsets) {
         if (failure.getClass() != KafkaException.class
-                || !String.valueOf(failure.getMessage()).contains("metadata field of the offset request was too large")) {
+                || !String.valueOf(failure.getMessage())
+                        .contains("metadata field of the offset request was too large")) {
             return failure;
         }
         int longest = offsets.values().stream()
                 .mapToInt(offset -> offset.metadata().length())
                 .max()
                 .orElse(0);
-        var typed = new OffsetMetadataTooLarge("the broker rejected offset metadata of " + longest
-                + " characters; raise its " + BrokerSettings.MAX_OFFSET_METADATA + ", to at least 1024 for an application");
+        var typed = new OffsetMetadataTooLarge(
+                "the broker rejected offset metadata of " + longest + " characters; raise its "
+                        + BrokerSettings.MAX_OFFSET_METADATA + ", to at least 1024 for an application");
         typed.initCause(failure);
         return typed;
     }

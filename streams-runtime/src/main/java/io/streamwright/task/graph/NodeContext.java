@@ -260,7 +260,8 @@ final class NodeContext
 
     @Override
     public OperatorClock clock(String name, long observedMs, LongUnaryOperator earliestResult, Runnable listener) {
-        long loggedMs = task.store(name) instanceof EmissionKeeper windows ? windows.reachedTimeMs() : OperatorClock.NONE;
+        long loggedMs =
+                task.store(name) instanceof EmissionKeeper windows ? windows.reachedTimeMs() : OperatorClock.NONE;
         return node.time().open(name, observedMs, loggedMs, earliestResult, listener);
     }
 

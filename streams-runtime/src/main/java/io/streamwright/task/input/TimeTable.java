@@ -75,8 +75,11 @@ public final class TimeTable {
 
     /** Returns the entries as precisely as {@code maxBytes} allow. With one level per column, that may be exceeded. */
     byte[] pack(SavedTimes cells, int maxBytes) {
-        List<Cells> all = columns.stream().map(column -> new Cells(column, cells)).toList();
-        int levels = Math.min(MAX_LEVELS, all.stream().mapToInt(column -> column.distinct.length).reduce(1, Math::max));
+        List<Cells> all =
+                columns.stream().map(column -> new Cells(column, cells)).toList();
+        int levels = Math.min(
+                MAX_LEVELS,
+                all.stream().mapToInt(column -> column.distinct.length).reduce(1, Math::max));
         byte[] packed = encode(all, levels);
         while (packed.length > maxBytes && levels > 1) {
             levels = levels * 3 / 4;
@@ -106,7 +109,8 @@ public final class TimeTable {
         if (packed.length < Long.BYTES || Longs.fromByteArray(packed) != fingerprint) {
             return;
         }
-        try (var in = new InflaterInputStream(new ByteArrayInputStream(packed, Long.BYTES, packed.length - Long.BYTES))) {
+        try (var in =
+                new InflaterInputStream(new ByteArrayInputStream(packed, Long.BYTES, packed.length - Long.BYTES))) {
             ByteBuffer plain = ByteBuffer.wrap(in.readAllBytes());
             columns.forEach(column -> read(plain, column, saved));
         } catch (IOException e) {
@@ -169,8 +173,9 @@ public final class TimeTable {
             this.distinct = sorted;
             this.byGap = IntStream.range(0, sorted.length)
                     .boxed()
-                    .sorted(Comparator.comparingDouble(index ->
-                            index == 0 ? Double.NEGATIVE_INFINITY : (double) sorted[index - 1] - (double) sorted[index]))
+                    .sorted(Comparator.comparingDouble(index -> index == 0
+                            ? Double.NEGATIVE_INFINITY
+                            : (double) sorted[index - 1] - (double) sorted[index]))
                     .mapToInt(Integer::intValue)
                     .toArray();
         }

@@ -130,7 +130,8 @@ public final class EventTime implements TableGate.Upstream {
         inputs = new InputTimes(task, queues, sources, layout, saved);
         clocks.follow(flow, inputs.watermarkedSources(), layout.settings());
         streamTimeLimitMs = inputs.watermarkMs().isPresent() ? Watermark.UNKNOWN : Long.MAX_VALUE;
-        hasOneWriter = watermarked().allMatch(queue -> layout.writers(queue.partition().topic()).size() == 1);
+        hasOneWriter = watermarked()
+                .allMatch(queue -> layout.writers(queue.partition().topic()).size() == 1);
         sample = UpstreamSample.NONE;
         needs = null;
         canAdvance = false;
@@ -198,9 +199,8 @@ public final class EventTime implements TableGate.Upstream {
         inputs.feed(clocks);
         clocks.readSources();
         boolean hasNews = hasNewsForReaders();
-        canAdvance = hasNews
-                || (needs().passes && clocks.canAdvance())
-                || inputs.streamTimeMs() > taskTime.streamTime();
+        canAdvance =
+                hasNews || (needs().passes && clocks.canAdvance()) || inputs.streamTimeMs() > taskTime.streamTime();
         isAdvanceAwaited = hasNews || isUrgent || clocks.wouldReleaseResults() || inputs.areSettled(needs().awaited);
     }
 
@@ -280,11 +280,14 @@ public final class EventTime implements TableGate.Upstream {
         return hasOneWriter
                 || (newestMs <= taskTime.streamTime()
                         && !sample.topics().isEmpty()
-                        && watermarked().allMatch(queue -> queue.size() == 0 && progress(queue).writersWithUnreadInput() <= 1));
+                        && watermarked()
+                                .allMatch(queue ->
+                                        queue.size() == 0 && progress(queue).writersWithUnreadInput() <= 1));
     }
 
     private Stream<InputQueue> watermarked() {
-        return queues.stream().filter(queue -> layout.hasWatermark(queue.partition().topic()));
+        return queues.stream()
+                .filter(queue -> layout.hasWatermark(queue.partition().topic()));
     }
 
     private TopicProgress progress(InputQueue queue) {
@@ -425,7 +428,10 @@ public final class EventTime implements TableGate.Upstream {
                 clocks.firstPending(subTopology::label),
                 slowestWriter(TopicProgress::lagging),
                 slowestWriter(TopicProgress::silent).filter(writer -> !inputs.areSettled(needs().awaited)),
-                sample.failure().or(() -> watermarked().flatMap(queue -> progress(queue).failure().stream()).findFirst()));
+                sample.failure()
+                        .or(() -> watermarked()
+                                .flatMap(queue -> progress(queue).failure().stream())
+                                .findFirst()));
     }
 
     private Optional<TimeStatus.Writer> slowestWriter(Function<TopicProgress, Optional<TimeStatus.Writer>> ofTopic) {

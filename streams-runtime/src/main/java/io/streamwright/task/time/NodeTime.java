@@ -96,7 +96,8 @@ public final class NodeTime {
      *
      * @param loggedMs a time that the clock has reached according to its store, in case the offsets do not have it
      */
-    public OperatorClock open(String clockName, long observedMs, long loggedMs, LongUnaryOperator earliestResult, Runnable listener) {
+    public OperatorClock open(
+            String clockName, long observedMs, long loggedMs, LongUnaryOperator earliestResult, Runnable listener) {
         SharedClock opened = task.clock(clockName, observedMs, loggedMs, earliestResult);
         opened.addUser(this, listener);
         clock = opened;

@@ -77,34 +77,38 @@ final class OffsetReader {
         Map<TopicPartition, Reading.Position> positions = new HashMap<>();
         topics.lastCommittedOffsets(group, partitions)
                 .forEach((partition, committed) -> positions.put(
-                        partition,
-                        new Reading.Position(committed.offset(), layout.decode(committed.metadata()))));
-        Map<TopicPartition, Long> starts = startOffsets(Set.copyOf(Sets.difference(partitions, positions.keySet())), newFailures);
+                        partition, new Reading.Position(committed.offset(), layout.decode(committed.metadata()))));
+        Map<TopicPartition, Long> starts =
+                startOffsets(Set.copyOf(Sets.difference(partitions, positions.keySet())), newFailures);
         starts.forEach(
                 (partition, offset) -> positions.put(partition, new Reading.Position(offset, CommittedTime.NONE)));
         Map<TopicPartition, Long> ends = offsets(partitions, OffsetQuery.END, newFailures);
         emptyAt =
                 Map.copyOf(Maps.filterEntries(starts, start -> start.getValue().equals(ends.get(start.getKey()))));
         Maps.filterKeys(newFailures, topic -> !failures.containsKey(topic))
-                .forEach((topic, cause) -> LOG.warn("event time waits behind topic {} until its offsets can be read: {}", topic, cause));
+                .forEach((topic, cause) ->
+                        LOG.warn("event time waits behind topic {} until its offsets can be read: {}", topic, cause));
         failures = newFailures;
         Set<String> grown = addedPartitions.check(layout, failures.keySet(), startMs);
 
         long endMs = clock.monotonicMs();
         outages += followsFailure || endMs - startMs > SLOW_MS ? 1 : 0;
-        last = new Reading(endMs, last.observedMs() + waitedMs, outages, clock.nowMs(), positions, ends, failures, grown);
+        last = new Reading(
+                endMs, last.observedMs() + waitedMs, outages, clock.nowMs(), positions, ends, failures, grown);
         lastFailed = false;
         return last;
     }
 
     /** If a known start offset has risen, its partition seems to have unread records for one more reading. */
-    private Map<TopicPartition, Long> startOffsets(Set<TopicPartition> neverCommitted, Map<String, String> newFailures) {
+    private Map<TopicPartition, Long> startOffsets(
+            Set<TopicPartition> neverCommitted, Map<String, String> newFailures) {
         Map<TopicPartition, Long> starts = new HashMap<>(Maps.filterKeys(emptyAt, neverCommitted::contains));
         starts.putAll(offsets(Sets.difference(neverCommitted, emptyAt.keySet()), OffsetQuery.START, newFailures));
         return starts;
     }
 
-    private Map<TopicPartition, Long> offsets(Set<TopicPartition> partitions, OffsetQuery query, Map<String, String> newFailures) {
+    private Map<TopicPartition, Long> offsets(
+            Set<TopicPartition> partitions, OffsetQuery query, Map<String, String> newFailures) {
         outstanding.values().removeIf(CompletableFuture::isDone);
         Map<TopicPartition, CompletableFuture<Long>> results = new HashMap<>();
         Set<TopicPartition> asked = Sets.difference(partitions, outstanding.keySet());
@@ -126,15 +130,19 @@ final class OffsetReader {
                 newFailures.put(partition.topic(), String.valueOf(e.getCause()));
             }
         });
-        outstanding.keySet().forEach(partition -> newFailures.putIfAbsent(partition.topic(), "no response for " + partition));
+        outstanding
+                .keySet()
+                .forEach(partition -> newFailures.putIfAbsent(partition.topic(), "no response for " + partition));
         return offsets;
     }
 
-    private Map<TopicPartition, CompletableFuture<Long>> request(Collection<TopicPartition> partitions, OffsetQuery query) {
+    private Map<TopicPartition, CompletableFuture<Long>> request(
+            Collection<TopicPartition> partitions, OffsetQuery query) {
         try {
             return topics.requestOffsets(partitions, query);
         } catch (UnknownTopicOrPartitionException | AuthorizationException e) {
-            var byTopic = Multimaps.index(partitions, TopicPartition::topic).asMap().values();
+            var byTopic =
+                    Multimaps.index(partitions, TopicPartition::topic).asMap().values();
             if (byTopic.size() == 1) {
                 return Maps.toMap(partitions, partition -> CompletableFuture.failedFuture(e));
             }

@@ -48,7 +48,8 @@ public final class OutputProgress {
     }
 
     private static TimeTable.Column column(Collection<String> topics, String name, Rounding rounding) {
-        return new TimeTable.Column(topics.stream().sorted().map(topic -> key(topic) + name).toList(), rounding);
+        return new TimeTable.Column(
+                topics.stream().sorted().map(topic -> key(topic) + name).toList(), rounding);
     }
 
     /**

@@ -194,9 +194,7 @@ final class SharedClock implements OperatorClock {
 
     /** Saves the notes, and the newest timestamp if other tasks need it. */
     void save(SavedTimes saved) {
-        if (task.sharesNewest()
-                && observedMs != NONE
-                && users.stream().anyMatch(NodeTime::needsSharedNewest)) {
+        if (task.sharesNewest() && observedMs != NONE && users.stream().anyMatch(NodeTime::needsSharedNewest)) {
             saved.put(NodeTime.newestKey(lastUser().name()), observedMs);
         }
         notes.forEach((name, value) -> {

@@ -109,7 +109,9 @@ record TopicProgress(
                 newAdvancedAtMs,
                 Stream.concat(
                                 now.failures().entrySet().stream()
-                                        .filter(failed -> inputs.stream().map(TopicPartition::topic).anyMatch(failed.getKey()::equals))
+                                        .filter(failed -> inputs.stream()
+                                                .map(TopicPartition::topic)
+                                                .anyMatch(failed.getKey()::equals))
                                         .map(failed -> "topic " + failed.getKey() + ": " + failed.getValue()),
                                 sources.stream().flatMap(source -> source.failure.stream()))
                         .findFirst(),
@@ -223,7 +225,14 @@ record TopicProgress(
      * @param knownMs the highest time that it is known to have written or emitted up to
      */
     private record Committed(
-            long records, long latest, long timeMs, long newestMs, long knownMs, long limitMs, long delayMs, boolean paused) {
+            long records,
+            long latest,
+            long timeMs,
+            long newestMs,
+            long knownMs,
+            long limitMs,
+            long delayMs,
+            boolean paused) {
 
         static Committed of(WatermarkLayout.Writer writer, Reading reading) {
             List<SavedTimes> all = new ArrayList<>();

@@ -89,7 +89,8 @@ final class WatermarkLayout {
         }
         if (settings.advancesWhenIdle()
                 || !isOrdered(topic)
-                || readers.get(topic).stream().anyMatch(reader -> reader.inputs().size() > 1)) {
+                || readers.get(topic).stream()
+                        .anyMatch(reader -> reader.inputs().size() > 1)) {
             watermarked.add(topic);
         }
     }

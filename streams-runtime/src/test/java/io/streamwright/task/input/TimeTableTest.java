@@ -85,7 +85,9 @@ class TimeTableTest {
 
         assertThat(metadata).hasSizeLessThan(1_000);
         SavedTimes read = read(table(200), metadata);
-        assertThat(names("due", 64)).filteredOn(name -> read.get(name) == NOW_MS).hasSizeGreaterThan(20);
+        assertThat(names("due", 64))
+                .filteredOn(name -> read.get(name) == NOW_MS)
+                .hasSizeGreaterThan(20);
         var theirs = TopicPartitionMetadata.decode(metadata);
         assertThat(theirs.partitionTime()).isEqualTo(NOW_MS);
         assertThat(closings.keySet())

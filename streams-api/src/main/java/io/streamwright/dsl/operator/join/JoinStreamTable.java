@@ -105,7 +105,8 @@ public final class JoinStreamTable<K extends @Nullable Object, V, VTable, VOut e
         for (Waited<K, V> due = waits.next(); due != null; due = waits.mayContinue() ? waits.next() : null) {
             Record<K, V> record = due.record();
             if (!join(record, due.origin())) {
-                OperatorNotes.of(context()).withOrigin(due.origin(), record.timestamp(), () -> reportMissingRow(record));
+                OperatorNotes.of(context())
+                        .withOrigin(due.origin(), record.timestamp(), () -> reportMissingRow(record));
             }
         }
     }

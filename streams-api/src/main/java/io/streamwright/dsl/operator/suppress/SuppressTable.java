@@ -191,6 +191,7 @@ public final class SuppressTable<K, V> extends ContextualProcessor<K, Change<V>,
             return; // nothing was emitted for this window, so no tombstone is needed
         }
         Change<V> change = new Change<>(update.newValue(), update.oldValue());
-        OperatorNotes.of(context()).forward(new Record<>(update.key(), change, update.timestamp(), update.headers()), update.origin());
+        OperatorNotes.of(context())
+                .forward(new Record<>(update.key(), change, update.timestamp(), update.headers()), update.origin());
     }
 }
