@@ -171,16 +171,16 @@ final class EmittedResultsTest {
                 .distinct(ofMillis(10))
                 .to("out");
         write("in", "a", 1);
-        write("in", "b", 1_000_000);
+        write("in", "b", 1_000_000_000);
         run(builder.build());
-        write("in", "c", 1_000_001); // expires the first
+        write("in", "c", 1_000_000_001); // expires the first
         run(builder.build());
 
         setMetadata("");
         write("in", "a", 1);
         run(builder.build());
 
-        assertThat(harness.read("out")).containsExactly("a=@1", "b=@1000000", "c=@1000001");
+        assertThat(harness.read("out")).containsExactly("a=@1", "b=@1000000000", "c=@1000000001");
     }
 
     private static Topology onWindowClose() {

@@ -161,8 +161,8 @@ public final class NodeTime {
         if (builtIn) {
             return clock == null ? input : clock.behind(input);
         }
-        Watermark shifted =
-                input.shifted(newestForwardedMs == UNKNOWN && shiftMs == 0 ? task.shared(shiftKey(name), 0) : shiftMs);
+        Watermark shifted = input.shifted(
+                newestForwardedMs == UNKNOWN && shiftMs == 0 ? task.shared(TimeFlow.shiftKey(name), 0) : shiftMs);
         return punctuates ? shifted.ownRecordsOnly() : hasStores ? shifted.withoutFloor() : shifted;
     }
 
@@ -247,7 +247,7 @@ public final class NodeTime {
 
     void save(SavedTimes saved) {
         if (shiftMs != 0) {
-            saved.put(shiftKey(name), shiftMs);
+            saved.put(TimeFlow.shiftKey(name), shiftMs);
         }
     }
 
@@ -256,15 +256,7 @@ public final class NodeTime {
         punctuates = false;
         newestMs = UNKNOWN;
         newestForwardedMs = UNKNOWN;
-        shiftMs = builtIn ? 0 : saved.get(shiftKey(name), 0);
+        shiftMs = builtIn ? 0 : saved.get(TimeFlow.shiftKey(name), 0);
         storeLimitMs = UNKNOWN;
-    }
-
-    static String shiftKey(String node) {
-        return "shift/" + node;
-    }
-
-    static String newestKey(String node) {
-        return "received/" + node;
     }
 }

@@ -127,7 +127,7 @@ final class SharedClock implements OperatorClock {
     }
 
     private long sharedNewestMs() {
-        return task.shared(NodeTime.newestKey(lastUser().name()), NONE);
+        return task.shared(TimeFlow.newestKey(lastUser().name()), NONE);
     }
 
     /**
@@ -195,7 +195,7 @@ final class SharedClock implements OperatorClock {
     /** Saves the notes, and the newest timestamp if other tasks need it. */
     void save(SavedTimes saved) {
         if (task.sharesNewest() && observedMs != NONE && users.stream().anyMatch(NodeTime::needsSharedNewest)) {
-            saved.put(NodeTime.newestKey(lastUser().name()), observedMs);
+            saved.put(TimeFlow.newestKey(lastUser().name()), observedMs);
         }
         notes.forEach((name, value) -> {
             if (value != NONE) {

@@ -61,9 +61,17 @@ final class TimeFlow {
         this.buffersInMemory = timedStores.stream().anyMatch(TimeFlow::isInMemory);
         this.waitsForTables = subTopology.tableJoins().waitsForUpstream();
         List<TimeTable.Column> columns = new ArrayList<>(OutputProgress.columns(sinksByTopic.keySet()));
-        columns.add(lowerBounds(storeUsers.keySet(), NodeTime::newestKey));
-        columns.add(lowerBounds(userProcessors, NodeTime::shiftKey));
+        columns.add(lowerBounds(storeUsers.keySet(), TimeFlow::newestKey));
+        columns.add(lowerBounds(userProcessors, TimeFlow::shiftKey));
         this.table = new TimeTable(columns);
+    }
+
+    static String shiftKey(String node) {
+        return "shift/" + node;
+    }
+
+    static String newestKey(String node) {
+        return "received/" + node;
     }
 
     private static TimeTable.Column lowerBounds(Set<String> nodes, UnaryOperator<String> key) {

@@ -66,8 +66,8 @@ final class WatermarkLayout {
             if (readsOrWritesTracked(task)) {
                 task.inputs().keySet().forEach(input -> partitionsByTopic.put(input.topic(), input));
                 TimeFlow flow = flow(task.id());
-                flow.timedNodes().forEach(node -> sharedKeys.add(NodeTime.newestKey(node)));
-                flow.userProcessors().forEach(node -> sharedKeys.add(NodeTime.shiftKey(node)));
+                flow.timedNodes().forEach(node -> sharedKeys.add(TimeFlow.newestKey(node)));
+                flow.userProcessors().forEach(node -> sharedKeys.add(TimeFlow.shiftKey(node)));
             }
         }
         this.partitions = Set.copyOf(partitionsByTopic.values());
