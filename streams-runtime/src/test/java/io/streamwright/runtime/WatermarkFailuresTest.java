@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.collect.Maps;
 import com.google.common.reflect.Reflection;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
@@ -12,12 +13,15 @@ import io.streamwright.kstream.KGroupedStream;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.Produced;
 import io.streamwright.kstream.TimeWindows;
+import io.streamwright.log.GroupMembership;
 import io.streamwright.log.KeyPartitioner;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogProvider;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.Logs;
 import io.streamwright.log.TopicWriter;
+import io.streamwright.log.TransactionalWriter;
+import io.streamwright.log.WriterOptions;
 import io.streamwright.log.kafka.KafkaBroker;
 import io.streamwright.testing.TestRecord;
 import java.lang.reflect.InvocationTargetException;
@@ -31,8 +35,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.LongDeserializer;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -41,6 +49,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Trouble with offsets delays event time at most, and only in the pipelines that depend on them. */
@@ -172,6 +181,55 @@ final class WatermarkFailuresTest {
                 throw e.getCause();
             }
         });
+    }
+
+    @ParameterizedTest(name = "onKafka={0} repartitions={1}")
+    @CsvSource({"false,false", "false,true", "true,true"})
+    void offsetsResetWithoutMetadata_repeatNoFinalResult(boolean onKafka, boolean repartitions)
+            throws InterruptedException {
+        var builder = new StreamsBuilder();
+        KStream<String, String> orders = builder.stream(in);
+        countByMinute(
+                repartitions ? orders.groupBy((key, value) -> "all") : orders.groupByKey(),
+                EmitStrategy.onWindowClose(),
+                out);
+        Topology topology = builder.build();
+        try (AppHarness harness = harness(onKafka)) {
+            harness.createTopic(in, 2);
+            harness.createTopic(out, 1);
+            writeMinutes(harness, in, 0, 6);
+            harness.runToEnd(topology, "application.id", id, "watermark.idle.ms", "0");
+            assertThat(keysOf(harness, out)).hasSize(5);
+
+            removeOffsetMetadata(harness, onKafka);
+            writeMinutes(harness, in, 6, 7);
+            harness.runToEnd(topology, "application.id", id, "watermark.idle.ms", "0");
+
+            assertThat(keysOf(harness, out)).hasSize(6).doesNotHaveDuplicates();
+        }
+    }
+
+    /** Sets each offset to its own value, as {@code kafka-consumer-groups.sh --reset-offsets} does. */
+    private void removeOffsetMetadata(AppHarness harness, boolean onKafka) {
+        Map<TopicPartition, OffsetAndMetadata> offsets = Map.copyOf(Maps.transformValues(
+                harness.log().topics().lastCommittedOffsets(id), offset -> new OffsetAndMetadata(offset.offset())));
+        if (onKafka) {
+            try (Admin admin = Admin.create(Map.of(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, harness.address()))) {
+                await().atMost(AppHarness.LONG)
+                        .ignoreExceptions() // until the member has left
+                        .untilAsserted(() -> admin.alterConsumerGroupOffsets(id, offsets)
+                                .all()
+                                .get());
+            }
+        } else {
+            try (GroupMembership member = harness.log().join(id);
+                    TransactionalWriter writer =
+                            harness.log().openWriter(new WriterOptions("reset", AppHarness.LONG, AppHarness.LONG))) {
+                writer.begin();
+                writer.addOffsets(offsets, member);
+                writer.commit().join();
+            }
+        }
     }
 
     @Test
