@@ -165,19 +165,22 @@ final class EmittedResultsTest {
 
     @Test
     void duplicateOfAnExpiredRecordBehindARepartition_isLateWithoutMetadata() {
+        harness.createTopic("wide", 2);
         var builder = new StreamsBuilder();
-        builder.<String, String>stream(List.of("in", "other"))
+        builder.<String, String>stream("wide")
                 .repartition(Repartitioned.numberOfPartitions(1))
                 .distinct(ofMillis(10))
                 .to("out");
-        write("in", "a", 1);
-        write("in", "b", 1_000_000_000);
-        run(builder.build());
-        write("in", "c", 1_000_000_001); // expires the first
-        run(builder.build());
+        write("wide", "a", 1);
+        write("wide", "b", 1_000_000_000);
+        try (ManualCommitApp app = start(builder.build())) {
+            pass(app, 3);
+            write("wide", "c", 1_000_000_001); // expires the first, now that the watermark has passed it
+            pass(app, 3);
+        }
 
         setMetadata("");
-        write("in", "a", 1);
+        write("wide", "a", 1);
         run(builder.build());
 
         assertThat(harness.read("out")).containsExactly("a=@1", "b=@1000000000", "c=@1000000001");
