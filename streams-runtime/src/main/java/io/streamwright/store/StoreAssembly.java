@@ -205,8 +205,9 @@ final class StoreAssembly {
 
             @Override
             public <K, V> OpenStore buffer(BufferStoreSpec<K, V> spec) {
-                CommittedStorage storage =
-                        spec.inMemory() ? inMemory() : spec.loggingEnabled() ? persistent() : emptyDatabase(directory, layout(definition, spec));
+                CommittedStorage storage = spec.inMemory()
+                        ? inMemory()
+                        : spec.loggingEnabled() ? persistent() : emptyDatabase(directory, layout(definition, spec));
                 TransactionalStore bytes = bytes(spec.name(), storage);
                 StoreKeys keys = new SuppressionBuffer.Keys(spec.name());
                 return open(definition, keys, storage, bytes, new SuppressionBuffer<>(spec));

@@ -194,7 +194,9 @@ class WatermarkIdleTest {
                 long nextMs = app.nowMs() + STEP_MS;
                 runUntil(app, () -> app.nowMs() >= nextMs);
             }
-            assertThat(fewestCommits(app) - before).as("in 40 steps of the watermark").isBetween(1L, 5L);
+            assertThat(fewestCommits(app) - before)
+                    .as("in 40 steps of the watermark")
+                    .isBetween(1L, 5L);
 
             for (int partition = 0; partition < PARTITIONS; partition++) {
                 write(partition, "last", "busy", 70 - partition);

@@ -76,7 +76,8 @@ public final class BenchJob extends Job {
     @Option(
             names = "--rate",
             paramLabel = "N",
-            description = "Records per second of the workload partitions (default: 2000, 200 and 50 for 8, 128 and 512).")
+            description =
+                    "Records per second of the workload partitions (default: 2000, 200 and 50 for 8, 128 and 512).")
     @Between(min = 10, max = 100_000)
     Optional<Integer> rate = Optional.empty();
 

@@ -355,7 +355,8 @@ class UpstreamMonitorTest implements Clock {
 
         assertThat(watermarkAfter(10 * IDLE_MS)).isEqualTo(300);
         assertThat(requestsForUnavailable).isEqualTo(1);
-        assertThat(monitor.latest(nowMs, true).topic(SHUFFLED.topic()).failure()).contains("topic in: no response for in-1");
+        assertThat(monitor.latest(nowMs, true).topic(SHUFFLED.topic()).failure())
+                .contains("topic in: no response for in-1");
     }
 
     @Test
