@@ -181,7 +181,7 @@ public final class EventTime implements TableGate.Upstream {
             return;
         }
         UpstreamSample latest = monitor.latest(nowMs, isUrgent || needs().urgently);
-        boolean isNew = latest.reading() != sample.reading();
+        boolean isNew = latest.reading().number() != sample.reading().number();
         boolean changed = latest.version() != sample.version() || (isNew && inputs.advancesWhenIdle());
         sample = latest;
         if (isNew) {

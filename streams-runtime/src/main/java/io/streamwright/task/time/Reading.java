@@ -9,6 +9,7 @@ import org.apache.kafka.common.TopicPartition;
  * The group's committed offsets, and the end offsets that were read after them. An end offset therefore lies beyond
  * every record that a committed offset accounts for.
  *
+ * @param number counts the readings of an instance
  * @param monotonicMs when the reading ended
  * @param observedMs the sum of the waits between successful readings so far. Only this measures silence, so that a slow
  *     request, an outage or a pause of the process counts as none.
@@ -19,6 +20,7 @@ import org.apache.kafka.common.TopicPartition;
  * @param grownTopics the source topics with partitions that no task reads yet
  */
 record Reading(
+        long number,
         long monotonicMs,
         long observedMs,
         long outages,
@@ -28,7 +30,7 @@ record Reading(
         Map<String, String> failures,
         Set<String> grownTopics) {
     /** Has no partitions, and so is evidence of nothing. */
-    static final Reading NONE = new Reading(Long.MIN_VALUE, 0, 0, 0, Map.of(), Map.of(), Map.of(), Set.of());
+    static final Reading NONE = new Reading(0, Long.MIN_VALUE, 0, 0, 0, Map.of(), Map.of(), Map.of(), Set.of());
 
     Position position(TopicPartition partition) {
         return positions.getOrDefault(partition, Position.NONE);

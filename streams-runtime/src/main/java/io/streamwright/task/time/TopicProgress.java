@@ -83,7 +83,7 @@ record TopicProgress(
         }
         Reading cut = sources.stream()
                 .map(TopicProgress::complete)
-                .min(Comparator.comparingLong(Reading::monotonicMs))
+                .min(Comparator.comparingLong(Reading::number))
                 .orElse(now);
         boolean hasAll = inputs.stream().allMatch(partition -> now.hasConsumed(partition, now));
         boolean hasPursued = inputs.stream().allMatch(partition -> now.hasConsumed(partition, pursued));
