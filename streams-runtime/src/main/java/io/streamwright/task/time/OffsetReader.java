@@ -94,7 +94,15 @@ final class OffsetReader {
         long endMs = clock.monotonicMs();
         outages += followsFailure || endMs - startMs > SLOW_MS ? 1 : 0;
         last = new Reading(
-                last.number() + 1, endMs, last.observedMs() + waitedMs, outages, clock.nowMs(), positions, ends, failures, grown);
+                last.number() + 1,
+                endMs,
+                last.observedMs() + waitedMs,
+                outages,
+                clock.nowMs(),
+                positions,
+                ends,
+                failures,
+                grown);
         lastFailed = false;
         return last;
     }

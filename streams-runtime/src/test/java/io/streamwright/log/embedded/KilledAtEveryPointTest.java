@@ -78,6 +78,7 @@ final class KilledAtEveryPointTest {
      * @param reached the points that a process comes to
      * @param committed those at which the transaction is committed
      */
+    @SuppressWarnings("EnumOrdinal") // any number will do that gives each kind of work another share
     private void killAtEach(
             Function<WriteSteps, Set<FaultPoint>> reached, Doing doing, Function<WriteSteps, Set<FaultPoint>> committed)
             throws Exception {
