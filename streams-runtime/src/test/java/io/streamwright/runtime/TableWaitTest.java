@@ -40,6 +40,7 @@ final class TableWaitTest {
     private static final ValueJoiner<String, String, String> ROW = (order, row) -> row;
 
     /** Ways to derive a table from the topic "rows" without a repartition. */
+    @SuppressWarnings("ImmutableEnumChecker") // the functions have no state
     enum Local {
         SOURCE(builder -> builder.table("rows", loadFirst())),
         NOT_MATERIALIZED(builder -> builder.table("rows", loadFirst()).filter((key, row) -> true)),
@@ -57,6 +58,7 @@ final class TableWaitTest {
     }
 
     /** Ways to derive a table from the stream of the topic "rows" through repartition topics. */
+    @SuppressWarnings("ImmutableEnumChecker") // the functions have no state
     enum Repartitioned {
         REKEYED((builder, rows) -> rekeyed(rows)),
         TWO_HOPS((builder, rows) ->

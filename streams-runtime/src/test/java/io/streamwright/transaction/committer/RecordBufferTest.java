@@ -60,10 +60,11 @@ class RecordBufferTest {
         RecordBuffer first = filled(budget, 10_000);
         first.recycle();
 
-        RecordBuffer second = filled(budget, 3_000);
-
-        assertThat(written(second)).hasSize(3_000);
-        Reference.reachabilityFence(first); // keeps the weakly held chunks
+        try {
+            assertThat(written(filled(budget, 3_000))).hasSize(3_000);
+        } finally {
+            Reference.reachabilityFence(first); // keeps the weakly held chunks
+        }
     }
 
     @ParameterizedTest
@@ -78,10 +79,13 @@ class RecordBufferTest {
             buffer.release(); // a committer may still be reading it
         }
 
-        byte[] next = budget.allocate(BufferBudget.MAX_CHUNK_BYTES);
-        assertThat(Arrays.equals(next, new byte[next.length])).as("is new").isEqualTo(!committed);
-        assertThat(budget.usedBytes()).isZero();
-        Reference.reachabilityFence(buffer);
+        try {
+            byte[] next = budget.allocate(BufferBudget.MAX_CHUNK_BYTES);
+            assertThat(Arrays.equals(next, new byte[next.length])).as("is new").isEqualTo(!committed);
+            assertThat(budget.usedBytes()).isZero();
+        } finally {
+            Reference.reachabilityFence(buffer);
+        }
     }
 
     private static RecordBuffer filled(BufferBudget budget, int records) {
