@@ -12,6 +12,7 @@ import io.streamwright.kstream.Suppressed;
 import io.streamwright.kstream.Suppressed.BufferConfig;
 import io.streamwright.kstream.TimeWindows;
 import io.streamwright.processor.StateRestoreListener;
+import io.streamwright.state.BuiltInDslStoreSuppliers;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -36,9 +37,10 @@ final class SuppressionOnEngineTest extends SharedGroupFixture {
 
     @Test
     void inMemoryStoresByDefault_bufferStaysOnTheHeapAndIsRestored() throws InterruptedException {
+        String inMemory = BuiltInDslStoreSuppliers.InMemoryDslStoreSuppliers.class.getName();
         writeAt(0);
         for (int start = 0; start < 2; start++) {
-            try (StreamsApp app = counting("only", "default.dsl.store", "in_memory")) {
+            try (StreamsApp app = counting("only", "dsl.store.suppliers.class", inMemory)) {
                 awaitCaughtUp(app);
             }
         }
