@@ -31,6 +31,7 @@ import io.streamwright.task.input.TaskInputs;
 import io.streamwright.task.rollback.RollbackRegistry;
 import io.streamwright.task.time.EventTime;
 import io.streamwright.task.time.OperatorClocks;
+import io.streamwright.task.time.TimeStatus;
 import io.streamwright.task.time.UpstreamMonitor;
 import io.streamwright.transaction.LogCallFailedException;
 import io.streamwright.transaction.TaskWriter;
@@ -39,9 +40,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Future;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaException;
@@ -79,6 +82,7 @@ final class RecordPipeline implements TransactionParticipant {
     private final InputQueues queues;
     private final TableGate tables;
     private final EventTime time;
+    private final UnaryOperator<String> labels;
     private final EmissionBudget emissions;
     private final PoisonSearch search;
     private final TransactionSize size;
@@ -125,12 +129,13 @@ final class RecordPipeline implements TransactionParticipant {
         this.restoringFeeds = restoringFeeds(definition, settings);
         this.time = new EventTime(
                 context.environment().taskId(),
-                definition.subTopology(),
-                definition.inputs(),
-                queues.all(),
+                Maps.toMap(
+                        queues.all(),
+                        queue -> Objects.requireNonNull(definition.inputs().get(queue.partition()))),
                 context.time(),
                 context.clocks(),
                 upstream);
+        this.labels = definition.subTopology()::label;
         this.emissions =
                 new EmissionBudget(settings.transactionTimeoutMs(), context.environment()::monotonicMs, size, limits);
         time.forEachSink(graph::reportTo);
@@ -241,6 +246,10 @@ final class RecordPipeline implements TransactionParticipant {
     /** Returns whether a closing task has something to commit although no transaction is open. */
     boolean needsLastCommit() {
         return hasInitWrites || time.hasMovedOffsets();
+    }
+
+    TimeStatus timeStatus() {
+        return time.status(labels);
     }
 
     EventTime time() {
@@ -397,7 +406,7 @@ final class RecordPipeline implements TransactionParticipant {
      * due even without input; {@link Long#MAX_VALUE} if there is neither.
      */
     long untilTimerMs() {
-        return Math.min(untilPunctuationMs(), time.needsSamples() ? EventTime.POLL_INTERVAL_MS : Long.MAX_VALUE);
+        return Math.min(untilPunctuationMs(), time.needsReadings() ? EventTime.POLL_INTERVAL_MS : Long.MAX_VALUE);
     }
 
     private void punctuate(GraphNode node, Punctuator punctuator, long time) {
@@ -466,7 +475,7 @@ final class RecordPipeline implements TransactionParticipant {
         var dueTimes = new SavedTimes();
         context.punctuations().save(dueTimes, records == recordsAtSeal && !context.hasWrites());
         Map<String, Long> closings = context.time().closings();
-        SavedTimes saved = time.save(queue);
+        SavedTimes saved = time.save(queue, false);
         saved.merge(dueTimes);
         String metadata = new CommittedTime(queue.partitionTime(), closings, saved).encode();
         if (metadata.length() <= CommittedTime.MAX_LENGTH) {
@@ -480,7 +489,7 @@ final class RecordPipeline implements TransactionParticipant {
                     context.environment().taskId(),
                     metadata.length());
         }
-        return CommittedTime.compact(queue.partitionTime(), closings, time.saveCompact(queue), time.table(), dueTimes)
+        return CommittedTime.compact(queue.partitionTime(), closings, time.save(queue, true), time.table(), dueTimes)
                 .encode();
     }
 

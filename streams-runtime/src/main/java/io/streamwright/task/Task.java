@@ -626,7 +626,7 @@ public final class Task {
                         && queues.nonEmptyCount() == 0
                         && !pipeline.hasInitWrites()
                         && pipeline.time().isSettled(),
-                pipeline.time().sampleVersion(),
+                pipeline.time().progressVersion(),
                 processing ? time() : time,
                 new TaskActivity(
                         stage(),
@@ -642,7 +642,7 @@ public final class Task {
 
     private TimeStatus time() {
         if (lastStepMs >= timeDueMs || !transaction.counters().equals(countersAtTime)) {
-            time = pipeline.time().status();
+            time = pipeline.timeStatus();
             countersAtTime = transaction.counters();
             timeDueMs = lastStepMs + TIME_STATUS_INTERVAL_MS;
         }

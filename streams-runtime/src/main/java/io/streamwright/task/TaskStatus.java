@@ -20,7 +20,7 @@ import org.apache.kafka.common.TopicPartition;
  * @param consumed the next offset to process in each input partition
  * @param waiting the suppressed updates that wait for event time, if any
  * @param settled whether all work is committed and no input is queued
- * @param sampleVersion the sequence number of the last reading of upstream tasks' event-time progress that the task has
+ * @param progressVersion the sequence number of the last reading of upstream tasks' event-time progress that the task has
  *     seen; {@link Long#MAX_VALUE} if it needs none
  * @param time refreshed after each commit, and otherwise about ten times a second
  */
@@ -33,7 +33,7 @@ public record TaskStatus(
         Map<TopicPartition, Long> consumed,
         Optional<WaitingWindows> waiting,
         boolean settled,
-        long sampleVersion,
+        long progressVersion,
         TimeStatus time,
         TaskActivity activity) {
     public TaskStatus {

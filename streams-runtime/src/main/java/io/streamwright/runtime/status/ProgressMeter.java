@@ -60,7 +60,7 @@ public final class ProgressMeter {
         if (settled && lag == 0) {
             // A task without new records may still have windows to close.
             long version = upstream.refresh();
-            settled = before.statuses().values().stream().allMatch(status -> status.sampleVersion() >= version);
+            settled = before.statuses().values().stream().allMatch(status -> status.progressVersion() >= version);
         }
         boolean unchanged = board.snapshot().version() == before.version();
         return new AppProgress(

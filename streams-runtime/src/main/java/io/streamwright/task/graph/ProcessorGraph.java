@@ -14,7 +14,6 @@ import io.streamwright.task.fault.RecordFaults;
 import io.streamwright.task.input.InputQueue;
 import io.streamwright.task.input.InputSource;
 import io.streamwright.task.output.Output;
-import io.streamwright.task.time.OutputProgress;
 import io.streamwright.topology.DefaultSerdesAware;
 import io.streamwright.topology.PartitionKeySerializer;
 import io.streamwright.topology.ProcessorNode;
@@ -31,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.serialization.Deserializer;
 import org.apache.kafka.common.serialization.Serde;
@@ -91,7 +91,7 @@ public final class ProcessorGraph {
     }
 
     /** Makes a sink report the timestamps that it writes. */
-    public void reportTo(String sink, OutputProgress progress) {
+    public void reportTo(String sink, LongConsumer progress) {
         ((SinkStep) child(sink)).reportTo(progress);
     }
 

@@ -8,10 +8,10 @@ import io.streamwright.task.fault.RecordFaults;
 import io.streamwright.task.input.RecordBytes;
 import io.streamwright.task.output.Output;
 import io.streamwright.task.output.OutputRecord;
-import io.streamwright.task.time.OutputProgress;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.header.Header;
@@ -43,7 +43,7 @@ final class SinkStep extends GraphNode {
      * Tracks the timestamps that this sink writes to a repartition topic, from which downstream tasks derive their
      * event time. Null if no downstream task needs them.
      */
-    private @Nullable OutputProgress progress;
+    private @Nullable LongConsumer progress;
 
     /**
      * Creates a sink.
@@ -71,7 +71,7 @@ final class SinkStep extends GraphNode {
         this.faults = faults;
     }
 
-    void reportTo(OutputProgress tracked) {
+    void reportTo(LongConsumer tracked) {
         progress = tracked;
     }
 
@@ -162,7 +162,7 @@ final class SinkStep extends GraphNode {
             Record<@Nullable Object, @Nullable Object> record) {
         task.noteOutput();
         if (progress != null) {
-            progress.written(record.timestamp());
+            progress.accept(record.timestamp());
         }
         Header[] headers = record.headerArray();
         traffic.add(topic, RecordBytes.payload(key, value, headers));

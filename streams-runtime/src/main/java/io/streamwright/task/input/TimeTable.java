@@ -15,6 +15,8 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
@@ -43,6 +45,11 @@ public final class TimeTable {
     public record Column(List<String> names, Rounding rounding) {
         public Column {
             names = List.copyOf(names);
+        }
+
+        /** Returns a column with one name for each of the given nodes or topics. */
+        public static Column of(Set<String> rows, UnaryOperator<String> name, Rounding rounding) {
+            return new Column(rows.stream().sorted().map(name).toList(), rounding);
         }
     }
 

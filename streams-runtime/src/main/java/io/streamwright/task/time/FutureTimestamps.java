@@ -19,9 +19,6 @@ public final class FutureTimestamps {
     private static final Logger LOG = LoggerFactory.getLogger(FutureTimestamps.class);
     private static final long WARNING_AHEAD_MS = Duration.ofDays(1).toMillis();
 
-    /** Far enough for simulations and for tests with a clock at the epoch, but not for microseconds. */
-    private static final long PLAUSIBLE_AHEAD_MS = Duration.ofDays(100 * 365).toMillis();
-
     private final long maxAheadMs;
     private final Clock clock;
 
@@ -35,11 +32,6 @@ public final class FutureTimestamps {
     public FutureTimestamps(long maxAheadMs, Clock clock) {
         this.maxAheadMs = maxAheadMs;
         this.clock = clock;
-    }
-
-    /** Returns whether an event time is at most a century ahead of the wall clock. */
-    static boolean isPlausible(long timeMs, long wallClockMs) {
-        return timeMs <= wallClockMs + PLAUSIBLE_AHEAD_MS;
     }
 
     /**

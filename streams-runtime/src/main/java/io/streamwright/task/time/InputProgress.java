@@ -3,6 +3,7 @@ package io.streamwright.task.time;
 import static io.streamwright.task.time.Watermark.UNKNOWN;
 
 import java.util.OptionalLong;
+import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -46,8 +47,8 @@ record InputProgress(
                 UNKNOWN,
                 idle ? Long.MAX_VALUE : UNKNOWN,
                 UNKNOWN,
-                now.plausible(now.position(partition).time().partitionTime()),
-                earlier.plausible(earlier.position(partition).time().partitionTime()),
+                now.plausible(now.partitionTimeMs(Set.of(partition))),
+                earlier.plausible(earlier.partitionTimeMs(Set.of(partition))),
                 0,
                 idle ? OptionalLong.of(now.endOffset(partition)) : OptionalLong.empty());
     }

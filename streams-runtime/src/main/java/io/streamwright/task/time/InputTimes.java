@@ -16,7 +16,7 @@ import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.ToLongFunction;
-import org.apache.kafka.common.TopicPartition;
+import java.util.stream.Stream;
 
 /**
  * The times of all input partitions of a task, from which its source nodes and its stream time are derived.
@@ -27,30 +27,33 @@ final class InputTimes {
     private final Map<InputQueue, InputWatermark> byQueue = new LinkedHashMap<>();
     private final ListMultimap<String, InputWatermark> bySource = ArrayListMultimap.create();
     private final List<InputWatermark> all;
+    private final List<InputWatermark> watermarked;
     private final boolean advancesWhenIdle;
+    private final boolean hasOneWriter;
 
     /**
      * Restores the times from committed offset metadata.
      *
-     * @param sources by input partition, the name of the node that reads it
+     * @param sources by input queue, the name of the node that reads it
      */
-    InputTimes(
-            TaskId task,
-            List<InputQueue> queues,
-            Map<TopicPartition, String> sources,
-            WatermarkLayout layout,
-            SavedTimes saved) {
+    InputTimes(TaskId task, Map<InputQueue, String> sources, WatermarkLayout layout, SavedTimes saved) {
         TimeSettings settings = layout.settings();
-        this.advancesWhenIdle = settings.advancesWhenIdle() && layout.needsTime(task);
-        for (InputQueue queue : queues) {
+        this.advancesWhenIdle = settings.advancesWhenIdle()
+                && (layout.flow(task).usesTime() || !layout.outputs(task).isEmpty());
+        sources.forEach((queue, source) -> {
             boolean hasWriters = layout.hasWatermark(queue.partition().topic());
             IdleAdvance idle =
                     advancesWhenIdle && !hasWriters ? new IdleAdvance(queue, settings.idleAdvanceMs(), saved) : null;
             var input = new InputWatermark(queue, hasWriters, idle, saved);
             byQueue.put(queue, input);
-            bySource.put(Objects.requireNonNull(sources.get(queue.partition())), input);
-        }
+            bySource.put(source, input);
+        });
         this.all = List.copyOf(byQueue.values());
+        this.watermarked = all.stream().filter(InputWatermark::hasWriters).toList();
+        this.hasOneWriter = watermarked.stream()
+                .map(input -> Objects.requireNonNull(
+                        layout.topics().get(input.queue().partition().topic())))
+                .allMatch(topic -> topic.writers().size() == 1);
     }
 
     InputWatermark of(InputQueue queue) {
@@ -68,17 +71,22 @@ final class InputTimes {
                 Multimaps.filterValues(bySource, InputWatermark::hasWriters).keySet());
     }
 
+    /** Returns the progress of those topics. */
+    Stream<TopicProgress> topics() {
+        return watermarked.stream().map(InputWatermark::topic);
+    }
+
     boolean advancesWhenIdle() {
         return advancesWhenIdle;
     }
 
-    void update(UpstreamSample sample) {
-        all.forEach(input -> input.update(sample));
+    void update(Progress progress) {
+        all.forEach(input -> input.update(progress));
         long earlierLeaderMs = highest(InputWatermark::earlierLeaderMs);
-        all.forEach(input -> input.follow(sample, earlierLeaderMs));
+        all.forEach(input -> input.follow(progress.reading(), earlierLeaderMs));
     }
 
-    /** Applies the samples whose end offsets are consumed, and returns whether there were any. */
+    /** Applies the readings whose end offsets are consumed, and returns whether there were any. */
     boolean apply() {
         boolean found = false;
         for (InputWatermark input : all) {
@@ -90,23 +98,13 @@ final class InputTimes {
     /** Hands each source node the watermark of its partitions. */
     void feed(OperatorClocks clocks) {
         Multimaps.asMap(bySource)
-                .forEach((source, inputs) -> clocks.node(source)
-                        .setSource(
-                                inputs.stream()
-                                        .map(input -> input.watermark(advancesWhenIdle))
-                                        .reduce(Watermark::and)
-                                        .orElseThrow(),
-                                inputs.stream()
-                                        .mapToLong(InputWatermark::reachedMs)
-                                        .reduce(UNKNOWN, Math::max)));
+                .forEach((source, inputs) ->
+                        clocks.node(source).setInput(Watermark.of(inputs, input -> input.watermark(advancesWhenIdle))));
     }
 
     /** Returns the lowest time of the inputs that have a watermark; empty if none has. */
     OptionalLong watermarkMs() {
-        return all.stream()
-                .filter(InputWatermark::hasWriters)
-                .mapToLong(InputWatermark::timeMs)
-                .min();
+        return watermarked.stream().mapToLong(InputWatermark::timeMs).min();
     }
 
     /** Returns the task's stream time: it follows the records up to the watermark, and all inputs without records. */
@@ -120,6 +118,18 @@ final class InputTimes {
     /** Returns the highest partition time. */
     long partitionTimeMs() {
         return highest(input -> input.queue().partitionTime());
+    }
+
+    /**
+     * Returns whether no older record is expected behind one that is ahead of the watermark: it has the only writer, or it
+     * is live. A live record arrives alone after the watermark has caught up, and only its own writer had unread input.
+     */
+    boolean isInOrder(boolean hasCaughtUp) {
+        return hasOneWriter
+                || (hasCaughtUp
+                        && watermarked.stream()
+                                .allMatch(input -> input.queue().size() == 0
+                                        && input.topic().writersWithUnreadInput() <= 1));
     }
 
     /** Returns whether none of the given inputs can advance without new records. */
@@ -139,9 +149,5 @@ final class InputTimes {
             sum += input.queue().consumedOffset();
         }
         return sum;
-    }
-
-    void saveAll(SavedTimes saved) {
-        all.forEach(input -> input.save(saved));
     }
 }

@@ -8,17 +8,16 @@ import io.streamwright.task.input.SavedTimes;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.OptionalLong;
-import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The event time of one input partition of a task. For a repartition topic that is the time of the slowest writer, and for
- * a source its partition time. A sample applies once the task has consumed up to the end offset that was read with it.
+ * a source its partition time. A reading applies once the task has consumed up to the end offset that was read with it.
  *
  * <p>Confined to the task's thread.
  */
 final class InputWatermark {
-    /** The most samples that wait for their end offset. Beyond that the last is replaced, which only delays time. */
+    /** The most readings that wait for their end offset. Beyond that the last is replaced, which only delays time. */
     private static final int MAX_PENDING = 4_096;
 
     private final InputQueue queue;
@@ -26,18 +25,18 @@ final class InputWatermark {
     private final @Nullable IdleAdvance idleAdvance;
     private final Deque<Mark> pending = new ArrayDeque<>();
 
+    private TopicProgress topic = TopicProgress.NONE;
     private InputProgress latest = InputProgress.NONE;
     private Mark applied;
+    /** The {@link #idleAt} of the last complete pass. */
+    private long confirmedIdleAt;
 
-    /**
-     * Restores the time from committed offset metadata.
-     *
-     * @param hasWriters whether the partition belongs to a repartition topic with a watermark
-     */
+    /** Restores the time from committed offset metadata. */
     InputWatermark(InputQueue queue, boolean hasWriters, @Nullable IdleAdvance idleAdvance, SavedTimes saved) {
         this.queue = queue;
         this.hasWriters = hasWriters;
         this.idleAdvance = idleAdvance;
+        this.confirmedIdleAt = saved.get(InputProgress.idleKey(queue.partition().topic()));
         long timeMs = saved.get(timeKey());
         this.applied = new Mark(0, timeMs, saved.get(reachedKey()), timeMs, OptionalLong.empty(), Reading.NONE);
     }
@@ -46,18 +45,21 @@ final class InputWatermark {
         return queue;
     }
 
+    /** Returns whether the partition belongs to a repartition topic with a watermark. */
     boolean hasWriters() {
         return hasWriters;
     }
 
-    /** Takes the input's progress from a new sample. Call {@link #follow} next. */
-    void update(UpstreamSample sample) {
-        TopicPartition partition = queue.partition();
-        latest = hasWriters
-                ? sample.topic(partition.topic()).input()
-                : sample.sources().getOrDefault(partition, InputProgress.NONE);
+    TopicProgress topic() {
+        return topic;
+    }
+
+    /** Takes the input's progress from a new reading. Call {@link #follow} next. */
+    void update(Progress progress) {
+        topic = progress.topic(queue.partition().topic());
+        latest = hasWriters ? topic.input() : progress.sources().getOrDefault(queue.partition(), InputProgress.NONE);
         if (idleAdvance != null) {
-            idleAdvance.update(sample.reading());
+            idleAdvance.update(progress.reading());
         }
     }
 
@@ -69,28 +71,24 @@ final class InputWatermark {
         return Math.max(latest.earlierLeaderMs(), idleAdvance == null ? UNKNOWN : idleAdvance.advancedMs());
     }
 
-    /** Queues the sample for its end offset. If this input is silent, it follows the task's leading input. */
-    void follow(UpstreamSample sample, long earlierLeaderMs) {
-        Mark last = pending.isEmpty() ? applied : pending.getLast();
-        long timeMs = Math.max(last.timeMs, latest.timeMs());
-        long assumedMs = InputProgress.following(timeMs, latest.limitMs(), earlierLeaderMs - latest.delayMs());
-        Mark next = new Mark(
-                sample.reading().endOffset(queue.partition()),
-                timeMs,
-                Math.max(last.reachedMs, latest.reachedMs()),
-                Math.max(last.assumedMs, assumedMs),
-                latest.idleAt(),
-                sample.topic(queue.partition().topic()).complete());
-        if (next.endOffset == Long.MAX_VALUE) {
-            return; // the partition could not be read
+    /** Queues the reading for its end offset. If this input is silent, it follows the task's leading input. */
+    void follow(Reading reading, long earlierLeaderMs) {
+        Long endOffset = reading.endOffsets().get(queue.partition());
+        if (endOffset == null) {
+            return;
         }
-        if (!pending.isEmpty() && (pending.size() == MAX_PENDING || last.endOffset == next.endOffset)) {
+        Mark last = pending.isEmpty() ? applied : pending.getLast();
+        if (!pending.isEmpty() && (pending.size() == MAX_PENDING || last.endOffset == endOffset)) {
             pending.removeLast();
         }
-        pending.add(next);
+        long timeMs = Math.max(last.timeMs, latest.timeMs());
+        long assumedMs = InputProgress.following(timeMs, latest.limitMs(), earlierLeaderMs - latest.delayMs());
+        long reachedMs = Math.max(last.reachedMs, latest.reachedMs());
+        pending.add(new Mark(
+                endOffset, timeMs, reachedMs, Math.max(last.assumedMs, assumedMs), latest.idleAt(), topic.complete()));
     }
 
-    /** Applies the samples whose end offset is consumed, and returns whether there were any. */
+    /** Applies the readings whose end offset is consumed, and returns whether there were any. */
     boolean apply() {
         boolean found = false;
         while (!pending.isEmpty() && pending.element().endOffset <= queue.consumedOffset()) {
@@ -102,7 +100,11 @@ final class InputWatermark {
 
     /** Returns the time that the input has reached, or is assumed to have reached while it is silent. */
     long timeMs() {
-        return hasWriters ? applied.assumedMs : Longs.max(applied.assumedMs, queue.partitionTime(), reachedMs());
+        return timeMs(applied);
+    }
+
+    private long timeMs(Mark mark) {
+        return hasWriters ? mark.assumedMs : Longs.max(mark.assumedMs, queue.partitionTime(), reachedMs());
     }
 
     /** Returns the time that a node has if it receives all records of the input. */
@@ -117,6 +119,7 @@ final class InputWatermark {
         return new Watermark(
                 timeMs(),
                 advancesWhenIdle ? floorMs : UNKNOWN,
+                reachedMs(),
                 hasWriters ? Math.max(0, queue.partitionTime() - applied.timeMs) : 0,
                 hasWriters ? latest.newestMs() - applied.timeMs : 0,
                 latest.delayMs(),
@@ -124,13 +127,31 @@ final class InputWatermark {
     }
 
     /** See {@link InputProgress#idleAt}. */
-    OptionalLong idleAt() {
+    private OptionalLong idleAt() {
         return pending.isEmpty() && applied.endOffset == queue.consumedOffset() ? applied.idleAt : OptionalLong.empty();
     }
 
-    /** Returns the latest reading whose source records have all reached this task through this input. */
-    Reading complete() {
-        return applied.complete;
+    /** Returns whether the input has become idle since the last {@link #confirm}. */
+    boolean canConfirm() {
+        return idleAt().orElse(confirmedIdleAt) != confirmedIdleAt;
+    }
+
+    /** Notes that the task has emitted all that is due. */
+    void confirm() {
+        confirmedIdleAt = idleAt().orElse(SavedTimes.NONE);
+    }
+
+    /** Returns whether rows up to a timestamp that existed upstream when the stream's next record arrived may be missing. */
+    boolean mayLackRows(InputQueue stream, long timestamp) {
+        Mark consumed = applied;
+        for (Mark mark : pending) {
+            if (mark.endOffset > queue.consumedOffset()) {
+                break;
+            }
+            consumed = mark;
+        }
+        return timeMs(consumed) < timestamp
+                && stream.consumedOffset() >= consumed.complete.endOffsets().getOrDefault(stream.partition(), 0L);
     }
 
     /** Returns whether the time cannot advance without new records, given the time of the task's leading input. */
@@ -139,7 +160,10 @@ final class InputWatermark {
                 && (idleAt().isPresent() || timeMs() >= Math.max(latest.leaderMs(), leaderMs - latest.delayMs()));
     }
 
-    void save(SavedTimes saved) {
+    void save(SavedTimes saved, boolean confirms) {
+        if (confirms) {
+            saved.put(InputProgress.idleKey(queue.partition().topic()), confirmedIdleAt);
+        }
         if (hasWriters) {
             saved.put(timeKey(), applied.timeMs);
             saved.put(reachedKey(), applied.reachedMs);
@@ -156,7 +180,7 @@ final class InputWatermark {
         return "limit/" + queue.partition().topic() + "/" + queue.partition().topic();
     }
 
-    /** A sample's values for this partition. Its times never decrease from one mark to the next. */
+    /** A reading's values for this partition. Its times never decrease from one mark to the next. */
     private record Mark(
             long endOffset, long timeMs, long reachedMs, long assumedMs, OptionalLong idleAt, Reading complete) {}
 }

@@ -41,7 +41,6 @@ public final class NodeTime {
     /** Null if no input partition of the task reaches the node. */
     private @Nullable Watermark input;
 
-    private long sourceMs = UNKNOWN;
     private long newestMs = UNKNOWN;
     private long newestForwardedMs = UNKNOWN;
     private long shiftMs;
@@ -68,9 +67,7 @@ public final class NodeTime {
 
     /** Notes a record that has reached the node. */
     public void received(long timestamp) {
-        if (timestamp > newestMs) {
-            newestMs = timestamp;
-        }
+        newestMs = Math.max(newestMs, timestamp);
     }
 
     /**
@@ -107,7 +104,7 @@ public final class NodeTime {
     /** Returns the time beyond which the node's stores must not advance when they expire entries. */
     public long expiryLimitMs() {
         task.link();
-        return task.isFrozen() ? UNKNOWN : storeWaits ? storeLimitMs : Long.MAX_VALUE;
+        return task.standsStill() ? UNKNOWN : storeWaits ? storeLimitMs : Long.MAX_VALUE;
     }
 
     /**
@@ -120,33 +117,25 @@ public final class NodeTime {
 
     /** Takes the node's turn in a pass, if one is running: advances its time, and lets it emit what is due. */
     public void advance() {
-        if (!task.startTurn(this)) {
-            return;
-        }
-        readParents();
-        if (clock != null && clock.isLastUser(this)) {
-            clock.advance();
+        if (task.startTurn(this)) {
+            readParents();
+            // Only at its last node have the parents of all the clock's nodes had their turn.
+            if (clock != null && clock.lastUser().equals(this)) {
+                clock.advance();
+            }
         }
     }
 
     // ---- the rule
 
-    /** Sets what a source node's partitions have reached. */
-    void setSource(Watermark watermark, long reachedMs) {
+    /** Sets the watermark of a source node's partitions. */
+    void setInput(@Nullable Watermark watermark) {
         input = watermark;
-        sourceMs = reachedMs;
     }
 
     /** Recomputes the watermark before this node. The parents must have done so. Changes no time. */
     void readParents() {
-        if (!parents.isEmpty()) {
-            input = null;
-            parents.forEach(parent -> input = both(input, parent.output()));
-        }
-    }
-
-    static @Nullable Watermark both(@Nullable Watermark one, @Nullable Watermark other) {
-        return one == null ? other : other == null ? one : one.and(other);
+        input = parents.isEmpty() ? input : Watermark.of(parents, NodeTime::output);
     }
 
     @Nullable
@@ -155,37 +144,25 @@ public final class NodeTime {
     }
 
     private @Nullable Watermark output() {
-        if (input == null) {
-            return null;
+        if (input == null || parents.isEmpty()) {
+            return input;
         }
         if (builtIn) {
-            return clock == null ? input : clock.behind(input);
+            return clock == null ? input.withParent(UNKNOWN) : clock.behind(input);
         }
-        Watermark shifted = input.shifted(
-                newestForwardedMs == UNKNOWN && shiftMs == 0 ? task.shared(TimeFlow.shiftKey(name), 0) : shiftMs);
-        return punctuates ? shifted.ownRecordsOnly() : hasStores ? shifted.withoutFloor() : shifted;
-    }
-
-    /** Returns the highest time of a parent that forwards every record that counts for its own time. */
-    long parentMs() {
-        long parentMs = UNKNOWN;
-        for (NodeTime parent : parents) {
-            parentMs = Math.max(parentMs, parent.keepsTime() ? parent.ownMs() : UNKNOWN);
-        }
-        return parentMs;
-    }
-
-    private boolean keepsTime() {
-        return parents.isEmpty() || (clock != null && !clock.holdsResults());
-    }
-
-    private long ownMs() {
-        return clock == null ? sourceMs : clock.nextMs();
+        boolean hasShift = newestForwardedMs != UNKNOWN || shiftMs != 0;
+        return input.behindProcessor(
+                hasShift ? shiftMs : task.shared(TimeFlow.shiftKey(name), 0), hasStores, punctuates);
     }
 
     /** Returns whether the node's time can only be derived from the newest timestamp that it got in any task. */
     boolean needsSharedNewest() {
-        return !parents.stream().allMatch(NodeTime::keepsTime);
+        return parents.stream()
+                .anyMatch(parent -> !parent.parents.isEmpty() && (parent.clock == null || parent.holdsResults()));
+    }
+
+    private boolean holdsResults() {
+        return clock != null && clock.holdsResults();
     }
 
     /** Returns the time that the node's clock must not pass, because older records may still reach a store it reads. */
@@ -224,9 +201,7 @@ public final class NodeTime {
     void link(boolean isWatermarkedSource, boolean waitsForHeldResults) {
         hasWatermark = isWatermarkedSource || parents.stream().anyMatch(NodeTime::hasWatermark);
         waits = hasWatermark
-                || parents.stream()
-                        .anyMatch(parent -> parent.waits
-                                || (waitsForHeldResults && parent.clock != null && parent.clock.holdsResults()));
+                || parents.stream().anyMatch(parent -> parent.waits || (waitsForHeldResults && parent.holdsResults()));
     }
 
     /** Decides whether the node's stores wait, and returns whether they or its clock do. Call it after all links. */

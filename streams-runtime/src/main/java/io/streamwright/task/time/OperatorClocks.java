@@ -46,10 +46,7 @@ public final class OperatorClocks {
 
     private @Nullable Pass pass;
     private @Nullable NodeTime advancing;
-    private boolean paused;
-
-    /** Whether the current or next pass only emits the results that a pause has left. */
-    private boolean resuming;
+    private Pause pause = Pause.NONE;
 
     /** Creates nodes that follow their records and never pause, as standby and global stores need. */
     public OperatorClocks(SubTopology subTopology) {
@@ -68,11 +65,12 @@ public final class OperatorClocks {
         watermarkedSources = newWatermarkedSources;
         waitsForHeldResults = settings.watermarks();
         advancesWhenIdle = settings.advancesWhenIdle();
-        nodes.forEach((name, node) -> node.shareStores(nodes(flow.storeUsers(name)), nodes(flow.storeWriters(name))));
+        nodes.forEach((name, node) -> node.shareStores(
+                nodes(flow.storeUsers().get(name)), nodes(flow.storeWriters().get(name))));
         linked = false;
     }
 
-    private List<NodeTime> nodes(Set<String> names) {
+    List<NodeTime> nodes(Set<String> names) {
         return names.stream().map(this::node).toList();
     }
 
@@ -95,8 +93,7 @@ public final class OperatorClocks {
         linked = false;
         if (areTimesOmitted() && !clocks.containsKey(name)) {
             // The clock starts behind. It must catch up, and finish any emission, before the task takes a record.
-            paused = true;
-            resuming = true;
+            pause = Pause.RESULTS_LEFT;
         }
         long unsavedMs = areTimesOmitted() ? loggedMs : observedMs;
         return clocks.computeIfAbsent(
@@ -162,18 +159,18 @@ public final class OperatorClocks {
      */
     void pass(long streamTimeMs, Runnable visitNodes, Consumer<String> punctuateNode) {
         link();
-        pass = new Pass(streamTimeMs, punctuateNode);
-        paused = false;
+        boolean continues = pause == Pause.RESULTS_LEFT;
+        pass = new Pass(streamTimeMs, punctuateNode, continues);
+        pause = Pause.NONE;
         try {
             visitNodes.run();
-            boolean clocksAreBehind = resuming;
-            resuming = paused;
-            paused |= clocksAreBehind;
         } finally {
             pass = null;
             advancing = null;
         }
-        if (!paused) {
+        if (pause == Pause.NONE && continues) {
+            pause = Pause.PASS_LEFT;
+        } else if (pause == Pause.NONE) {
             nodes.values().forEach(NodeTime::releaseStores);
         }
     }
@@ -181,11 +178,11 @@ public final class OperatorClocks {
     /** Returns whether a node has a turn now, and if so runs its due punctuations first. */
     boolean startTurn(NodeTime node) {
         Pass current = pass;
-        if (current == null || paused) {
+        if (current == null || isPaused()) {
             return false;
         }
-        advancing = resuming ? null : node;
-        if (!node.isBuiltIn() && !resuming) {
+        advancing = current.continuesPause ? null : node;
+        if (!node.isBuiltIn() && !current.continuesPause) {
             current.punctuateNode.accept(node.name());
         }
         return true;
@@ -196,29 +193,28 @@ public final class OperatorClocks {
     }
 
     boolean mayEmit() {
-        if (!paused && !budget.getAsBoolean()) {
-            paused = true;
-            resuming |= pass == null;
+        if (!isPaused() && !budget.getAsBoolean()) {
+            pause = Pause.RESULTS_LEFT;
         }
-        return !paused;
+        return !isPaused();
     }
 
-    /** Returns whether results are left for later transactions, or the pass that follows them is still to run. */
     public boolean isPaused() {
-        return paused;
+        return pause != Pause.NONE;
     }
 
     static boolean isPaused(SavedTimes saved) {
         return saved.get(PAUSED) != SavedTimes.NONE;
     }
 
-    boolean isResuming() {
-        return resuming;
+    /** Returns whether the running pass advances no time, and only emits the results that a pause has left. */
+    boolean continuesPause() {
+        return pass != null && pass.continuesPause;
     }
 
     /** Returns whether records must advance no time, because results that are older may follow them. */
-    boolean isFrozen() {
-        return paused || pass != null;
+    boolean standsStill() {
+        return isPaused() || pass != null;
     }
 
     boolean holdsResults() {
@@ -234,15 +230,17 @@ public final class OperatorClocks {
                 .map(first -> new TimeStatus.Pending(labels.apply(first.operator()), first.timeMs(), first.dueMs()));
     }
 
-    void save(SavedTimes saved) {
-        if (paused) {
+    void save(SavedTimes saved, boolean withTimes, boolean withShifts) {
+        if (isPaused()) {
             saved.put(PAUSED, 1);
         }
-        clocks.values().forEach(clock -> clock.save(saved));
-    }
-
-    void saveTimes(SavedTimes saved) {
-        clocks.values().forEach(clock -> clock.saveTime(saved));
+        if (!withTimes) {
+            markTimesOmitted(saved);
+        }
+        if (withShifts) {
+            nodes.values().forEach(node -> node.save(saved));
+        }
+        clocks.values().forEach(clock -> clock.save(saved, withTimes));
     }
 
     /** Notes that {@code saved} says nothing about the clocks, which then start from what their stores have logged. */
@@ -250,15 +248,10 @@ public final class OperatorClocks {
         saved.put(TIMES_OMITTED, 1);
     }
 
-    void saveShifts(SavedTimes saved) {
-        nodes.values().forEach(node -> node.save(saved));
-    }
-
     /** Discards the clocks after a rollback. The recreated operators continue from the times in {@code saved}. */
     void rewind(SavedTimes saved) {
         committed = saved;
-        paused = isPaused(saved);
-        resuming = paused;
+        pause = isPaused(saved) ? Pause.RESULTS_LEFT : Pause.NONE;
         clocks.clear();
         nodes.values().forEach(node -> node.rewind(saved));
         linked = false;
@@ -268,5 +261,13 @@ public final class OperatorClocks {
         return committed.get(TIMES_OMITTED) != SavedTimes.NONE;
     }
 
-    private record Pass(long streamTimeMs, Consumer<String> punctuateNode) {}
+    private record Pass(long streamTimeMs, Consumer<String> punctuateNode, boolean continuesPause) {}
+
+    private enum Pause {
+        NONE,
+        /** Due results did not fit into the transaction. */
+        RESULTS_LEFT,
+        /** Those are emitted, but the nodes behind them have not advanced yet. */
+        PASS_LEFT
+    }
 }

@@ -1,6 +1,8 @@
 package io.streamwright.task.time;
 
 import io.streamwright.task.input.CommittedTime;
+import io.streamwright.task.input.SavedTimes;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
@@ -32,6 +34,9 @@ record Reading(
     /** Has no partitions, and so is evidence of nothing. */
     static final Reading NONE = new Reading(0, Long.MIN_VALUE, 0, 0, 0, Map.of(), Map.of(), Map.of(), Set.of());
 
+    /** Far enough for simulations and for tests with a clock at the epoch, but not for microseconds. */
+    private static final long PLAUSIBLE_AHEAD_MS = Duration.ofDays(100 * 365).toMillis();
+
     Position position(TopicPartition partition) {
         return positions.getOrDefault(partition, Position.NONE);
     }
@@ -46,10 +51,32 @@ record Reading(
         return Math.max(0, endOffsets.getOrDefault(partition, 0L) - position(partition).offset);
     }
 
-    /** Returns whether all records that a partition had in this or an earlier reading, {@code cut}, are committed. */
-    boolean hasConsumed(TopicPartition partition, Reading cut) {
-        Position position = position(partition);
-        return position.offset + (position.isForeign() ? 1 : 0) >= cut.endOffset(partition);
+    long lag(Set<TopicPartition> partitions) {
+        return partitions.stream().mapToLong(this::lag).sum();
+    }
+
+    boolean covers(Set<TopicPartition> partitions) {
+        return endOffsets.keySet().containsAll(partitions);
+    }
+
+    /** Returns whether all records that the partitions had in this or an earlier reading are committed. */
+    boolean hasConsumed(Set<TopicPartition> partitions, Reading until) {
+        return partitions.stream().allMatch(partition -> {
+            Position position = position(partition);
+            return position.offset + (position.isForeign() ? 1 : 0) >= until.endOffset(partition);
+        });
+    }
+
+    /** Returns the times that are committed with the partitions' offsets. */
+    SavedTimes saved(Set<TopicPartition> partitions) {
+        return SavedTimes.union(
+                partitions.stream().map(one -> position(one).time.saved()).toList());
+    }
+
+    long partitionTimeMs(Set<TopicPartition> partitions) {
+        return partitions.stream()
+                .mapToLong(one -> position(one).time.partitionTime())
+                .reduce(Watermark.UNKNOWN, Math::max);
     }
 
     /** Returns whether a partition has had no record since an earlier reading. */
@@ -59,7 +86,11 @@ record Reading(
 
     /** Ignores an absurd timestamp, so that other writers and partitions do not follow it. */
     long plausible(long timeMs) {
-        return FutureTimestamps.isPlausible(timeMs, wallClockMs) ? timeMs : Watermark.UNKNOWN;
+        return isPlausible(timeMs) ? timeMs : Watermark.UNKNOWN;
+    }
+
+    boolean isPlausible(long timeMs) {
+        return timeMs <= wallClockMs + PLAUSIBLE_AHEAD_MS;
     }
 
     /** A committed offset with its metadata. */

@@ -1,5 +1,7 @@
 package io.streamwright.task.time;
 
+import static com.google.common.base.Preconditions.checkState;
+
 import com.google.common.primitives.Longs;
 import io.streamwright.task.input.SavedTimes;
 import io.streamwright.topology.OperatorClock;
@@ -32,11 +34,7 @@ final class SharedClock implements OperatorClock {
     private long observedMs;
     private long timeMs;
 
-    /**
-     * Creates a clock at its committed time.
-     *
-     * @param unsavedMs the time if none was committed
-     */
+    /** Creates a clock at its committed time, or else at {@code unsavedMs}. */
     SharedClock(
             OperatorClocks task,
             String name,
@@ -55,11 +53,6 @@ final class SharedClock implements OperatorClock {
     void addUser(NodeTime user, Runnable newListener) {
         users.add(user);
         listener = newListener;
-    }
-
-    /** Returns whether the parents of all the clock's nodes have had their turn when this one has it. */
-    boolean isLastUser(NodeTime node) {
-        return lastUser().equals(node);
     }
 
     NodeTime lastUser() {
@@ -83,7 +76,7 @@ final class SharedClock implements OperatorClock {
     public long observe(long timestamp) {
         observedMs = Math.max(observedMs, timestamp);
         task.link();
-        if (!waits && !task.isFrozen()) {
+        if (!waits && !task.standsStill()) {
             timeMs = Math.max(timeMs, observedMs);
         }
         return timeMs;
@@ -91,27 +84,21 @@ final class SharedClock implements OperatorClock {
 
     /** Advances the time as far as the watermark allows, and lets the operator emit. */
     void advance() {
-        if (!task.isResuming()) {
-            timeMs = nextMs();
-        }
+        long nextMs = task.continuesPause() ? timeMs : nextMs();
+        checkState(nextMs >= timeMs, "the time of %s would go back from %s to %s", key, timeMs, nextMs);
+        timeMs = nextMs;
         listener.run();
     }
 
     /** Returns the time that the current watermark allows; never less than the current time. */
     long nextMs() {
         long nextMs = waits ? timeMs : Math.max(timeMs, observedMs);
-        Watermark input = null;
-        long parentMs = NONE;
-        long storesMs = Long.MAX_VALUE;
-        for (NodeTime user : users) {
-            input = NodeTime.both(input, user.input());
-            parentMs = Math.max(parentMs, user.parentMs());
-            storesMs = Math.min(storesMs, user.storeWritersMs());
-        }
+        Watermark input = Watermark.of(users, NodeTime::input);
         if (input == null || !(waits || task.advancesWhenIdle())) {
             return nextMs;
         }
-        return Math.max(nextMs, Math.min(storesMs, input.timeOf(observedMs, sharedNewestMs(), parentMs)));
+        long storesMs = users.stream().mapToLong(NodeTime::storeWritersMs).reduce(Long.MAX_VALUE, Math::min);
+        return Math.max(nextMs, Math.min(storesMs, input.timeOf(observedMs, sharedNewestMs())));
     }
 
     /** Returns whether {@link #nextMs} changes the operator's earliest possible result, or reaches an announced one. */
@@ -138,13 +125,14 @@ final class SharedClock implements OperatorClock {
         long ownMs = timeMs == NONE ? input.timeMs() : timeMs;
         long earliestMs = dueMs == null || ownMs < 0 ? Long.MIN_VALUE : earliestResult.applyAsLong(ownMs);
         if (earliestMs == Long.MIN_VALUE) {
-            return input;
+            return input.withParent(dueMs == null ? nextMs() : NONE);
         }
         boolean blocks = !input.idle() && dueMs() > timeMs;
         long passedMs = blocks || input.timeMs() < 0 ? earliestMs : earliestResult.applyAsLong(input.timeMs());
         return new Watermark(
                 Math.min(input.timeMs(), passedMs),
                 timeMs == NONE ? NONE : Math.max(NONE, earliestMs),
+                NONE,
                 Math.max(input.leadMs(), observedMs - earliestMs),
                 Math.max(input.sharedLeadMs(), Longs.max(ownMs, observedMs, sharedNewestMs()) - earliestMs),
                 Math.max(input.delayMs(), ownMs - earliestMs),
@@ -185,15 +173,11 @@ final class SharedClock implements OperatorClock {
         notes.put(name, value);
     }
 
-    /** Saves the time unless it equals the newest timestamp, which the operator's store has. */
-    void saveTime(SavedTimes saved) {
-        if (timeMs != observedMs) {
+    /** Saves the notes, the newest timestamp if other tasks need it, and the time unless the operator's store has it. */
+    void save(SavedTimes saved, boolean withTime) {
+        if (withTime && timeMs != observedMs) {
             saved.put(key, timeMs);
         }
-    }
-
-    /** Saves the notes, and the newest timestamp if other tasks need it. */
-    void save(SavedTimes saved) {
         if (task.sharesNewest() && observedMs != NONE && users.stream().anyMatch(NodeTime::needsSharedNewest)) {
             saved.put(TimeFlow.newestKey(lastUser().name()), observedMs);
         }

@@ -2,10 +2,12 @@ package io.streamwright.task.time;
 
 import static io.streamwright.task.time.InputProgress.following;
 import static io.streamwright.task.time.Watermark.UNKNOWN;
+import static java.util.Optional.empty;
 
+import com.google.common.collect.Maps;
 import com.google.common.math.LongMath;
 import io.streamwright.task.input.SavedTimes;
-import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -15,6 +17,8 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
@@ -27,9 +31,8 @@ import org.apache.kafka.common.TopicPartition;
  * or failing has unread input, and so holds time back.
  *
  * @param complete the latest reading whose source records have all been processed into the topic
- * @param pursued the reading that the writers must consume next to make {@code pursuedCut} the complete one. Busy writers
- *     never reach the current end offsets.
- * @param writersWithUnreadInput the number of writers that have not committed all of their input
+ * @param pending once the writers have consumed this reading, {@code nextComplete} is complete. Busy writers never reach
+ *     the current end offsets.
  * @param advancedAtMs when the topic's time last changed, by a monotonic clock
  * @param failure why the offsets of a topic upstream cannot be read
  * @param lagging the slowest writer that has been behind its input for a while
@@ -38,23 +41,15 @@ import org.apache.kafka.common.TopicPartition;
 record TopicProgress(
         InputProgress input,
         Reading complete,
-        Reading pursued,
-        Reading pursuedCut,
+        Reading pending,
+        Reading nextComplete,
         long writersWithUnreadInput,
         long advancedAtMs,
         Optional<String> failure,
         Optional<TimeStatus.Writer> lagging,
         Optional<TimeStatus.Writer> silent) {
     static final TopicProgress NONE = new TopicProgress(
-            InputProgress.NONE,
-            Reading.NONE,
-            Reading.NONE,
-            Reading.NONE,
-            0,
-            Long.MIN_VALUE,
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty());
+            InputProgress.NONE, Reading.NONE, Reading.NONE, Reading.NONE, 0, 0, empty(), empty(), empty());
 
     /** How long a writer must have held time to be named as the reason for waiting. */
     private static final long NOTICEABLE_MS = 1_000;
@@ -66,85 +61,87 @@ record TopicProgress(
      * @param upstream the new progress of the repartition topics that its writers read
      */
     TopicProgress next(
-            String topic, WatermarkLayout layout, Reading now, Reading earlier, Map<String, TopicProgress> upstream) {
-        List<Writer> writers = layout.writers(topic).stream()
-                .map(writer -> Writer.of(writer, layout, now, earlier, upstream))
-                .toList();
-        InputProgress combined = combine(writers, layout.partitions(topic), now, earlier);
-        Set<TopicPartition> inputs = layout.writerInputs(topic);
-        List<TopicProgress> sources = inputs.stream()
-                .map(TopicPartition::topic)
-                .distinct()
-                .filter(upstream::containsKey)
-                .map(upstream::get)
-                .toList();
-        if (inputs.stream().anyMatch(partition -> now.grownTopics().contains(partition.topic()))) {
+            WatermarkLayout.Topic topic,
+            WatermarkLayout layout,
+            Reading now,
+            Reading earlier,
+            Map<String, TopicProgress> upstream) {
+        Set<String> inputTopics =
+                topic.inputs().stream().map(TopicPartition::topic).collect(Collectors.toSet());
+        if (!Collections.disjoint(inputTopics, now.grownTopics())) {
             return NONE; // a writer is missing
         }
-        Reading cut = sources.stream()
+        List<Writer> writers = topic.writers().stream()
+                .map(writer -> Writer.of(writer, layout, now, earlier, upstream))
+                .toList();
+        InputProgress combined = combine(writers, topic.partitions(), now, earlier);
+
+        Collection<TopicProgress> sources =
+                Maps.filterKeys(upstream, inputTopics::contains).values();
+        Reading sourcesComplete = sources.stream()
                 .map(TopicProgress::complete)
                 .min(Comparator.comparingLong(Reading::number))
                 .orElse(now);
-        boolean hasAll = inputs.stream().allMatch(partition -> now.hasConsumed(partition, now));
-        boolean hasPursued = inputs.stream().allMatch(partition -> now.hasConsumed(partition, pursued));
-        boolean isReachable = pursued.endOffsets().keySet().containsAll(inputs);
-        boolean startsOver = hasAll || hasPursued || !isReachable;
-        Reading newComplete = hasAll ? cut : hasPursued ? pursuedCut : complete;
+        boolean hasAll = now.hasConsumed(topic.inputs(), now);
+        boolean hasPending = now.hasConsumed(topic.inputs(), pending);
+        boolean startsOver = hasAll || hasPending || !pending.covers(topic.inputs());
+        Reading newComplete = hasAll ? sourcesComplete : hasPending ? nextComplete : complete;
 
-        long newAdvancedAtMs = combined.timeMs() == input.timeMs() && advancedAtMs != Long.MIN_VALUE
-                ? advancedAtMs
-                : now.monotonicMs();
+        boolean hasAdvanced = combined.timeMs() != input.timeMs() || pending.number() == 0;
+        boolean stands = !hasAdvanced && now.monotonicMs() - advancedAtMs > NOTICEABLE_MS;
         // The committed offsets of a task that keeps up trail its input by up to two commits.
-        long laggingAfterMs = LongMath.saturatedAdd(
-                NOTICEABLE_MS, LongMath.saturatedMultiply(2, layout.settings().commitIntervalMs()));
-        boolean lags = LongMath.saturatedSubtract(now.monotonicMs(), newComplete.monotonicMs()) > laggingAfterMs;
+        long behindMs = LongMath.saturatedSubtract(now.monotonicMs() - NOTICEABLE_MS, newComplete.monotonicMs());
+        boolean lags = behindMs / 2 > layout.settings().commitIntervalMs() || newComplete.number() == 0;
         boolean sourcesLag = sources.stream().anyMatch(source -> source.lagging.isPresent());
-        boolean stands = now.monotonicMs() - newAdvancedAtMs > NOTICEABLE_MS;
         return new TopicProgress(
                 combined,
                 newComplete,
-                startsOver ? now : pursued,
-                startsOver ? cut : pursuedCut,
-                writers.stream().filter(writer -> writer.lag(now) > 0).count(),
-                newAdvancedAtMs,
+                startsOver ? now : pending,
+                startsOver ? sourcesComplete : nextComplete,
+                writers.stream().filter(writer -> writer.lag > 0).count(),
+                hasAdvanced ? now.monotonicMs() : advancedAtMs,
                 Stream.concat(
-                                now.failures().entrySet().stream()
-                                        .filter(failed -> inputs.stream()
-                                                .map(TopicPartition::topic)
-                                                .anyMatch(failed.getKey()::equals))
-                                        .map(failed -> "topic " + failed.getKey() + ": " + failed.getValue()),
+                                inputTopics.stream()
+                                        .filter(now.failures()::containsKey)
+                                        .map(name -> "topic " + name + ": "
+                                                + now.failures().get(name)),
                                 sources.stream().flatMap(source -> source.failure.stream()))
                         .findFirst(),
-                slowest(writers, writer -> lags && (sourcesLag || writer.lag(now) > 0), now),
-                slowest(writers, writer -> stands && !writer.isSilent && writer.lag(now) == 0, now));
+                slowest(writers, writer -> lags && (sourcesLag || writer.lag > 0), now),
+                slowest(writers, writer -> stands && !writer.isSilent && writer.lag == 0, now));
     }
 
     private static InputProgress combine(
             List<Writer> writers, Set<TopicPartition> partitions, Reading now, Reading earlier) {
-        long delayMs = highest(writers, writer -> writer.now.delayMs, 0);
-        long earlierLeaderMs = highest(writers, writer -> writer.earlier.leaderMs(delayMs, earlier), UNKNOWN);
-        long timeMs = lowest(writers, writer -> following(writer.now.timeMs, writer.limitMs, earlierLeaderMs));
-        boolean idle = writers.stream().allMatch(writer -> writer.idleAt.isPresent())
-                && partitions.stream().allMatch(partition -> now.hasConsumed(partition, now));
+        long delayMs = Math.max(0, highest(writers, writer -> writer.now.delayMs()));
+        long earlierLeaderMs = highest(writers, writer -> leaderMs(writer.earlier, delayMs, earlier));
+        long timeMs = lowest(writers, writer -> following(writer.now.timeMs(), writer.limitMs, earlierLeaderMs));
+        boolean idle =
+                writers.stream().allMatch(writer -> writer.idleAt.isPresent()) && now.hasConsumed(partitions, now);
+        LongStream endOffsets = LongStream.concat(
+                partitions.stream().mapToLong(now::endOffset),
+                writers.stream().flatMapToLong(writer -> writer.idleAt.stream()));
         return new InputProgress(
                 timeMs,
-                Math.min(timeMs, highest(writers, writer -> writer.now.knownMs, UNKNOWN)),
-                lowest(writers, writer -> Math.max(writer.now.timeMs, writer.limitMs)),
-                highest(writers, writer -> now.plausible(writer.now.newestMs), UNKNOWN),
-                highest(writers, writer -> writer.now.leaderMs(delayMs, now), UNKNOWN),
+                Math.min(timeMs, highest(writers, writer -> writer.reachedMs)),
+                lowest(writers, writer -> Math.max(writer.now.timeMs(), writer.limitMs)),
+                highest(writers, writer -> now.plausible(writer.now.newestMs())),
+                highest(writers, writer -> leaderMs(writer.now, delayMs, now)),
                 earlierLeaderMs,
                 delayMs,
-                idle
-                        ? OptionalLong.of(
-                                partitions.stream().mapToLong(now::endOffset).sum()
-                                        + writers.stream()
-                                                .mapToLong(writer -> writer.idleAt.getAsLong())
-                                                .sum())
-                        : OptionalLong.empty());
+                idle ? OptionalLong.of(endOffsets.sum()) : OptionalLong.empty());
     }
 
-    private static long highest(List<Writer> writers, ToLongFunction<Writer> value, long atLeast) {
-        return writers.stream().mapToLong(value).reduce(atLeast, Math::max);
+    /**
+     * A writer's time may still wait for idle tasks further upstream. Its timestamps do not, so with those the idle times of
+     * successive repartitions run together instead of adding up.
+     */
+    private static long leaderMs(WriterProgress writer, long delayMs, Reading reading) {
+        return Math.max(reading.plausible(writer.timeMs()), reading.plausible(writer.newestMs()) - delayMs);
+    }
+
+    private static long highest(List<Writer> writers, ToLongFunction<Writer> value) {
+        return writers.stream().mapToLong(value).reduce(UNKNOWN, Math::max);
     }
 
     private static long lowest(List<Writer> writers, ToLongFunction<Writer> value) {
@@ -154,24 +151,27 @@ record TopicProgress(
     private static Optional<TimeStatus.Writer> slowest(List<Writer> writers, Predicate<Writer> eligible, Reading now) {
         return writers.stream()
                 .filter(eligible)
-                .min(Comparator.comparingLong(writer -> writer.now.timeMs))
+                .min(Comparator.comparingLong(writer -> writer.now.timeMs()))
                 .map(writer -> {
                     TopicPartition input = Collections.max(writer.spec.inputs(), Comparator.comparingLong(now::lag));
                     return new TimeStatus.Writer(
-                            writer.spec.task(), writer.spec.topic(), writer.now.timeMs, input, now.lag(input));
+                            writer.spec.task(), writer.spec.topic(), writer.now.timeMs(), input, now.lag(input));
                 });
     }
 
     /**
      * One writer in two readings.
      *
+     * @param reachedMs the highest time that it is known to have written or emitted up to
      * @param limitMs the time up to which it may be assumed to follow the leader
      * @param idleAt see {@link InputProgress#idleAt}
      */
     private record Writer(
             WatermarkLayout.Writer spec,
-            Committed now,
-            Committed earlier,
+            WriterProgress now,
+            WriterProgress earlier,
+            long reachedMs,
+            long lag,
             boolean isSilent,
             long limitMs,
             OptionalLong idleAt) {
@@ -182,97 +182,62 @@ record TopicProgress(
                 Reading now,
                 Reading earlier,
                 Map<String, TopicProgress> upstream) {
-            Committed current = Committed.of(spec, now);
-            Committed before = Committed.of(spec, earlier);
-            boolean isSilent = current.hasWrittenNothingSince(before)
-                    && !current.paused
-                    && spec.inputs().stream()
-                            .allMatch(input -> now.endOffsets().containsKey(input) && now.hasConsumed(input, earlier));
+            Set<TopicPartition> inputs = spec.inputs();
+            SavedTimes saved = now.saved(inputs);
+            Optional<WriterProgress> committed = committed(spec, now);
+            WriterProgress current = committed.orElseGet(() -> assumed(spec, now));
+            WriterProgress before = committed(spec, earlier).orElseGet(() -> assumed(spec, earlier));
+            long latest = earlier.saved(inputs).get(WriterProgress.LATEST);
+            boolean hasWritten = current.records() != before.records()
+                    && (current.records() > latest || latest > saved.get(WriterProgress.LATEST));
+            boolean isSilent = !hasWritten
+                    && !OperatorClocks.isPaused(saved)
+                    && now.covers(inputs)
+                    && now.hasConsumed(inputs, earlier);
             boolean idle = isSilent;
             long idleAt = 0;
-            for (TopicPartition input : spec.inputs()) {
+            for (TopicPartition input : inputs) {
                 TopicProgress topic = upstream.get(input.topic());
-                OptionalLong inputIdleAt = topic == null
-                        ? InputProgress.ofSource(input, now, earlier).idleAt()
-                        : topic.input.idleAt();
-                Reading.Position position = now.position(input);
+                OptionalLong inputIdleAt =
+                        (topic == null ? InputProgress.ofSource(input, now, earlier) : topic.input).idleAt();
                 // A task that waits for an input may have results to emit when that becomes idle.
-                boolean mustConfirm = layout.hasWatermark(input.topic()) && !position.isForeign();
-                long confirmed = position.time()
-                        .saved()
+                boolean mustConfirm = layout.hasWatermark(input.topic())
+                        && !now.position(input).isForeign();
+                long confirmed = now.saved(Set.of(input))
                         .get(
                                 InputProgress.idleKey(input.topic()),
                                 mustConfirm ? SavedTimes.NONE : inputIdleAt.orElse(0));
-                idle &= inputIdleAt.isPresent() && inputIdleAt.getAsLong() == confirmed;
+                idle &= inputIdleAt.equals(OptionalLong.of(confirmed));
                 idleAt += confirmed;
             }
-            long limitMs = idle ? Long.MAX_VALUE : isSilent ? current.limitMs : UNKNOWN;
             return new Writer(
-                    spec, current, before, isSilent, limitMs, idle ? OptionalLong.of(idleAt) : OptionalLong.empty());
+                    spec,
+                    current,
+                    before,
+                    committed.map(own -> Math.max(own.timeMs(), own.newestMs())).orElse(UNKNOWN),
+                    now.lag(inputs),
+                    isSilent,
+                    idle ? Long.MAX_VALUE : isSilent ? current.limitMs() : UNKNOWN,
+                    idle ? OptionalLong.of(idleAt) : OptionalLong.empty());
         }
 
-        long lag(Reading reading) {
-            return spec.inputs().stream().mapToLong(reading::lag).sum();
-        }
-    }
-
-    /**
-     * A writer's {@link OutputProgress} in one reading. Kafka Streams and the first release commit none, and their partition
-     * time stands in for it.
-     *
-     * @param records a number that changes whenever it may have written
-     * @param latest see {@link OutputProgress#latest}
-     * @param knownMs the highest time that it is known to have written or emitted up to
-     */
-    private record Committed(
-            long records,
-            long latest,
-            long timeMs,
-            long newestMs,
-            long knownMs,
-            long limitMs,
-            long delayMs,
-            boolean paused) {
-
-        static Committed of(WatermarkLayout.Writer writer, Reading reading) {
-            List<SavedTimes> all = new ArrayList<>();
-            long partitionTimeMs = UNKNOWN;
-            long offsetSum = 0;
-            for (TopicPartition input : writer.inputs()) {
-                Reading.Position position = reading.position(input);
-                all.add(position.time().saved());
-                partitionTimeMs = Math.max(partitionTimeMs, position.time().partitionTime());
-                offsetSum += position.offset();
-            }
-            var output = new OutputProgress(writer.topic());
-            SavedTimes saved = SavedTimes.union(all);
-            long latest = OutputProgress.latest(saved);
-            if (!output.load(saved, partitionTimeMs) && partitionTimeMs != UNKNOWN) {
-                // Progress that another version of the topology has packed is unknown, but may be behind its input.
-                long timeMs = latest == SavedTimes.NONE ? partitionTimeMs : UNKNOWN;
-                return new Committed(offsetSum, SavedTimes.NONE, timeMs, timeMs, UNKNOWN, timeMs, 0, false);
-            }
-            return new Committed(
-                    output.records(),
-                    latest,
-                    output.timeMs(),
-                    output.newestMs(),
-                    Math.max(output.timeMs(), output.newestMs()),
-                    output.limitMs(),
-                    output.delayMs(),
-                    OperatorClocks.isPaused(saved));
-        }
-
-        boolean hasWrittenNothingSince(Committed before) {
-            return records == before.records || (records <= before.latest && before.latest <= latest);
+        private static Optional<WriterProgress> committed(WatermarkLayout.Writer writer, Reading reading) {
+            return WriterProgress.load(
+                    writer.topic(), reading.saved(writer.inputs()), reading.partitionTimeMs(writer.inputs()));
         }
 
         /**
-         * Its time may still wait for idle tasks further upstream. Its timestamps do not, so with those the idle times of
-         * successive repartitions run together instead of adding up.
+         * Kafka Streams and the first release commit no progress, and their partition time stands in for it. Progress that
+         * another version of the topology has packed is unknown, but may be behind that time.
          */
-        long leaderMs(long topicDelayMs, Reading reading) {
-            return Math.max(reading.plausible(timeMs), reading.plausible(newestMs) - topicDelayMs);
+        private static WriterProgress assumed(WatermarkLayout.Writer writer, Reading reading) {
+            long partitionTimeMs = reading.partitionTimeMs(writer.inputs());
+            boolean isPacked = reading.saved(writer.inputs()).get(WriterProgress.LATEST) != SavedTimes.NONE;
+            long timeMs = isPacked ? UNKNOWN : partitionTimeMs;
+            long offsets = writer.inputs().stream()
+                    .mapToLong(input -> reading.position(input).offset())
+                    .sum();
+            return new WriterProgress(partitionTimeMs == UNKNOWN ? 0 : offsets, timeMs, timeMs, timeMs, 0);
         }
     }
 }

@@ -8,7 +8,6 @@ import io.streamwright.errors.StreamsException;
 import io.streamwright.log.LogTopics;
 import io.streamwright.loop.Clock;
 import io.streamwright.topology.Blueprint;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -17,6 +16,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
@@ -35,19 +35,19 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe: the progress is read under this object's lock and published through volatile fields.
  */
 public final class UpstreamMonitor {
-    static final long SAMPLE_INTERVAL_MS = 100;
+    static final long INTERVAL_MS = 100;
 
     private static final Logger LOG = LoggerFactory.getLogger(UpstreamMonitor.class);
-    private static final long QUIET_SAMPLE_INTERVAL_MS = 500;
+    private static final long QUIET_INTERVAL_MS = 500;
 
     /** With more partitions than this, the shortest interval grows in proportion, since each reading covers them all. */
-    private static final int PARTITIONS_PER_SAMPLE_INTERVAL = 128;
+    private static final int PARTITIONS_PER_INTERVAL = 128;
 
     /** The time without a change after which the application is quiet. It covers the default idle time. */
     private static final long QUIET_AFTER_MS = 1_500;
 
     /** While the application is idle, the interval grows to a quarter of the time since it fell idle, up to this. */
-    private static final long MAX_IDLE_SAMPLE_INTERVAL_MS = 5_000;
+    private static final long MAX_IDLE_INTERVAL_MS = 5_000;
 
     /** How many readings are kept for one idle time. Silence is noticed up to one such step late. */
     private static final int READINGS_PER_IDLE_TIME = 20;
@@ -58,14 +58,14 @@ public final class UpstreamMonitor {
      */
     private static final long CATCH_UP_RECORDS = 200_000;
 
-    private final Blueprint topology;
     private final Supplier<List<TaskSpec>> tasks;
+    private final Function<List<TaskSpec>, WatermarkLayout> layOut;
     private final String applicationId;
     private final TimeSettings settings;
     private final Clock clock;
     private final OffsetReader reader;
     private final @Nullable Executor background;
-    private final AtomicBoolean sampling = new AtomicBoolean();
+    private final AtomicBoolean isReading = new AtomicBoolean();
 
     /** The inputs of the local tasks that have asked for progress. */
     private final Set<TopicPartition> watched = ConcurrentHashMap.newKeySet();
@@ -74,9 +74,9 @@ public final class UpstreamMonitor {
     private final NavigableMap<Long, Reading> history = new TreeMap<>();
 
     private volatile WatermarkLayout layout;
-    private volatile UpstreamSample latest = UpstreamSample.NONE;
-    private volatile long sampledAtMs = Long.MIN_VALUE;
-    private volatile long urgentIntervalMs = SAMPLE_INTERVAL_MS;
+    private volatile Progress latest = Progress.NONE;
+    private volatile long readAtMs = Long.MIN_VALUE;
+    private volatile long urgentIntervalMs = INTERVAL_MS;
     private volatile @Nullable Throwable defect;
     /** From when no time can advance without new input; {@link Long#MAX_VALUE} unless all inputs are idle. */
     private volatile long idleFromMs = Long.MAX_VALUE;
@@ -100,27 +100,27 @@ public final class UpstreamMonitor {
             Clock clock,
             Runnable requestRebalance,
             @Nullable Executor background) {
-        this.topology = topology;
+        this.layOut = all -> new WatermarkLayout(topology, all, applicationId, settings);
         this.tasks = tasks;
         this.applicationId = applicationId;
         this.settings = settings;
         this.clock = clock;
         this.reader = new OffsetReader(topics, applicationId, clock, requestRebalance);
         this.background = background;
-        this.layout = new WatermarkLayout(topology, tasks.get(), applicationId, settings);
+        this.layout = layOut.apply(tasks.get());
     }
 
     WatermarkLayout layout() {
         List<TaskSpec> current = tasks.get();
         if (!layout.isFor(current)) {
-            layout = new WatermarkLayout(topology, current, applicationId, settings);
+            layout = layOut.apply(current);
         }
         return layout;
     }
 
-    /** Includes a task's inputs in all later readings. */
-    void watch(Collection<TopicPartition> inputs) {
-        watched.addAll(inputs);
+    /** Includes a task's input in all later readings. */
+    void watch(TopicPartition input) {
+        watched.add(input);
     }
 
     /**
@@ -130,12 +130,12 @@ public final class UpstreamMonitor {
      *     often, which spares the brokers
      * @throws StreamsException if reading failed for a reason other than the log
      */
-    UpstreamSample latest(long nowMs, boolean isUrgent) {
+    Progress latest(long nowMs, boolean isUrgent) {
         long idleMs = LongMath.saturatedSubtract(nowMs, Math.max(idleFromMs, locallyActiveAtMs));
-        long idleIntervalMs = Math.min(MAX_IDLE_SAMPLE_INTERVAL_MS, idleMs / 4);
-        long dueMs = sampledAtMs + Math.max(idleIntervalMs, isUrgent ? urgentIntervalMs : QUIET_SAMPLE_INTERVAL_MS);
-        if (background != null && nowMs >= dueMs && sampling.compareAndSet(false, true)) {
-            background.execute(this::sampleInBackground);
+        long idleIntervalMs = Math.min(MAX_IDLE_INTERVAL_MS, idleMs / 4);
+        long dueMs = readAtMs + Math.max(idleIntervalMs, isUrgent ? urgentIntervalMs : QUIET_INTERVAL_MS);
+        if (background != null && nowMs >= dueMs && isReading.compareAndSet(false, true)) {
+            background.execute(this::readInBackground);
         }
         Throwable cause = defect;
         if (cause != null) {
@@ -144,19 +144,19 @@ public final class UpstreamMonitor {
         return latest;
     }
 
-    /** Notes that a local task has work, so that the application is not idle whatever the last sample showed. */
+    /** Notes that a local task has work, so that the application is not idle whatever the last reading showed. */
     void noteActivity(long nowMs) {
         locallyActiveAtMs = nowMs;
     }
 
-    private void sampleInBackground() {
+    private void readInBackground() {
         try {
             refresh();
             defect = null;
         } catch (Throwable e) {
             defect = e;
         } finally {
-            sampling.set(false);
+            isReading.set(false);
         }
     }
 
@@ -173,20 +173,20 @@ public final class UpstreamMonitor {
             WatermarkLayout current = layout();
             Reading now = reader.read(current, Set.copyOf(Sets.union(current.partitions(), watched)));
             Reading earlier = remember(now);
-            UpstreamSample sample = latest.next(current, now, earlier);
-            pace(sample, earlier);
-            latest = sample;
-            return sample.version() + (now.grownTopics().isEmpty() ? 0 : 1);
+            Progress progress = latest.next(current, now, earlier);
+            pace(progress, earlier);
+            latest = progress;
+            return progress.version() + (now.grownTopics().isEmpty() ? 0 : 1);
         } catch (KafkaException e) {
             if (latest.failure().isEmpty() && !(e instanceof InterruptException)) {
                 LOG.warn("event time waits until the offsets of group {} can be read: {}", applicationId, e.toString());
             }
             latest = latest.failed("group " + applicationId + ": " + e);
             idleFromMs = Long.MAX_VALUE;
-            urgentIntervalMs = QUIET_SAMPLE_INTERVAL_MS;
+            urgentIntervalMs = QUIET_INTERVAL_MS;
             return latest.version() + 1;
         } finally {
-            sampledAtMs = clock.monotonicMs();
+            readAtMs = clock.monotonicMs();
         }
     }
 
@@ -203,16 +203,14 @@ public final class UpstreamMonitor {
         return earlier.getValue();
     }
 
-    private void pace(UpstreamSample sample, Reading earlier) {
-        Reading now = sample.reading();
-        changedAtMs = sample.version() == latest.version() ? changedAtMs : now.observedMs();
+    private void pace(Progress progress, Reading earlier) {
+        Reading now = progress.reading();
+        changedAtMs = progress.version() == latest.version() ? changedAtMs : now.observedMs();
         boolean quiet = now.observedMs() - changedAtMs > QUIET_AFTER_MS;
-        long lag = sample.lag();
+        long lag = now.lag(now.endOffsets().keySet());
         long shortestMs = Longs.constrainToRange(
-                SAMPLE_INTERVAL_MS * now.positions().size() / PARTITIONS_PER_SAMPLE_INTERVAL,
-                SAMPLE_INTERVAL_MS,
-                QUIET_SAMPLE_INTERVAL_MS);
-        urgentIntervalMs = quiet || lag > CATCH_UP_RECORDS ? QUIET_SAMPLE_INTERVAL_MS : shortestMs;
+                INTERVAL_MS * now.positions().size() / PARTITIONS_PER_INTERVAL, INTERVAL_MS, QUIET_INTERVAL_MS);
+        urgentIntervalMs = quiet || lag > CATCH_UP_RECORDS ? QUIET_INTERVAL_MS : shortestMs;
         boolean idle = quiet
                 && lag == 0
                 && now.positions().keySet().stream().allMatch(partition -> now.isSilent(partition, earlier));

@@ -1,18 +1,18 @@
 package io.streamwright.task.time;
 
+import static java.util.stream.Collectors.toSet;
+
 import com.google.common.collect.ArrayListMultimap;
-import com.google.common.collect.HashMultimap;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Maps;
-import com.google.common.collect.SetMultimap;
+import com.google.common.collect.Sets;
 import io.streamwright.assign.TaskSpec;
 import io.streamwright.processor.TaskId;
 import io.streamwright.task.input.CommittedTime;
 import io.streamwright.topology.Blueprint;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -20,95 +20,65 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
-/**
- * Decides which repartition topics have a watermark, which makes their readers' event time wait for the slowest
- * upstream task, and lists the tasks that write them. Immutable.
- */
+/** Decides which repartition topics have a watermark, and which tasks write them. Immutable. */
 final class WatermarkLayout {
     private final Map<Integer, TimeFlow> flows = new HashMap<>();
     private final ListMultimap<String, Writer> writers = ArrayListMultimap.create();
     private final ListMultimap<String, TaskSpec> readers = ArrayListMultimap.create();
-
-    /** The repartition topics with a time-dependent operator downstream, in upstream-first order. */
-    private final Set<String> tracked = new LinkedHashSet<>();
-
-    private final Set<String> watermarked = new HashSet<>();
-    private final Set<String> ordered = new HashSet<>();
-    private final SetMultimap<String, TopicPartition> partitionsByTopic = HashMultimap.create();
-    private final SetMultimap<String, TopicPartition> writerInputs = HashMultimap.create();
+    private final Map<String, Topic> topics = new LinkedHashMap<>();
     private final Set<String> sharedKeys = new HashSet<>();
-    private final Set<TopicPartition> partitions;
+    private final Set<TopicPartition> partitions = new HashSet<>();
     private final List<TaskSpec> tasks;
     private final TimeSettings settings;
 
     WatermarkLayout(Blueprint topology, List<TaskSpec> tasks, String applicationId, TimeSettings settings) {
         this.tasks = tasks;
         this.settings = settings;
-        topology.subTopologies().forEach(part -> flows.put(part.id(), new TimeFlow(part, topology, applicationId)));
+        topology.subTopologies().forEach(part -> flows.put(part.id(), TimeFlow.of(part, topology, applicationId)));
         for (TaskSpec task : tasks) {
             TimeFlow flow = flow(task.id());
             task.inputs().keySet().forEach(input -> readers.put(input.topic(), task));
-            for (String topic : flow.outputTopics()) {
+            for (String topic : flow.sinks().keySet()) {
                 Set<TopicPartition> inputs = Maps.filterValues(task.inputs(), flow.sourcesOf(topic)::contains)
                         .keySet();
                 if (!inputs.isEmpty()) {
                     writers.put(topic, new Writer(task.id(), topic, Set.copyOf(inputs)));
-                    writerInputs.putAll(topic, inputs);
                 }
             }
         }
+        tasks.stream()
+                .filter(task -> settings.watermarks() && flow(task.id()).usesTime())
+                .forEach(task -> task.inputs().keySet().forEach(input -> add(input.topic())));
         for (TaskSpec task : tasks) {
-            if (settings.watermarks() && flow(task.id()).usesTime()) {
-                task.inputs().keySet().forEach(input -> track(input.topic()));
+            Set<TopicPartition> inputs = task.inputs().keySet();
+            if (!outputs(task.id()).isEmpty() || inputs.stream().anyMatch(input -> topics.containsKey(input.topic()))) {
+                partitions.addAll(inputs);
+                flow(task.id()).storeUsers().keySet().forEach(node -> sharedKeys.add(TimeFlow.newestKey(node)));
+                flow(task.id()).userProcessors().forEach(node -> sharedKeys.add(TimeFlow.shiftKey(node)));
             }
         }
-        for (TaskSpec task : tasks) {
-            if (readsOrWritesTracked(task)) {
-                task.inputs().keySet().forEach(input -> partitionsByTopic.put(input.topic(), input));
-                TimeFlow flow = flow(task.id());
-                flow.timedNodes().forEach(node -> sharedKeys.add(TimeFlow.newestKey(node)));
-                flow.userProcessors().forEach(node -> sharedKeys.add(TimeFlow.shiftKey(node)));
-            }
-        }
-        this.partitions = Set.copyOf(partitionsByTopic.values());
     }
 
-    private boolean readsOrWritesTracked(TaskSpec task) {
-        return task.inputs().keySet().stream().anyMatch(input -> tracked.contains(input.topic()))
-                || !Collections.disjoint(flow(task.id()).outputTopics(), tracked);
-    }
-
-    private void track(String topic) {
-        if (!writers.containsKey(topic) || tracked.contains(topic)) {
+    private void add(String topic) {
+        if (!writers.containsKey(topic) || topics.containsKey(topic)) {
             return;
         }
-        writers.get(topic).forEach(writer -> writer.inputs.forEach(input -> track(input.topic())));
-        tracked.add(topic);
-        if (keepsOrder(topic)) {
-            ordered.add(topic);
-        }
-        if (settings.advancesWhenIdle()
-                || !isOrdered(topic)
-                || readers.get(topic).stream()
-                        .anyMatch(reader -> reader.inputs().size() > 1)) {
-            watermarked.add(topic);
-        }
-    }
-
-    /**
-     * Returns whether a repartition topic has its records in the order in which a single upstream task read them from
-     * one partition, so that there is no slower writer to wait for.
-     */
-    boolean isOrdered(String topic) {
-        return ordered.contains(topic);
-    }
-
-    private boolean keepsOrder(String topic) {
-        Writer first = writers.get(topic).get(0);
-        return writers.get(topic).size() == 1
-                && first.inputs.size() == 1
-                && !flow(first.task).usesTime()
-                && first.inputs.stream().noneMatch(input -> watermarked.contains(input.topic()));
+        List<Writer> all = List.copyOf(writers.get(topic));
+        Set<TopicPartition> inputs =
+                all.stream().flatMap(writer -> writer.inputs.stream()).collect(toSet());
+        inputs.forEach(input -> add(input.topic()));
+        boolean isOrdered = all.size() == 1
+                && inputs.size() == 1
+                && !flow(all.get(0).task).usesTime()
+                && inputs.stream().noneMatch(input -> hasWatermark(input.topic()));
+        boolean isMerged =
+                readers.get(topic).stream().anyMatch(reader -> reader.inputs().size() > 1);
+        Set<TopicPartition> own = readers.get(topic).stream()
+                .flatMap(reader -> reader.inputs().keySet().stream())
+                .filter(input -> input.topic().equals(topic))
+                .collect(toSet());
+        topics.put(
+                topic, new Topic(own, all, inputs, isOrdered, settings.advancesWhenIdle() || !isOrdered || isMerged));
     }
 
     @SuppressWarnings("ReferenceEquality") // a layout's list is replaced as a whole, and comparing it would be slow
@@ -131,33 +101,19 @@ final class WatermarkLayout {
         return Objects.requireNonNull(flows.get(task.subtopology()));
     }
 
-    /**
-     * Returns whether a task has an operator that depends on event time, or writes a repartition topic whose event-time
-     * progress is needed downstream.
-     */
-    boolean needsTime(TaskId task) {
-        return flow(task).usesTime() || !Collections.disjoint(flow(task).outputTopics(), tracked);
+    /** Returns the repartition topics on whose time a node depends, upstream first, whatever the partition counts. */
+    Map<String, Topic> topics() {
+        return topics;
     }
 
-    /**
-     * Returns the repartition topics for which the writing tasks commit their event-time progress, upstream topics
-     * first. The set does not depend on partition counts.
-     */
-    Set<String> trackedTopics() {
-        return tracked;
+    /** Returns those of the {@link #topics} that a task writes. */
+    Set<String> outputs(TaskId task) {
+        return Sets.intersection(flow(task).sinks().keySet(), topics.keySet());
     }
 
     boolean hasWatermark(String topic) {
-        return watermarked.contains(topic);
-    }
-
-    List<Writer> writers(String topic) {
-        return writers.get(topic);
-    }
-
-    /** Returns the input partitions of a topic's writers, as far as their records can reach it. */
-    Set<TopicPartition> writerInputs(String topic) {
-        return writerInputs.get(topic);
+        Topic found = topics.get(topic);
+        return found != null && found.hasWatermark;
     }
 
     /** Returns the names of the numbers that the tasks of a sub-topology commit for each other. */
@@ -165,11 +121,7 @@ final class WatermarkLayout {
         return sharedKeys;
     }
 
-    Set<TopicPartition> partitions(String topic) {
-        return partitionsByTopic.get(topic);
-    }
-
-    /** Returns the partitions whose committed and end offsets the {@link UpstreamMonitor} must read. */
+    /** Returns the partitions that each reading must cover. */
     Set<TopicPartition> partitions() {
         return partitions;
     }
@@ -180,6 +132,19 @@ final class WatermarkLayout {
                 .filter(partition -> !writers.containsKey(partition.topic()))
                 .collect(Collectors.toMap(TopicPartition::topic, partition -> partition.partition() + 1, Math::max));
     }
+
+    /**
+     * A repartition topic.
+     *
+     * @param inputs those of all its writers
+     * @param isOrdered whether it keeps the order of one source partition, so that there is no slower writer to wait for
+     */
+    record Topic(
+            Set<TopicPartition> partitions,
+            List<Writer> writers,
+            Set<TopicPartition> inputs,
+            boolean isOrdered,
+            boolean hasWatermark) {}
 
     /** A task that writes a repartition topic, with the input partitions whose records can reach that topic. */
     record Writer(TaskId task, String topic, Set<TopicPartition> inputs) {}

@@ -35,7 +35,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupAuthorizationException;
@@ -107,7 +106,7 @@ class UpstreamMonitorTest implements Clock {
                 this,
                 () -> rebalances++,
                 Runnable::run);
-        monitor.watch(Set.of(SHUFFLED));
+        monitor.watch(SHUFFLED);
     }
 
     @Test
@@ -154,10 +153,8 @@ class UpstreamMonitorTest implements Clock {
     void silentWriterWithLiveButOlderInput_holdsTimeAtThatInput() {
         commit(0, 1, 900);
         watermarkAfter(0);
-        var progress = new OutputProgress(SHUFFLED.topic());
-        progress.advance(watermarkAt(300), Watermark.UNKNOWN);
         var nothingWritten = new SavedTimes();
-        progress.save(nothingWritten, OptionalLong.empty());
+        new WriterProgress(0, -1, -1, 300, 0).save(SHUFFLED.topic(), nothingWritten, OptionalLong.empty());
         committed.put(source(1), new OffsetAndMetadata(5, new CommittedTime(300, Map.of(), nothingWritten).encode()));
         endOffsets.put(source(1), 5L);
 
@@ -191,11 +188,11 @@ class UpstreamMonitorTest implements Clock {
 
     @Test
     void progressThatNoResultWaitsFor_isSampledTwiceASecond() {
-        UpstreamSample first = monitor.latest(nowMs, false);
+        Progress first = monitor.latest(nowMs, false);
         nowMs += 499;
         assertThat(monitor.latest(nowMs, false)).isSameAs(first);
         nowMs += 1;
-        UpstreamSample second = monitor.latest(nowMs, false);
+        Progress second = monitor.latest(nowMs, false);
         assertThat(second).isNotSameAs(first);
 
         nowMs += 100;
@@ -247,7 +244,7 @@ class UpstreamMonitorTest implements Clock {
         nowMs += 10_000;
         time.poll(nowMs, false);
 
-        assertThat(time.status().laggingWriter().isPresent()).isEqualTo(isNamed);
+        assertThat(time.status(node -> node).laggingWriter().isPresent()).isEqualTo(isNamed);
     }
 
     @Test
@@ -338,7 +335,7 @@ class UpstreamMonitorTest implements Clock {
 
     @Test
     void deletedTopicOfAnotherPipeline_delaysNothing() {
-        monitor.watch(Set.of(new TopicPartition("other", 0)));
+        monitor.watch(new TopicPartition("other", 0));
         deletedTopic = "other";
         commit(0, 1, 900);
         commit(1, 1, 300);
@@ -367,13 +364,13 @@ class UpstreamMonitorTest implements Clock {
         commit(0, 4, 900);
         endOffsets.put(source(0), 9L);
         watermarkAfter(100);
-        assertThat(watermark.complete()).isSameAs(Reading.NONE);
+        assertThat(watermark.topic().complete()).isSameAs(Reading.NONE);
 
         commit(0, 5, 900);
         endOffsets.put(source(0), 12L);
         watermarkAfter(100);
 
-        assertThat(watermark.complete()).isSameAs(first);
+        assertThat(watermark.topic().complete()).isSameAs(first);
     }
 
     @ParameterizedTest
@@ -450,9 +447,7 @@ class UpstreamMonitorTest implements Clock {
         queue.reset(0, TaskTime.UNKNOWN);
         var time = new EventTime(
                 reader.id(),
-                subTopology,
-                reader.inputs(),
-                List.of(queue),
+                Map.of(queue, reader.inputs().get(SHUFFLED)),
                 taskTime,
                 new OperatorClocks(subTopology),
                 monitor);
@@ -464,26 +459,20 @@ class UpstreamMonitorTest implements Clock {
     private long watermarkAfter(long elapsedMs) {
         long leftMs = elapsedMs;
         do {
-            nowMs += Math.min(leftMs, UpstreamMonitor.SAMPLE_INTERVAL_MS);
-            leftMs -= UpstreamMonitor.SAMPLE_INTERVAL_MS;
-            UpstreamSample sample = monitor.latest(nowMs, true);
+            nowMs += Math.min(leftMs, UpstreamMonitor.INTERVAL_MS);
+            leftMs -= UpstreamMonitor.INTERVAL_MS;
+            Progress sample = monitor.latest(nowMs, true);
             watermark.update(sample);
-            watermark.follow(sample, Watermark.UNKNOWN);
+            watermark.follow(sample.reading(), Watermark.UNKNOWN);
             watermark.apply();
         } while (leftMs > 0);
         return watermark.timeMs();
     }
 
-    private static Watermark watermarkAt(long timeMs) {
-        return new Watermark(timeMs, Watermark.UNKNOWN, 0, 0, 0, false);
-    }
-
     private void commit(int partition, long records, long timestamp) {
-        var progress = new OutputProgress(SHUFFLED.topic());
-        LongStream.range(0, records).forEach(record -> progress.written(timestamp));
-        progress.advance(watermarkAt(timestamp), timestamp);
         var saved = new SavedTimes();
-        progress.save(saved, OptionalLong.empty());
+        new WriterProgress(records, timestamp, timestamp, timestamp, 0)
+                .save(SHUFFLED.topic(), saved, OptionalLong.empty());
         committed.put(
                 source(partition),
                 new OffsetAndMetadata(records, new CommittedTime(timestamp, Map.of(), saved).encode()));

@@ -1,0 +1,63 @@
+package io.streamwright.task.time;
+
+import static io.streamwright.task.time.Watermark.UNKNOWN;
+
+import io.streamwright.task.input.SavedTimes;
+import io.streamwright.task.input.TimeTable;
+import io.streamwright.task.input.TimeTable.Rounding;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+
+/**
+ * How far in event time a task has written one repartition topic, as it commits that with its offsets.
+ *
+ * @param records a number that grows whenever it has written
+ * @param newestMs the highest timestamp written
+ * @param timeMs the time up to which the topic is written. Only records that were out of order in a source are older.
+ * @param limitMs the time of the task's input, beyond which it must not be assumed to be while that input is live
+ * @param delayMs how far operators in the task or upstream of it emit their held results behind their own time
+ */
+record WriterProgress(long records, long newestMs, long timeMs, long limitMs, long delayMs) {
+    static final WriterProgress NONE = new WriterProgress(0, UNKNOWN, UNKNOWN, UNKNOWN, 0);
+
+    /** The name under which compact metadata has the exact highest {@link #records} of all the task's outputs. */
+    static final String LATEST = "output/records";
+
+    private static String key(String topic, String name) {
+        return "output/" + topic + "/" + name;
+    }
+
+    /** Returns the names that are saved for the topics. A lower time, a longer delay and a later record only delay readers. */
+    static List<TimeTable.Column> columns(Set<String> topics) {
+        return List.of(
+                TimeTable.Column.of(topics, topic -> key(topic, "records"), Rounding.UP),
+                TimeTable.Column.of(topics, topic -> key(topic, "max"), Rounding.DOWN),
+                TimeTable.Column.of(topics, topic -> key(topic, "watermark"), Rounding.DOWN),
+                TimeTable.Column.of(topics, topic -> key(topic, "limit"), Rounding.DOWN),
+                TimeTable.Column.of(topics, topic -> key(topic, "held"), Rounding.UP));
+    }
+
+    /** Returns the committed progress, if there is any. Earlier releases commit no limit, but their input's time. */
+    static Optional<WriterProgress> load(String topic, SavedTimes saved, long partitionTimeMs) {
+        long records = saved.get(key(topic, "records"));
+        long delayMs = saved.get(key(topic, "held"), 0);
+        long limitMs = saved.get(key(topic, "limit"), saved.get(key(topic, "input"), partitionTimeMs) - delayMs);
+        var progress = new WriterProgress(
+                records, saved.get(key(topic, "max")), saved.get(key(topic, "watermark")), limitMs, delayMs);
+        return records == SavedTimes.NONE ? Optional.empty() : Optional.of(progress);
+    }
+
+    /** Adds this to offset metadata. Only earlier releases read {@code inputMs}, the watermark of the task's inputs. */
+    void save(String topic, SavedTimes saved, OptionalLong inputMs) {
+        saved.put(key(topic, "records"), records);
+        saved.put(key(topic, "max"), newestMs);
+        saved.put(key(topic, "watermark"), timeMs);
+        saved.put(key(topic, "limit"), limitMs);
+        inputMs.ifPresent(value -> saved.put(key(topic, "input"), value));
+        if (delayMs != 0) {
+            saved.put(key(topic, "held"), delayMs);
+        }
+    }
+}
