@@ -7,6 +7,7 @@ import com.google.common.collect.Multiset;
 import com.google.common.collect.Multisets;
 import io.streamwright.StreamsConfig;
 import io.streamwright.Topology;
+import io.streamwright.state.BuiltInDslStoreSuppliers;
 import io.streamwright.testing.TestRecord;
 import io.streamwright.testing.oracle.Batch.Event;
 import io.streamwright.testing.oracle.Batch.RowKey;
@@ -129,10 +130,10 @@ final class RandomTopology {
     private void chooseSettings(Dice dice) {
         settings.put(StreamsConfig.TOPOLOGY_OPTIMIZATION_CONFIG, dice.pick(List.of("all", "none")));
         settings.put(StreamsConfig.STATESTORE_CACHE_MAX_BYTES_CONFIG, dice.oneIn(3) ? "0" : "10485760");
-        if (dice.oneIn(15) && choices.takes("rocksdb")) { // opening RocksDB costs more than the rest of a trial
+        if (dice.oneIn(10) && choices.takes("rocksdb")) { // opening RocksDB costs more than the rest of a trial
             settings.put("dsl.store.format", dice.pick(List.of("DEFAULT", "HEADERS")));
         } else {
-            settings.put("default.dsl.store", "in_memory");
+            settings.put(StreamsConfig.DSL_STORE_SUPPLIERS_CLASS_CONFIG, BuiltInDslStoreSuppliers.InMemoryDslStoreSuppliers.class);
         }
         draft.note(workload + " " + settings);
         settings.put(StreamsConfig.DEFAULT_KEY_SERDE_CLASS_CONFIG, Serdes.StringSerde.class);
