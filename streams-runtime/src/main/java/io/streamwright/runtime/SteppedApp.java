@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -124,7 +125,12 @@ public final class SteppedApp {
 
     /** Like {@link #start()}, for a caller that advances the clock while watermarks wait {@code idleMs} for idle tasks. */
     void start(long idleMs) {
-        start(idleMs, null);
+        start(partitioned -> settings.task().time().forDriver(partitioned, idleMs), null);
+    }
+
+    /** Like {@link #start()}, with the configured watermarks and idle time. Time advances as soon as they allow it. */
+    public void startAsInProduction() {
+        start(partitioned -> settings.task().time().withoutPacing(), null);
     }
 
     /**
@@ -132,10 +138,10 @@ public final class SteppedApp {
      * {@code background}, which must run them outside {@link #step}.
      */
     void start(Executor background) {
-        start(0, background);
+        start(partitioned -> settings.task().time(), background);
     }
 
-    private void start(long idleMs, @Nullable Executor background) {
+    private void start(Function<Boolean, TimeSettings> timeIfPartitioned, @Nullable Executor background) {
         if (running != null) {
             throw new IllegalStateException("application " + settings.applicationId() + " runs already");
         }
@@ -158,9 +164,7 @@ public final class SteppedApp {
             var definitions = new TaskDefinitions(services, log.topics());
             boolean partitioned =
                     layout.tasks().stream().anyMatch(task -> task.id().partition() > 0);
-            TimeSettings time = background == null
-                    ? settings.task().time().forDriver(partitioned, idleMs)
-                    : settings.task().time();
+            TimeSettings time = timeIfPartitioned.apply(partitioned);
             var writers =
                     new TaskWriters(services, definitions, log, membership, layout.tasks(), Optional.empty(), cleanup);
             var engine = new Engine(

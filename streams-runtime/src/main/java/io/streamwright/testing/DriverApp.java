@@ -35,11 +35,16 @@ final class DriverApp implements AutoCloseable {
      */
     private static final int IDLE_TURNS = 2;
 
+    /** How often an application reads the progress of its inputs. A longer gap would count as a pause, not as silence. */
+    private static final long READING_INTERVAL_MS = 500;
+
     private final DriverTopics topics;
     private final DriverLog log;
     private final DriverClock clock;
     private final FaultyLog faults = new FaultyLog();
     private final SteppedApp app;
+    private final boolean asInProduction;
+    private final long idleMs;
     private boolean manualCommits;
     private boolean crashed;
     private boolean injectsFaults;
@@ -54,7 +59,10 @@ final class DriverApp implements AutoCloseable {
             Path stateDirectory,
             DriverTopics topics,
             DriverLog log,
-            DriverClock clock) {
+            DriverClock clock,
+            boolean asInProduction) {
+        this.asInProduction = asInProduction;
+        this.idleMs = settings.getLong(StreamsConfig.WATERMARK_IDLE_MS_CONFIG);
         this.topics = topics;
         this.log = log;
         this.clock = clock;
@@ -68,11 +76,12 @@ final class DriverApp implements AutoCloseable {
             StreamsConfig settings,
             DriverTopics topics,
             DriverLog log,
-            DriverClock clock) {
+            DriverClock clock,
+            boolean asInProduction) {
         Path directory = newDirectory(settings);
         DriverApp opened;
         try {
-            opened = new DriverApp(topology, adaptation, settings, directory, topics, log, clock);
+            opened = new DriverApp(topology, adaptation, settings, directory, topics, log, clock, asInProduction);
         } catch (RuntimeException e) {
             deleteEmpty(directory, e);
             throw e;
@@ -117,7 +126,11 @@ final class DriverApp implements AutoCloseable {
     /** Starts the application, unless one of its source patterns matches no topic yet. */
     private void startIfComplete() {
         if (topics.isComplete(log.topics())) {
-            app.start();
+            if (asInProduction) {
+                app.startAsInProduction();
+            } else {
+                app.start();
+            }
             commitEvery(manualCommits ? NEVER_MS : 0);
             run();
         }
@@ -229,6 +242,28 @@ final class DriverApp implements AutoCloseable {
         }
     }
 
+    /**
+     * Advances the clock and runs the application. Idle times elapse first, one after the other, because results that
+     * one of them releases start the next one downstream. The wall clock then jumps, so that each punctuation runs once.
+     */
+    void advanceClock(long byMs) {
+        long leftMs = byMs;
+        try {
+            long quietMs = 0;
+            while (asInProduction && app.isRunning() && leftMs > 0 && quietMs - READING_INTERVAL_MS <= idleMs) {
+                long stepMs = Math.min(leftMs, READING_INTERVAL_MS);
+                clock.pass(stepMs);
+                leftMs -= stepMs;
+                app.resume();
+                quietMs = run() ? 0 : quietMs + stepMs;
+            }
+        } finally {
+            clock.pass(leftMs);
+            clock.advance(byMs);
+        }
+        settle();
+    }
+
     /** Drops the records on which tasks have failed. With manual commits or injected faults they are retried instead. */
     void skipFailedRecords() {
         if (manualCommits || injectsFaults || !userCodeFailed) {
@@ -252,7 +287,9 @@ final class DriverApp implements AutoCloseable {
         }
     }
 
-    private void run() {
+    /** Runs the application until it is idle, and returns whether it had any work. */
+    private boolean run() {
+        boolean worked = false;
         userCodeFailed = false;
         log.step();
         int idleTurns = 0;
@@ -262,6 +299,7 @@ final class DriverApp implements AutoCloseable {
                         + " turns: does it write to a topic that it reads?");
             }
             idleTurns = app.step() ? 0 : idleTurns + 1;
+            worked |= idleTurns == 0;
             log.takeOutputs();
             if (idleTurns == IDLE_TURNS && app.waitsMs() > 0) {
                 clock.pass(app.waitsMs());
@@ -273,6 +311,7 @@ final class DriverApp implements AutoCloseable {
                     failure instanceof TaskFailure && !(failure.getCause() instanceof TransactionFailedException);
             throw failure;
         });
+        return worked;
     }
 
     @Override

@@ -16,10 +16,9 @@ final class DriverClock implements Clock {
         this.wallMs = wallMs;
     }
 
-    /** Advances wall-clock time and monotonic time. */
+    /** Advances wall-clock time only. */
     void advance(long byMs) {
         wallMs += byMs;
-        pass(byMs);
     }
 
     /** Advances monotonic time only. */

@@ -76,7 +76,7 @@ public class TopologyTestDriver implements Closeable {
      * @param initialWallClockTime the wall-clock time until {@link #advanceWallClockTime} is called
      */
     public TopologyTestDriver(Topology topology, Properties config, @Nullable Instant initialWallClockTime) {
-        this(topology, config, initialWallClockTime, Map.of(), true);
+        this(topology, config, initialWallClockTime, Map.of(), true, false);
     }
 
     /**
@@ -91,7 +91,19 @@ public class TopologyTestDriver implements Closeable {
      */
     public TopologyTestDriver(
             Topology topology, Properties config, Instant initialWallClockTime, Map<String, Integer> partitions) {
-        this(topology, config, initialWallClockTime, partitions, false);
+        this(topology, config, initialWallClockTime, partitions, false, false);
+    }
+
+    /**
+     * Creates a driver in which event time advances as in a running application, and not as in the driver of Kafka
+     * Streams. Watermarks also apply with one partition, and a partition without records holds time back until {@link
+     * #advanceWallClockTime} has let {@code watermark.idle.ms} elapse.
+     *
+     * @see #TopologyTestDriver(Topology, Properties, Instant, Map)
+     */
+    public static TopologyTestDriver asInProduction(
+            Topology topology, Properties config, Instant initialWallClockTime, Map<String, Integer> partitions) {
+        return new TopologyTestDriver(topology, config, initialWallClockTime, partitions, false, true);
     }
 
     private TopologyTestDriver(
@@ -99,7 +111,8 @@ public class TopologyTestDriver implements Closeable {
             Properties config,
             @Nullable Instant initialWallClockTime,
             Map<String, Integer> partitions,
-            boolean singlePartition) {
+            boolean singlePartition,
+            boolean asInProduction) {
         var adaptation = new DriverTopology(Set.copyOf(partitions.keySet()), singlePartition);
         StreamsConfig settings = new StreamsConfig(completed(config));
         clock = new DriverClock(
@@ -110,7 +123,7 @@ public class TopologyTestDriver implements Closeable {
         try {
             partitions.forEach(log::create);
             topics.named().stream().filter(topic -> !log.hasTopic(topic)).forEach(topic -> log.create(topic, 1));
-            app = DriverApp.open(topology, adaptation, settings, topics, log, clock);
+            app = DriverApp.open(topology, adaptation, settings, topics, log, clock, asInProduction);
         } catch (RuntimeException | Error e) {
             log.close();
             throw e;
@@ -224,8 +237,7 @@ public class TopologyTestDriver implements Closeable {
             throw new IllegalArgumentException("the wall clock cannot go back: " + advance);
         }
         app.skipFailedRecords();
-        clock.advance(advance.toMillis());
-        app.settle();
+        app.advanceClock(advance.toMillis());
     }
 
     // ---- transactions

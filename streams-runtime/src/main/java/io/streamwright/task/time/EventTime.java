@@ -201,7 +201,7 @@ public final class EventTime implements TableGate.Upstream {
     /** Returns whether a transaction is needed even without input: to emit results, punctuate or commit progress. */
     public boolean hasWork(long nowMs) {
         long elapsedMs = LongMath.saturatedSubtract(nowMs, openedAtMs);
-        long idleMs = layout.settings().idleMs(); // 0 in the test driver, which cannot wait
+        long idleMs = layout.settings().pacesCommits() ? layout.settings().idleMs() : 0;
         boolean isDue = next == Advance.AWAITED
                 || (next == Advance.UNAWAITED && (idleMs == 0 || elapsedMs >= UNAWAITED_COMMIT_INTERVAL_MS));
         boolean mayCommit = !transactionOpen && elapsedMs >= Math.min(EMPTY_COMMIT_INTERVAL_MS, idleMs);

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param maxAheadMs how far a timestamp may be ahead of the wall clock; negative: no limit
  * @param lateRecordsTopic the dead-letter topic for late records; null if there is none
  * @param commitIntervalMs how often a busy upstream task commits its progress
+ * @param pacesCommits whether commits that only advance time keep a distance; the test driver cannot wait for them
  */
 public record TimeSettings(
         boolean watermarks,
@@ -20,7 +21,8 @@ public record TimeSettings(
         long idleAdvanceMs,
         long maxAheadMs,
         @Nullable String lateRecordsTopic,
-        long commitIntervalMs) {
+        long commitIntervalMs,
+        boolean pacesCommits) {
     public static TimeSettings of(StreamsConfig config) {
         return new TimeSettings(
                 config.getBoolean(StreamsConfig.WATERMARKS_ENABLED_CONFIG),
@@ -28,7 +30,8 @@ public record TimeSettings(
                 config.getLong(StreamsConfig.SOURCE_IDLE_ADVANCE_MS_CONFIG),
                 config.getLong(StreamsConfig.MAX_TIMESTAMP_AHEAD_MS_CONFIG),
                 config.getString(StreamsConfig.LATE_RECORDS_TOPIC_CONFIG),
-                config.getLong(StreamsConfig.COMMIT_INTERVAL_MS_CONFIG));
+                config.getLong(StreamsConfig.COMMIT_INTERVAL_MS_CONFIG),
+                true);
     }
 
     /**
@@ -42,7 +45,13 @@ public record TimeSettings(
                 idleAdvanceMs,
                 maxAheadMs,
                 lateRecordsTopic,
-                commitIntervalMs);
+                commitIntervalMs,
+                pacesCommits);
+    }
+
+    public TimeSettings withoutPacing() {
+        return new TimeSettings(
+                watermarks, idleMs, idleAdvanceMs, maxAheadMs, lateRecordsTopic, commitIntervalMs, false);
     }
 
     public boolean advancesWhenIdle() {

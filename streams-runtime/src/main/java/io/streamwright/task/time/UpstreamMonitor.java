@@ -192,7 +192,9 @@ public final class UpstreamMonitor {
 
     /** Adds a reading to the history, and returns the latest one that is at least the idle time older. */
     private Reading remember(Reading now) {
-        if (history.isEmpty() || now.observedMs() - history.lastKey() >= settings.idleMs() / READINGS_PER_IDLE_TIME) {
+        if (history.isEmpty()
+                || history.containsKey(now.observedMs())
+                || now.observedMs() - history.lastKey() >= settings.idleMs() / READINGS_PER_IDLE_TIME) {
             history.put(now.observedMs(), now);
         }
         Map.Entry<Long, Reading> earlier = history.floorEntry(now.observedMs() - settings.idleMs());

@@ -101,7 +101,7 @@ class UpstreamMonitorTest implements Clock {
                 topology,
                 () -> tasks,
                 "app",
-                new TimeSettings(true, IDLE_MS, -1, -1, null, commitIntervalMs),
+                new TimeSettings(true, IDLE_MS, -1, -1, null, commitIntervalMs, true),
                 topics(),
                 this,
                 () -> rebalances++,

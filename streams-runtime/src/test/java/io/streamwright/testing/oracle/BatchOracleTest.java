@@ -34,7 +34,7 @@ final class BatchOracleTest {
             throws IOException {
         String steps = System.getProperty("oracle.steps");
         Choices choices = steps == null
-                ? new Choices(seed, Feature.parse(System.getProperty("oracle.features", "default")), any -> true)
+                ? new Choices(seed, Feature.parse(System.getProperty("oracle.features", "all")), any -> true)
                 : new Choices(seed, Feature.parse("all"), Splitter.on(',').splitToList(steps)::contains);
 
         Optional<Trial.Failure> failure = Trial.run(choices, directory);

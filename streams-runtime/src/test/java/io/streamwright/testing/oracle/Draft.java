@@ -23,6 +23,7 @@ final class Draft {
     private int delays;
     private boolean needsWatermarks;
     private boolean needsLiveSources;
+    private boolean needsIdleTime;
 
     Draft(Choices choices, Workload workload) {
         this.choices = choices;
@@ -115,6 +116,7 @@ final class Draft {
         // Without watermarks, a path without a repartition overtakes one with it.
         needsWatermarks |= input.is(Trait.HELD) || (input.is(Trait.REKEYED) && input.is(Trait.MERGED));
         needsLiveSources |= input.is(Trait.HELD_AT_THE_SOURCE) && input.is(Trait.REKEYED);
+        needsIdleTime |= input.is(Trait.HELD) && input.topics().size() > 1;
     }
 
     /** Notes that an operator holds results until stream time advances. */
@@ -135,6 +137,11 @@ final class Draft {
     /** Returns whether results may be late if the source partition that holds them is idle in between. */
     boolean needsLiveSources() {
         return needsLiveSources;
+    }
+
+    /** Returns whether held results may be late if their topic is idle while another topic jumps ahead. */
+    boolean needsIdleTime() {
+        return needsIdleTime;
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.streamwright.testing.TopologyTestDriver;
 import io.streamwright.testing.oracle.Batch.Event;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,6 +25,10 @@ import org.apache.kafka.common.serialization.StringSerializer;
 
 /** Runs a generated topology in the test driver, with interruptions. */
 final class DriverRun implements AutoCloseable {
+    /** Longer than the backoffs after all interruptions of a run. */
+    private static final long IDLE_MS = 3_000;
+
+    private final Mode mode;
     private final Choices choices;
     private final RandomTopology generated;
     private final Path directory;
@@ -31,17 +36,27 @@ final class DriverRun implements AutoCloseable {
     private final TopologyTestDriver driver;
     private final List<TestRecord<String, Long>> output = new ArrayList<>();
 
-    DriverRun(Choices choices, RandomTopology generated, Path directory, List<Object> history) {
+    enum Mode {
+        AS_IN_PRODUCTION,
+        WITHOUT_IDLE_TIME,
+        WITHOUT_WATERMARKS
+    }
+
+    DriverRun(Mode mode, Choices choices, RandomTopology generated, Path directory, List<Object> history) {
+        this.mode = mode;
         this.choices = choices;
         this.generated = generated;
         this.directory = directory;
         this.history = history;
         Properties settings = generated.settings();
         settings.put(StreamsConfig.STATE_DIR_CONFIG, directory.toString());
+        settings.put(StreamsConfig.WATERMARK_IDLE_MS_CONFIG, IDLE_MS);
         Map<String, Integer> partitions = Stream.concat(generated.sources().stream(), Stream.of(Workload.ROWS))
                 .collect(Collectors.toMap(
                         topic -> topic, topic -> generated.workload().partitions()));
-        driver = new TopologyTestDriver(generated.topology(), settings, Instant.EPOCH, partitions);
+        driver = mode == Mode.AS_IN_PRODUCTION
+                ? TopologyTestDriver.asInProduction(generated.topology(), settings, Instant.EPOCH, partitions)
+                : new TopologyTestDriver(generated.topology(), settings, Instant.EPOCH, partitions);
     }
 
     /** Pipes and commits the whole workload. */
@@ -49,7 +64,10 @@ final class DriverRun implements AutoCloseable {
         driver.commitByHand();
         generated.rows().forEach(row -> pipe(row.topic(), row.event()));
         driver.commit();
-        int recordsPerCommit = choices.dice("commits").pick(List.of(1, 4, 10, 50));
+        // Without watermarks, a task's own source would run its punctuations ahead of uncommitted repartitioned records.
+        int recordsPerCommit = mode == Mode.WITHOUT_WATERMARKS && choices.has(Feature.PUNCTUATIONS)
+                ? 1
+                : choices.dice("commits").pick(List.of(1, 4, 10, 50));
         for (Workload.Input input : generated.workload().records()) {
             history.add(input);
             pipe(input.topic(), input.event());
@@ -96,6 +114,14 @@ final class DriverRun implements AutoCloseable {
             }
             driver.commit();
         }
+        settle();
+    }
+
+    /** Lets all partitions become idle. */
+    void settle() {
+        driver.commitEachRecord();
+        driver.advanceWallClockTime(Duration.ofMinutes(10));
+        driver.commitByHand();
     }
 
     /** Returns all committed output so far. */

@@ -1,8 +1,6 @@
 package io.streamwright.testing.oracle;
 
 import com.google.common.base.Splitter;
-import com.google.common.collect.ImmutableSet;
-import com.google.common.collect.Sets;
 import java.util.EnumSet;
 import java.util.Set;
 
@@ -52,12 +50,8 @@ enum Feature {
     SAME_WITHOUT_PROCESSORS(1),
     /** The same windows are closed at the end of the input in the test driver, and the same punctuations have run. */
     SAME_IN_DRIVER(1),
-    /** The test driver also agrees where a topology with one partition needs watermarks. */
-    DRIVER_WITH_ONE_PARTITION(1);
-
-    /** The features that run unless others are chosen. */
-    private static final ImmutableSet<Feature> DEFAULT =
-            Sets.immutableEnumSet(EnumSet.complementOf(EnumSet.of(DRIVER_WITH_ONE_PARTITION)));
+    /** The driver's constructors are checked too, which have no idle time, and no watermarks with one partition. */
+    PLAIN_DRIVER(4);
 
     private final int oneSeedIn;
 
@@ -69,13 +63,12 @@ enum Feature {
         return oneSeedIn;
     }
 
-    /** Parses a list such as {@code all,-FLOOD} or {@code default,PAUSES}. */
+    /** Parses a list such as {@code all,-FLOOD} or {@code PAUSES,SKEW}. */
     static Set<Feature> parse(String list) {
         Set<Feature> features = EnumSet.noneOf(Feature.class);
         for (String item : Splitter.on(',').omitEmptyStrings().split(list)) {
             switch (item) {
                 case "all" -> features.addAll(EnumSet.allOf(Feature.class));
-                case "default" -> features.addAll(DEFAULT);
                 default -> {
                     if (item.startsWith("-")) {
                         features.remove(valueOf(item.substring(1)));

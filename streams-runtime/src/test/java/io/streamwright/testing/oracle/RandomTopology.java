@@ -183,6 +183,11 @@ final class RandomTopology {
         return workload.isSkewed() || draft.needsLiveSources();
     }
 
+    /** Returns whether records would be late if a source partition were idle as soon as it is read. */
+    boolean needsIdleTime() {
+        return needsLiveSources() || draft.needsIdleTime();
+    }
+
     boolean needsWatermarks() {
         return draft.needsWatermarks();
     }

@@ -85,11 +85,15 @@ final class Trial {
         if (emitted.isPresent() && choices.has(Feature.PROCESSORS) && choices.has(Feature.SAME_WITHOUT_PROCESSORS)) {
             compareWithoutProcessors(emitted.get());
         }
-        boolean isPartitioned = generated.workload().partitions() > 1;
-        boolean hasWatermarks = isPartitioned || choices.has(Feature.DRIVER_WITH_ONE_PARTITION);
-        // The driver takes a partition for idle as soon as it is read.
-        if (!(isPartitioned && generated.needsLiveSources()) && (hasWatermarks || !generated.needsWatermarks())) {
-            checkDriver(emitted.filter(any -> hasWatermarks && choices.has(Feature.SAME_IN_DRIVER)));
+        if (choices.has(Feature.SAME_IN_DRIVER)) {
+            checkDriver(DriverRun.Mode.AS_IN_PRODUCTION, emitted);
+        }
+        if (choices.has(Feature.PLAIN_DRIVER)) {
+            if (generated.workload().partitions() == 1 && !generated.needsWatermarks()) {
+                checkDriver(DriverRun.Mode.WITHOUT_WATERMARKS, Optional.empty());
+            } else if (generated.workload().partitions() > 1 && !generated.needsIdleTime()) {
+                checkDriver(DriverRun.Mode.WITHOUT_IDLE_TIME, emitted);
+            }
         }
     }
 
@@ -137,15 +141,18 @@ final class Trial {
         }
     }
 
-    private void checkDriver(Optional<List<String>> ofRuntime) throws IOException {
-        property = "the test driver's results equal the batch computation";
+    private void checkDriver(DriverRun.Mode mode, Optional<List<String>> ofRuntime) throws IOException {
+        property = "the test driver's results equal the batch computation, " + mode;
         history.add("\nin the test driver:");
-        try (var run = new DriverRun(choices, generated, directory.resolve("driver"), history)) {
+        try (var run = new DriverRun(mode, choices, generated, directory.resolve("driver"), history)) {
             run.writeInput();
+            if (ofRuntime.isPresent()) {
+                run.settle();
+            }
             List<String> emitted = generated.emitted(run.output());
             run.closeWindows();
             generated.compare(run.output(), any -> true);
-            property = "the test driver agrees with the runtime";
+            property = "the test driver agrees with the runtime, " + mode;
             ofRuntime.ifPresent(
                     expected -> RandomTopology.assertSame("the driver's output before the ticks", emitted, expected));
         }
