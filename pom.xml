@@ -23,6 +23,7 @@
         <module>streams-runtime</module>
         <module>streams-runtime/cli</module>
         <module>streams-runtime/inspector</module>
+        <module>streams-runtime/replacement</module>
         <module>examples</module>
     </modules>
 
@@ -42,6 +43,13 @@
         <guava.version>33.8.0-jre</guava.version>
         <jackson.version>2.21.7</jackson.version>
         <jspecify.version>1.0.1</jspecify.version>
+        <micrometer.version>1.16.9</micrometer.version>
+
+        <!-- The inspector's libraries. -->
+        <elk.version>0.12.1</elk.version>
+        <prometheus.version>1.10.0</prometheus.version>
+        <uplot.version>1.6.30</uplot.version>
+        <xbase.version>2.36.0</xbase.version>
 
         <!-- The oldest versions that an application's BOM may choose; see docs/environments.md. -->
         <kafka.oldest.version>3.9.1</kafka.oldest.version>

@@ -16,7 +16,6 @@
     <properties>
         <!-- Test classes at a time, each in a process: many wait for brokers, which leaves a core to others. -->
         <forkCount>2</forkCount>
-        <micrometer.version>1.16.9</micrometer.version>
         <module.name>io.streamwright.runtime</module.name>
     </properties>
 

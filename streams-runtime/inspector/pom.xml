@@ -15,9 +15,7 @@
     <name>Streamwright: inspector</name>
 
     <properties>
-        <elk.version>0.12.1</elk.version>
         <module.name>io.streamwright.inspector</module.name>
-        <prometheus.version>1.10.0</prometheus.version>
     </properties>
 
     <dependencies>
@@ -53,14 +51,14 @@
         <dependency>
             <groupId>org.eclipse.xtext</groupId>
             <artifactId>org.eclipse.xtext.xbase.lib</artifactId>
-            <version>2.36.0</version>
+            <version>${xbase.version}</version>
             <scope>runtime</scope>
         </dependency>
         <!-- Assets names the version in this jar's paths. -->
         <dependency>
             <groupId>org.webjars.npm</groupId>
             <artifactId>uplot</artifactId>
-            <version>1.6.30</version>
+            <version>${uplot.version}</version>
             <scope>runtime</scope>
         </dependency>
         <dependency>

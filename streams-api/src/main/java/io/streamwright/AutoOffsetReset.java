@@ -22,17 +22,19 @@ public class AutoOffsetReset {
 
     private static final String BY_DURATION = "by_duration:";
 
+    /** The age to start from; empty unless the strategy is {@link Strategy#BY_DURATION}. */
+    protected final Optional<Duration> duration;
+
     private final Strategy strategy;
-    private final @Nullable Duration age;
 
     private AutoOffsetReset(Strategy strategy, @Nullable Duration age) {
         this.strategy = strategy;
-        this.age = age;
+        this.duration = Optional.ofNullable(age);
     }
 
     /** Copies a policy. */
     protected AutoOffsetReset(AutoOffsetReset other) {
-        this(other.strategy, other.age);
+        this(other.strategy, other.duration.orElse(null));
     }
 
     /** Returns a policy that treats a partition without a committed offset as an error. */
@@ -83,7 +85,7 @@ public class AutoOffsetReset {
 
     /** Returns the age to start from; empty unless the strategy is {@link Strategy#BY_DURATION}. */
     public Optional<Duration> duration() {
-        return Optional.ofNullable(age);
+        return duration;
     }
 
     @Override
@@ -91,16 +93,16 @@ public class AutoOffsetReset {
         return this == other
                 || (other instanceof AutoOffsetReset that
                         && strategy == that.strategy
-                        && Objects.equals(age, that.age));
+                        && duration.equals(that.duration));
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(strategy, age);
+        return Objects.hash(strategy, duration);
     }
 
     @Override
     public String toString() {
-        return age == null ? strategy.toString() : strategy + "(" + age + ")";
+        return strategy + duration.map(age -> "(" + age + ")").orElse("");
     }
 }

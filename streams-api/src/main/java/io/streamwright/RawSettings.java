@@ -23,6 +23,7 @@ public final class RawSettings {
      */
     public static Map<String, Object> of(Map<?, ?> given) {
         ClientsVersion.check(); // every application and log client passes through here first
+        Dialect.checkClassPath();
         Map<String, Object> settings = new HashMap<>();
         given.forEach((key, value) -> {
             if (!(key instanceof String name)) {

@@ -20,6 +20,7 @@ import io.streamwright.topology.TopicRef;
 import io.streamwright.topology.TopologyGraph;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.serialization.Deserializer;
@@ -219,7 +220,7 @@ public class Topology {
      */
     @Deprecated
     public Topology addSource(@Nullable AutoOffsetReset offsetReset, String name, String... topics) {
-        return addSource((io.streamwright.AutoOffsetReset) offsetReset, name, topics);
+        return addSource(policy(offsetReset), name, topics);
     }
 
     /**
@@ -229,7 +230,7 @@ public class Topology {
      */
     @Deprecated
     public Topology addSource(@Nullable AutoOffsetReset offsetReset, String name, Pattern topicPattern) {
-        return addSource((io.streamwright.AutoOffsetReset) offsetReset, name, topicPattern);
+        return addSource(policy(offsetReset), name, topicPattern);
     }
 
     /**
@@ -243,7 +244,7 @@ public class Topology {
             @Nullable TimestampExtractor timestampExtractor,
             String name,
             String... topics) {
-        return addSource((io.streamwright.AutoOffsetReset) offsetReset, timestampExtractor, name, topics);
+        return addSource(policy(offsetReset), timestampExtractor, name, topics);
     }
 
     /**
@@ -257,7 +258,7 @@ public class Topology {
             @Nullable TimestampExtractor timestampExtractor,
             String name,
             Pattern topicPattern) {
-        return addSource((io.streamwright.AutoOffsetReset) offsetReset, timestampExtractor, name, topicPattern);
+        return addSource(policy(offsetReset), timestampExtractor, name, topicPattern);
     }
 
     /**
@@ -272,8 +273,7 @@ public class Topology {
             @Nullable Deserializer<K> keyDeserializer,
             @Nullable Deserializer<V> valueDeserializer,
             String... topics) {
-        return addSource(
-                (io.streamwright.AutoOffsetReset) offsetReset, name, keyDeserializer, valueDeserializer, topics);
+        return addSource(policy(offsetReset), name, keyDeserializer, valueDeserializer, topics);
     }
 
     /**
@@ -288,8 +288,7 @@ public class Topology {
             @Nullable Deserializer<K> keyDeserializer,
             @Nullable Deserializer<V> valueDeserializer,
             Pattern topicPattern) {
-        return addSource(
-                (io.streamwright.AutoOffsetReset) offsetReset, name, keyDeserializer, valueDeserializer, topicPattern);
+        return addSource(policy(offsetReset), name, keyDeserializer, valueDeserializer, topicPattern);
     }
 
     /**
@@ -305,13 +304,7 @@ public class Topology {
             @Nullable Deserializer<K> keyDeserializer,
             @Nullable Deserializer<V> valueDeserializer,
             String... topics) {
-        return addSource(
-                (io.streamwright.AutoOffsetReset) offsetReset,
-                name,
-                timestampExtractor,
-                keyDeserializer,
-                valueDeserializer,
-                topics);
+        return addSource(policy(offsetReset), name, timestampExtractor, keyDeserializer, valueDeserializer, topics);
     }
 
     /**
@@ -328,12 +321,7 @@ public class Topology {
             @Nullable Deserializer<V> valueDeserializer,
             Pattern topicPattern) {
         return addSource(
-                (io.streamwright.AutoOffsetReset) offsetReset,
-                name,
-                timestampExtractor,
-                keyDeserializer,
-                valueDeserializer,
-                topicPattern);
+                policy(offsetReset), name, timestampExtractor, keyDeserializer, valueDeserializer, topicPattern);
     }
 
     /** Adds a sink to one topic, with the configured serializers, partitioned by key. */
@@ -652,6 +640,13 @@ public class Topology {
      */
     public TopologyGraph graph() {
         return graph;
+    }
+
+    /** Converts by name, because the replacement jar declares the argument's type as an enum. */
+    private static io.streamwright.@Nullable AutoOffsetReset policy(@Nullable AutoOffsetReset constant) {
+        return constant == null
+                ? null
+                : io.streamwright.AutoOffsetReset.parse(constant.name().toLowerCase(Locale.ROOT));
     }
 
     /**

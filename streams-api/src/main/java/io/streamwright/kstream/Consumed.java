@@ -33,6 +33,14 @@ public class Consumed<K extends @Nullable Object, V extends @Nullable Object>
     /** Where to start without a committed offset; null: as configured. */
     protected @Nullable AutoOffsetReset resetPolicy;
 
+    /**
+     * The reset policy as a deprecated method received it, for subclasses.
+     *
+     * @deprecated use {@link #resetPolicy}
+     */
+    @Deprecated
+    protected Topology.@Nullable AutoOffsetReset legacyResetPolicy;
+
     /** The name of the source; null to have one generated. */
     protected @Nullable String processorName;
 
@@ -61,6 +69,7 @@ public class Consumed<K extends @Nullable Object, V extends @Nullable Object>
                 consumed.resetPolicy,
                 consumed.processorName);
         this.loadFirst = consumed.loadFirst;
+        this.legacyResetPolicy = consumed.legacyResetPolicy;
     }
 
     /**
@@ -106,7 +115,7 @@ public class Consumed<K extends @Nullable Object, V extends @Nullable Object>
             @Nullable Serde<V> valueSerde,
             @Nullable TimestampExtractor timestampExtractor,
             Topology.@Nullable AutoOffsetReset resetPolicy) {
-        return with(keySerde, valueSerde, timestampExtractor, (AutoOffsetReset) resetPolicy);
+        return new Consumed<>(keySerde, valueSerde, timestampExtractor, null, null).withOffsetResetPolicy(resetPolicy);
     }
 
     /**
@@ -117,7 +126,7 @@ public class Consumed<K extends @Nullable Object, V extends @Nullable Object>
     @Deprecated
     public static <K extends @Nullable Object, V extends @Nullable Object> Consumed<K, V> with(
             Topology.@Nullable AutoOffsetReset resetPolicy) {
-        return with((AutoOffsetReset) resetPolicy);
+        return with(null, null, null, resetPolicy);
     }
 
     /**
@@ -160,7 +169,13 @@ public class Consumed<K extends @Nullable Object, V extends @Nullable Object>
      */
     @Deprecated
     public Consumed<K, V> withOffsetResetPolicy(Topology.@Nullable AutoOffsetReset resetPolicy) {
-        return withOffsetResetPolicy((AutoOffsetReset) resetPolicy);
+        // Converts by name, because the replacement jar declares the argument's type as an enum.
+        AutoOffsetReset policy = resetPolicy == null
+                ? null
+                : resetPolicy.name().equals("LATEST") ? AutoOffsetReset.latest() : AutoOffsetReset.earliest();
+        Consumed<K, V> changed = withOffsetResetPolicy(policy);
+        changed.legacyResetPolicy = resetPolicy;
+        return changed;
     }
 
     /**

@@ -228,24 +228,16 @@ public class Materialized<K extends @Nullable Object, V extends @Nullable Object
     /** The built-in store types, equivalent to those in {@link BuiltInDslStoreSuppliers}. */
     public enum StoreType implements DslStoreSuppliers {
         /** Persistent stores, kept on disk in RocksDB. */
-        ROCKS_DB {
-            @Override
-            DslStoreSuppliers suppliers() {
-                return BuiltInDslStoreSuppliers.ROCKS_DB;
-            }
-        },
+        ROCKS_DB,
         /**
          * In-memory stores, restored from the changelog when a task starts. They keep no record headers, even if the
          * requested store format includes them.
          */
-        IN_MEMORY {
-            @Override
-            DslStoreSuppliers suppliers() {
-                return BuiltInDslStoreSuppliers.IN_MEMORY;
-            }
-        };
+        IN_MEMORY;
 
-        abstract DslStoreSuppliers suppliers();
+        private DslStoreSuppliers suppliers() {
+            return this == ROCKS_DB ? BuiltInDslStoreSuppliers.ROCKS_DB : BuiltInDslStoreSuppliers.IN_MEMORY;
+        }
 
         @Override
         public KeyValueBytesStoreSupplier keyValueStore(DslKeyValueParams params) {

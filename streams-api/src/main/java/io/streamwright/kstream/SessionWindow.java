@@ -18,6 +18,6 @@ public final class SessionWindow extends Window {
             throw new IllegalArgumentException("a " + getClass().getName() + " cannot be compared with a "
                     + other.getClass().getName());
         }
-        return startMs <= other.endMs && other.startMs <= endMs;
+        return startMs <= other.end() && other.start() <= endMs;
     }
 }

@@ -29,6 +29,6 @@ public class TimeWindow extends Window {
             throw new IllegalArgumentException("a " + getClass().getName() + " cannot be compared with a "
                     + other.getClass().getName());
         }
-        return startMs < other.endMs && other.startMs < endMs;
+        return startMs < other.end() && other.start() < endMs;
     }
 }

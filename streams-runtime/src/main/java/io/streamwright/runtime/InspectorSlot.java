@@ -1,6 +1,7 @@
 package io.streamwright.runtime;
 
 import io.streamwright.ClassLoading;
+import io.streamwright.Dialect;
 import io.streamwright.StreamsConfig;
 import io.streamwright.errors.StreamsException;
 import java.io.IOException;
@@ -18,6 +19,8 @@ final class InspectorSlot {
     private static final Logger LOG = LoggerFactory.getLogger(InspectorSlot.class);
 
     private static final String BUILT_IN = "io.streamwright.inspector.HttpInspectorProvider";
+    private static final String ARTIFACT =
+            Dialect.isKafkaStreams() ? "streamwright-kafka-streams-inspector" : "streams-inspector";
 
     private @Nullable Inspector inspector;
 
@@ -64,7 +67,7 @@ final class InspectorSlot {
                             .get(0));
         } catch (IllegalStateException notFound) {
             var missing = new ConfigException(setting + " needs the inspector, which is not on the class path."
-                    + " Add the dependency io.streamwright:streams-inspector, or remove the setting.");
+                    + " Add the dependency io.streamwright:" + ARTIFACT + ", or remove the setting.");
             missing.initCause(notFound.getCause());
             throw missing;
         }

@@ -53,6 +53,12 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
 
     private static final Duration FOREVER = Duration.ofMillis(Long.MAX_VALUE);
 
+    /** The id that the names of this instance's threads and Kafka clients begin with. */
+    protected final String clientId;
+
+    /** The settings that the application was created with. */
+    protected final StreamsConfig applicationConfigs;
+
     private final Topology topology;
     private final Blueprint blueprint;
     private final StreamsConfig config;
@@ -147,6 +153,8 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
         this.logProvider = logProvider;
         config.checkApplicationId();
         this.settings = RuntimeSettings.of(this.config, board.errors());
+        this.clientId = settings.identity().clientId();
+        this.applicationConfigs = config;
         this.lifecycle = new Lifecycle(settings.applicationId(), board, cleanup);
         TopologyCheck.check(blueprint, settings);
         TopologyCheck.checkNames(topology, this.config);
@@ -186,7 +194,7 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
 
     private RunningApp connect() {
         Map<String, Object> logSettings = new HashMap<>(config.originals());
-        logSettings.put(StreamsConfig.CLIENT_ID_CONFIG, settings.identity().clientId());
+        logSettings.put(StreamsConfig.CLIENT_ID_CONFIG, clientId);
         LogClient log = logProvider.open(config.bootstrapServers(), logSettings);
         cleanup.add(log::close);
         InstanceMetrics.addLog(metrics, log);

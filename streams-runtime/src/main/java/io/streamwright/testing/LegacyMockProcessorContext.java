@@ -62,7 +62,7 @@ public class LegacyMockProcessorContext extends MockContext {
     }
 
     @Override
-    void capture(@Nullable Object key, @Nullable Object value, long timestampMs, @Nullable String childName) {
+    protected void capture(@Nullable Object key, @Nullable Object value, long timestampMs, @Nullable String childName) {
         forwarded.add(new CapturedForward(
                 new KeyValue<@Nullable Object, @Nullable Object>(key, value), childName, timestampMs, headers()));
     }

@@ -50,7 +50,8 @@ public abstract class MockContext implements ProcessorContext {
     private @Nullable Long streamTimeMs;
     private boolean committed;
 
-    MockContext(Properties config, TaskId taskId, @Nullable File stateDir) {
+    /** Not for other subclasses; the replacement jar has the two mock contexts in different packages. */
+    protected MockContext(Properties config, TaskId taskId, @Nullable File stateDir) {
         Properties completed = new Properties();
         completed.put(StreamsConfig.APPLICATION_ID_CONFIG, "mock-processor-context");
         completed.put(StreamsConfig.BOOTSTRAP_SERVERS_CONFIG, "memory:mock-processor-context");
@@ -125,7 +126,8 @@ public abstract class MockContext implements ProcessorContext {
     }
 
     /** Records a forwarded key and value; the timestamp is -1 if none is known. */
-    abstract void capture(@Nullable Object key, @Nullable Object value, long timestampMs, @Nullable String childName);
+    protected abstract void capture(
+            @Nullable Object key, @Nullable Object value, long timestampMs, @Nullable String childName);
 
     @Override
     public Serde<?> keySerde() {

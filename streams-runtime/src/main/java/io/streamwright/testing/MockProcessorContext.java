@@ -102,7 +102,7 @@ public class MockProcessorContext<KForward, VForward> extends MockContext
 
     @Override
     @SuppressWarnings({"unchecked", "NullAway"}) // the old forward methods are untyped
-    void capture(@Nullable Object key, @Nullable Object value, long timestampMs, @Nullable String childName) {
+    protected void capture(@Nullable Object key, @Nullable Object value, long timestampMs, @Nullable String childName) {
         var record = new Record<>((KForward) key, (VForward) value, Math.max(0, timestampMs), headers());
         forwarded.add(new CapturedForward<>(record, Optional.ofNullable(childName)));
     }
@@ -201,7 +201,8 @@ public class MockProcessorContext<KForward, VForward> extends MockContext
         private final Punctuator punctuator;
         private boolean cancelled;
 
-        CapturedPunctuator(
+        /** Captures a schedule; the start time is null if none was given. */
+        protected CapturedPunctuator(
                 @Nullable Instant startTime, Duration interval, PunctuationType type, Punctuator punctuator) {
             this.startTime = startTime;
             this.interval = interval;

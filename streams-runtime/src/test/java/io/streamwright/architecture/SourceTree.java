@@ -23,7 +23,7 @@ import javax.tools.ToolProvider;
 /** The Java sources of all modules, read by the JDK's own parser. */
 final class SourceTree {
     /** A module stands at most this deep: {@code streams-runtime/benchmarks/src/main/java}. */
-    private static final int MAX_DEPTH_OF_SOURCE_ROOTS = 5;
+    private static final int MAX_DEPTH_OF_SOURCE_ROOTS = 6;
 
     private static final List<SourceFile> FILES = parse(root());
 

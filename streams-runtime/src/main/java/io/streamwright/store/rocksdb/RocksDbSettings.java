@@ -91,8 +91,7 @@ final class RocksDbSettings {
 
     /** Returns the SST file options. */
     static BlockBasedTableConfig tableFormat() {
-        return new BlockBasedTableConfig()
-                .setBlockCache(CACHE)
+        return new StoreTableConfig(CACHE)
                 .setBlockSize(BLOCK_BYTES)
                 .setFilterPolicy(FILTER)
                 .setCacheIndexAndFilterBlocks(true)

@@ -1,15 +1,19 @@
 package io.streamwright.store.view;
 
-import java.util.regex.Pattern;
+import java.util.List;
 
 /** Finds the call site that is opening an iterator, for leak warnings. */
 public final class IteratorCallSite {
     /**
-     * Matches the names of the JDK and library classes whose stack frames are skipped to find the user code that opens
-     * an iterator.
+     * The prefixes of the JDK and library classes whose stack frames are skipped to find the user code that opens an
+     * iterator. They are plain names, so that relocation rewrites them.
      */
-    private static final Pattern ENGINE = Pattern.compile(
-            "java\\..*|io\\.streamwright\\.((store|state|runtime\\.query)\\..*|runtime\\.QueryableApp)");
+    private static final List<String> ENGINE = List.of(
+            "java.",
+            "io.streamwright.store.",
+            "io.streamwright.state.",
+            "io.streamwright.runtime.query.",
+            "io.streamwright.runtime.QueryableApp");
 
     private IteratorCallSite() {}
 
@@ -19,8 +23,7 @@ public final class IteratorCallSite {
      */
     public static String find() {
         return StackWalker.getInstance()
-                .walk(frames -> frames.filter(
-                                frame -> !ENGINE.matcher(frame.getClassName()).matches())
+                .walk(frames -> frames.filter(frame -> ENGINE.stream().noneMatch(frame.getClassName()::startsWith))
                         .findFirst()
                         .map(frame -> frame.toStackTraceElement().toString())
                         .orElse("an unknown place"));

@@ -63,6 +63,8 @@ final class Responses {
     }
 
     private static boolean isPortable(String type) {
-        return type.startsWith("org.apache.kafka.") || type.startsWith("java.lang.");
+        // The replacement jar has the library's own exceptions in a package of Kafka's, which the peer may lack.
+        return (type.startsWith("org.apache.kafka.") && !type.startsWith("org.apache.kafka.streams."))
+                || type.startsWith("java.lang.");
     }
 }

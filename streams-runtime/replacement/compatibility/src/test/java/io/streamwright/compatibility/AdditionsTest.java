@@ -1,0 +1,163 @@
+package io.streamwright.compatibility;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.streamwright.log.LogClient;
+import io.streamwright.log.Logs;
+import io.streamwright.log.TopicReader;
+import io.streamwright.log.TopicSpec;
+import io.streamwright.log.TopicWriter;
+import io.streamwright.runtime.StreamsApp;
+import java.io.InputStream;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.MetricName;
+import org.apache.kafka.common.serialization.LongDeserializer;
+import org.apache.kafka.common.serialization.Serdes;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.kafka.streams.KafkaStreams;
+import org.apache.kafka.streams.StreamsBuilder;
+import org.apache.kafka.streams.StreamsConfig;
+import org.apache.kafka.streams.Topology;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What Streamwright adds, under the names of Kafka Streams. Both sets of names are on the class path. */
+final class AdditionsTest {
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+    private final Properties settings = new Properties();
+    private String address;
+
+    @BeforeEach
+    void createTopics(@TempDir Path directory) {
+        address = "embedded:" + directory.resolve("log");
+        settings.put("application.id", "counter");
+        settings.put("client.id", "counter");
+        settings.put("bootstrap.servers", address);
+        settings.put("default.key.serde", Serdes.StringSerde.class);
+        settings.put("default.value.serde", Serdes.StringSerde.class);
+        try (LogClient log = Logs.open(address, Map.of())) {
+            log.topics().createIfMissing(new TopicSpec("in", 2, Map.of()));
+            log.topics().createIfMissing(new TopicSpec("out", 1, Map.of()));
+        }
+    }
+
+    private static Topology countValues() {
+        var builder = new StreamsBuilder();
+        builder.stream("in").groupBy((key, value) -> value).count().toStream().to("out");
+        return builder.build();
+    }
+
+    /** Calls a method that the tests cannot name, because they are compiled against Kafka Streams. */
+    private static Object addition(KafkaStreams streams, String method, Object... arguments) throws Exception {
+        Class<?>[] types = Arrays.stream(arguments).map(Object::getClass).toArray(Class<?>[]::new);
+        return KafkaStreams.class.getMethod(method, types).invoke(streams, arguments);
+    }
+
+    private void write(String value) {
+        try (var writer = TopicWriter.open(address, "in", new StringSerializer(), new StringSerializer())) {
+            writer.write(null, value);
+        }
+    }
+
+    /** Counts one more record under Streamwright's names, and returns the names of the metrics. */
+    private Set<String> countAsStreamwright() throws InterruptedException {
+        var builder = new io.streamwright.StreamsBuilder();
+        builder.stream("in").groupBy((key, value) -> value).count().toStream().to("out");
+        try (var app = new StreamsApp(builder.build(), settings)) {
+            app.start();
+            write("a");
+            assertThat(app.awaitCaughtUp(PATIENCE)).isTrue();
+            return names(app.metrics().keySet());
+        }
+    }
+
+    private static Set<String> names(Set<MetricName> metrics) {
+        return metrics.stream()
+                .map(name ->
+                        name.group() + " " + name.name() + " " + name.tags().keySet())
+                .collect(Collectors.toSet());
+    }
+
+    @Test
+    void embeddedLogAndState_continueUnderTheOtherNames() throws Exception {
+        Set<String> metrics = countAsStreamwright();
+        try (var streams = new KafkaStreams(countValues(), settings)) {
+            streams.start();
+            write("a"); // through the socket of the relocated log
+            assertThat(addition(streams, "awaitCaughtUp", PATIENCE)).isEqualTo(true);
+            assertThat(names(streams.metrics().keySet())).isEqualTo(metrics);
+            assertThat(streams.metrics().entrySet())
+                    .filteredOn(metric -> metric.getKey().name().equals("version"))
+                    .map(metric -> String.valueOf(metric.getValue().metricValue()))
+                    .singleElement()
+                    .asString()
+                    .matches("\\d+\\.\\d+.*");
+        }
+        countAsStreamwright();
+
+        try (var counts = TopicReader.open(address, "out", new StringDeserializer(), new LongDeserializer())) {
+            assertThat(counts.readAll()).map(record -> record.value()).containsExactly(1L, 2L, 3L);
+        }
+    }
+
+    @Test
+    void settings_areTheSameUnderBothNames() {
+        assertThat(StreamsConfig.configDef().names())
+                .isEqualTo(io.streamwright.StreamsConfig.configDef().names());
+    }
+
+    @Test
+    void inspector_servesItsPageAndMetrics() throws Exception {
+        settings.put("inspect.listen", "127.0.0.1:0");
+        try (var streams = new KafkaStreams(countValues(), settings)) {
+            streams.start();
+            var listening = (InetSocketAddress) ((Optional<?>) addition(streams, "inspectorAddress")).orElseThrow();
+
+            assertThat(get(listening, "/")).contains("<html");
+            assertThat(get(listening, "/api/topology")).contains("KStream.groupBy", "AdditionsTest.java");
+            assertThat(get(listening, "/metrics")).contains("# TYPE");
+        }
+    }
+
+    private static String get(InetSocketAddress server, String path) throws Exception {
+        URL url = URI.create("http://127.0.0.1:" + server.getPort() + path).toURL();
+        try (InputStream body = url.openStream()) {
+            return new String(body.readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    @Test
+    void bothLibrariesOnTheClassPath_areRejectedWithTheRemedy() throws Exception {
+        List<URL> urls = new ArrayList<>();
+        for (Path entry :
+                Jars.withDependencies(List.of(Jars.path("replacement.library"), Jars.path("kafka.library")))) {
+            urls.add(entry.toUri().toURL());
+        }
+        try (var both = new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
+            var constructor = both.loadClass(StreamsConfig.class.getName()).getConstructor(Map.class);
+
+            assertThatThrownBy(
+                            () -> constructor.newInstance(Map.of("application.id", "a", "bootstrap.servers", address)))
+                    .rootCause()
+                    .hasMessageContainingAll("kafka-streams-4.4.0.jar)", "exclude org.apache.kafka:kafka-streams");
+        }
+    }
+}
