@@ -51,6 +51,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Trouble with offsets delays event time at most, and only in the pipelines that depend on them. */
 @Tag("broker")
@@ -232,15 +233,16 @@ final class WatermarkFailuresTest {
         }
     }
 
-    @Test
-    void inputOfAnUnrelatedPipelineIsDeleted_finalResultsContinue() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void inputOfAnUnrelatedPipelineIsDeleted_finalResultsContinue(boolean onKafka) {
         String other = id + "-other";
         var builder = new StreamsBuilder();
         for (String topic : List.of(in, other)) {
             countByMinute(
                     builder.stream(topic).groupBy((key, value) -> "all"), EmitStrategy.onWindowClose(), topic + "-out");
         }
-        try (AppHarness harness = harness(true)) {
+        try (AppHarness harness = harness(onKafka)) {
             for (String topic : List.of(in, other)) {
                 harness.createTopic(topic, 2);
                 harness.createTopic(topic + "-out", 1);

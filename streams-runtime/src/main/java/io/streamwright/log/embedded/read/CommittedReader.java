@@ -144,11 +144,11 @@ public final class CommittedReader implements LogReader {
             try {
                 turn.get((firstTurn + visited) % size).fetch(storage, budget, fetched);
             } catch (KafkaException failure) {
-                // Positions have advanced, so return these records. The next poll starts at the failing partition.
-                if (fetched.isEmpty()) {
-                    throw failure;
+                if (!fetched.isEmpty()) {
+                    break; // positions have advanced; the next poll starts at the failing partition
                 }
-                break;
+                firstTurn = (firstTurn + visited + 1) % size; // so that a lasting failure starves no other partition
+                throw failure;
             }
             visited++;
         }
