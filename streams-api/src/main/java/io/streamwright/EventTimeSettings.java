@@ -12,7 +12,7 @@ final class EventTimeSettings {
                     StreamsConfig.WATERMARKS_ENABLED_CONFIG,
                     true,
                     MEDIUM,
-                    "Whether time behind a repartition follows the slowest upstream task."),
+                    "Whether time waits for the slowest upstream task, for results that operators hold, and for tables."),
             Setting.ms(
                     StreamsConfig.WATERMARK_IDLE_MS_CONFIG,
                     1_000,

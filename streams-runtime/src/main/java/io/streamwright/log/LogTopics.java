@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -149,6 +150,11 @@ public interface LogTopics {
     /** Returns whether the log deletes the committed offsets of inactive groups ({@code offsets.retention.minutes}). */
     default boolean expiresOffsets() {
         return false;
+    }
+
+    /** Returns the most characters of metadata that a committed offset may have; empty if that cannot be found out. */
+    default OptionalInt maxOffsetMetadataLength() {
+        return OptionalInt.of(4096);
     }
 
     /** Returns whether this client's ACLs allow it to read and write an existing topic. */

@@ -13,6 +13,7 @@ import io.streamwright.task.GlobalTask;
 import io.streamwright.task.StandbyTask;
 import io.streamwright.task.Task;
 import io.streamwright.task.TaskDefinition;
+import io.streamwright.task.input.MetadataLimit;
 import io.streamwright.task.input.TaskInput;
 import io.streamwright.task.time.TimeSettings;
 import io.streamwright.task.time.UpstreamMonitor;
@@ -41,6 +42,7 @@ final class Engine {
     private final TaskWriters writers;
     private final int initialTasks;
     private final UpstreamMonitor upstream;
+    private final MetadataLimit metadataLimit;
     private final RepartitionPurge purge;
     private final Optional<GlobalLoop> globalLoop;
 
@@ -80,6 +82,7 @@ final class Engine {
                 services.clock(),
                 membership::requestRound,
                 sampler);
+        this.metadataLimit = new MetadataLimit(log);
         this.purge = new RepartitionPurge(
                 log.topics(),
                 log.blockingCalls(),
@@ -147,6 +150,7 @@ final class Engine {
                 input,
                 resources,
                 upstream,
+                metadataLimit,
                 events,
                 topics.outputLookup());
     }

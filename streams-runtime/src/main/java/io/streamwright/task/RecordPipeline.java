@@ -24,6 +24,7 @@ import io.streamwright.task.input.CommittedTime;
 import io.streamwright.task.input.InputQueue;
 import io.streamwright.task.input.InputQueues;
 import io.streamwright.task.input.InputRecord;
+import io.streamwright.task.input.MetadataLimit;
 import io.streamwright.task.input.SavedTimes;
 import io.streamwright.task.input.TableGate;
 import io.streamwright.task.input.TableWait;
@@ -44,6 +45,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Future;
+import java.util.function.IntSupplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -83,6 +85,7 @@ final class RecordPipeline implements TransactionParticipant {
     private final TableGate tables;
     private final EventTime time;
     private final UnaryOperator<String> labels;
+    private final IntSupplier maxMetadataLength;
     private final EmissionBudget emissions;
     private final PoisonSearch search;
     private final TransactionSize size;
@@ -110,6 +113,7 @@ final class RecordPipeline implements TransactionParticipant {
             RecordFaults faults,
             TaskInputs inputs,
             UpstreamMonitor upstream,
+            MetadataLimit metadataLimit,
             TaskWriter writer) {
         this.context = context;
         this.graph = graph;
@@ -135,6 +139,7 @@ final class RecordPipeline implements TransactionParticipant {
                 context.time(),
                 context.clocks(),
                 upstream);
+        this.maxMetadataLength = metadataLimit.forTask(time.table());
         this.labels = definition.subTopology()::label;
         this.emissions =
                 new EmissionBudget(settings.transactionTimeoutMs(), context.environment()::monotonicMs, size, limits);
@@ -478,7 +483,8 @@ final class RecordPipeline implements TransactionParticipant {
         SavedTimes saved = time.save(queue, false);
         saved.merge(dueTimes);
         String metadata = new CommittedTime(queue.partitionTime(), closings, saved).encode();
-        if (metadata.length() <= CommittedTime.MAX_LENGTH) {
+        int maxLength = maxMetadataLength.getAsInt();
+        if (metadata.length() <= maxLength) {
             return metadata;
         }
         if (!hasReportedCompactTimes) {
@@ -489,7 +495,7 @@ final class RecordPipeline implements TransactionParticipant {
                     context.environment().taskId(),
                     metadata.length());
         }
-        return CommittedTime.compact(queue.partitionTime(), closings, time.save(queue, true), time.table(), dueTimes)
+        return CommittedTime.compact(queue.partitionTime(), closings, time.save(queue, true), time.table(), dueTimes, maxLength)
                 .encode();
     }
 

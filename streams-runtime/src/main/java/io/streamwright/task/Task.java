@@ -22,6 +22,7 @@ import io.streamwright.task.graph.TaskEnvironment;
 import io.streamwright.task.graph.TaskWatch;
 import io.streamwright.task.input.InputQueue;
 import io.streamwright.task.input.InputQueues;
+import io.streamwright.task.input.MetadataLimit;
 import io.streamwright.task.input.StartOffsets;
 import io.streamwright.task.input.TaskInput;
 import io.streamwright.task.input.TaskInputs;
@@ -138,6 +139,7 @@ public final class Task {
             TaskInput input,
             TransactionResources resources,
             UpstreamMonitor upstream,
+            MetadataLimit metadataLimit,
             Consumer<TransactionEvent> events,
             Function<String, IntSupplier> partitionCount) {
         this.id = environment.taskId();
@@ -176,7 +178,7 @@ public final class Task {
                     input,
                     settings.maxBufferedRecords());
             this.pipeline = new RecordPipeline(
-                    definition, settings, context, graph, faults, inputs, upstream, resources.writer());
+                    definition, settings, context, graph, faults, inputs, upstream, metadataLimit, resources.writer());
             this.transaction = new TaskTransaction(resources, context.stores(), pipeline, events);
         } catch (Throwable e) {
             context.stores().close();

@@ -9,6 +9,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -82,6 +83,11 @@ final class FaultyTopics implements LogTopics {
     @Override
     public OptionalLong tombstoneRetentionMs(String topic) {
         return topics.tombstoneRetentionMs(topic);
+    }
+
+    @Override
+    public OptionalInt maxOffsetMetadataLength() {
+        return topics.maxOffsetMetadataLength();
     }
 
     @Override

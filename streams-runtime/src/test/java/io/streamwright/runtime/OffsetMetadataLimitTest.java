@@ -6,6 +6,7 @@ import io.streamwright.KeyValue;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
 import io.streamwright.kstream.EmitStrategy;
+import io.streamwright.kstream.KGroupedStream;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Produced;
@@ -15,6 +16,8 @@ import io.streamwright.kstream.TimeWindows;
 import io.streamwright.kstream.Windowed;
 import io.streamwright.log.Logs;
 import io.streamwright.log.kafka.KafkaBroker;
+import io.streamwright.state.BuiltInDslStoreSuppliers;
+import io.streamwright.task.input.CommittedTime;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -55,6 +58,27 @@ class OffsetMetadataLimitTest {
                     .extracting(ConsumerRecord::key)
                     .doesNotHaveDuplicates();
             assertThat(orders.counted()).isEqualTo(BRANCHES / FILTERS * 120);
+        }
+    }
+
+    @Test
+    void timesFitTheLimitOfTheLog_kafkaStreamsCanReadWhatEachStoreHasEmitted() throws InterruptedException {
+        try (var harness = new AppHarness(directory)) {
+            Orders orders = Orders.create(harness, 1);
+            orders.write(0, 200);
+            var builder = new StreamsBuilder();
+            KGroupedStream<String, String> grouped = builder.<String, String>stream(orders.in()).groupByKey();
+            for (int store = 0; store < 30; store++) {
+                grouped.windowedBy(TimeWindows.ofSizeWithNoGrace(Orders.HOUR))
+                        .emitStrategy(EmitStrategy.onWindowClose())
+                        .count();
+            }
+
+            harness.runToEnd(builder.build(), "dsl.store.suppliers.class", BuiltInDslStoreSuppliers.InMemoryDslStoreSuppliers.class.getName());
+
+            assertThat(harness.log().topics().lastCommittedOffsets("app").values())
+                    .singleElement()
+                    .satisfies(offset -> assertThat(CommittedTime.decode(offset.metadata()).closings()).hasSize(30));
         }
     }
 

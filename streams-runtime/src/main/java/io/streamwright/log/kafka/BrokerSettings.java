@@ -12,6 +12,7 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,6 +51,9 @@ final class BrokerSettings {
                     .idString();
             ConfigEntry entry = settings(ConfigResource.Type.BROKER, broker).get(setting);
             return entry == null ? OptionalLong.empty() : OptionalLong.of(Long.parseLong(entry.value()));
+        } catch (AuthorizationException refused) {
+            LOG.info("the broker's {} cannot be read without DESCRIBE_CONFIGS on the cluster", setting);
+            return OptionalLong.empty();
         } catch (KafkaException failure) {
             LOG.warn("the broker's {} cannot be read: {}", setting, failure.toString());
             return OptionalLong.empty();

@@ -4,6 +4,7 @@ import static io.streamwright.log.kafka.KafkaFailures.await;
 
 import com.google.common.collect.Collections2;
 import com.google.common.collect.Maps;
+import com.google.common.primitives.Ints;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.OffsetQuery;
 import io.streamwright.log.TopicSpec;
@@ -286,6 +287,11 @@ record KafkaTopics(
     @Override
     public OptionalLong tombstoneRetentionMs(String topic) {
         return settings.tombstoneRetentionMs(topic);
+    }
+
+    @Override
+    public OptionalInt maxOffsetMetadataLength() {
+        return settings.read(BrokerSettings.MAX_OFFSET_METADATA).stream().mapToInt(Ints::saturatedCast).findAny();
     }
 
     @Override

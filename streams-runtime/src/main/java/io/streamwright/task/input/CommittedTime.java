@@ -27,11 +27,11 @@ public record CommittedTime(long partitionTime, Map<String, Long> closings, Save
     private static final byte VERSION = 2;
     private static final int CLOSING_BYTES = Integer.BYTES + Long.BYTES;
 
-    /** The longest metadata, which suits brokers with an {@code offset.metadata.max.bytes} of 1024 or more. */
-    public static final int MAX_LENGTH = 996;
+    /** A length of metadata that suits every broker with an {@code offset.metadata.max.bytes} of 1024 or more. */
+    static final int SAFE_LENGTH = 996;
 
-    /** The room for closings and saved times. */
-    private static final int ROOM_BYTES = MAX_LENGTH / 4 * 3 - 1 - Long.BYTES - Integer.BYTES;
+    /** The default of that setting. */
+    static final int USUAL_LENGTH = 4096;
 
     /** The room that closings and due times leave to the table. */
     private static final int MIN_TABLE_BYTES = 160;
@@ -51,20 +51,30 @@ public record CommittedTime(long partitionTime, Map<String, Long> closings, Save
     }
 
     /**
-     * Returns a form that fits {@link #MAX_LENGTH}. It keeps the closings if all of them fit, then as many due times as
+     * Returns a form that has at most {@code maxLength} characters. It keeps the closings if all of them fit, then as many due times as
      * fit, and packs the entries of the table into the rest. Earlier releases do not read those.
      *
      * @param saved must have an entry that is not in the table; it becomes part of the result
      * @param dueTimes those of punctuations
      */
     public static CommittedTime compact(
-            long partitionTime, Map<String, Long> closings, SavedTimes saved, TimeTable table, SavedTimes dueTimes) {
+            long partitionTime, Map<String, Long> closings, SavedTimes saved, TimeTable table, SavedTimes dueTimes, int maxLength) {
         SavedTimes cells = table.extract(saved);
-        int optionalBytes = ROOM_BYTES - saved.sizeBytes() - MIN_TABLE_BYTES;
+        int optionalBytes = roomBytes(maxLength) - saved.sizeBytes() - MIN_TABLE_BYTES;
         Map<String, Long> kept = sizeBytes(closings) <= optionalBytes ? closings : Map.of();
         saved.addFitting(dueTimes, optionalBytes - sizeBytes(kept));
-        saved.setPacked(table.pack(cells, ROOM_BYTES - sizeBytes(kept) - saved.sizeBytes()));
+        saved.setPacked(table.pack(cells, roomBytes(maxLength) - sizeBytes(kept) - saved.sizeBytes()));
         return new CommittedTime(partitionTime, kept, saved);
+    }
+
+    /** Returns whether all entries of a table fit into {@code maxLength} characters without being packed. */
+    static boolean fitsByName(TimeTable table, int maxLength) {
+        return table.size() * SavedTimes.ENTRY_BYTES <= roomBytes(maxLength);
+    }
+
+    /** Returns the room for closings and saved times. */
+    private static int roomBytes(int maxLength) {
+        return maxLength / 4 * 3 - 1 - Long.BYTES - Integer.BYTES;
     }
 
     private static int sizeBytes(Map<String, Long> closings) {

@@ -24,7 +24,7 @@ public final class SavedTimes {
     /** The value of a name without an entry. */
     public static final long NONE = -1;
 
-    private static final int ENTRY_BYTES = 2 * Long.BYTES;
+    static final int ENTRY_BYTES = 2 * Long.BYTES;
 
     /**
      * The saved numbers by the 64-bit fingerprint of their name. Sorted, so that equal content serializes to equal

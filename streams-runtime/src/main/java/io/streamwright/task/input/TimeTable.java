@@ -1,6 +1,7 @@
 package io.streamwright.task.input;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
@@ -64,6 +65,11 @@ public final class TimeTable {
         Hasher names = Hashing.farmHashFingerprint64().newHasher();
         columns.forEach(column -> column.names.forEach(name -> names.putString(name + " ", UTF_8)));
         this.fingerprint = names.hash().asLong();
+    }
+
+    /** Returns the number of names. */
+    int size() {
+        return columns.stream().mapToInt(column -> column.names.size()).sum();
     }
 
     /** Removes the table's entries from {@code saved}, and returns them. */
