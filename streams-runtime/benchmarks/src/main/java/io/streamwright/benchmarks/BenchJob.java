@@ -141,7 +141,8 @@ public final class BenchJob extends Job {
                             .filter(engine -> !engine.isEmbedded())
                             .count()
                     > 1) {
-                suite.warmUpBroker();
+                console.err().println("warming up the broker");
+                console.err().println(testbed.warmUpBroker() + " transactions");
             }
             for (Map.Entry<Workload, List<Engine>> part : plan.entrySet()) {
                 suite.run(part.getKey(), part.getValue());

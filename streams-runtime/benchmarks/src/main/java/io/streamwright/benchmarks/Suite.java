@@ -58,16 +58,6 @@ final class Suite {
         return allPassed;
     }
 
-    /** Runs many small transactions, so that the first engine does not pay for compiling the broker's code. */
-    void warmUpBroker() throws IOException, InterruptedException {
-        console.err().println("warming up the broker");
-        Engine engine = Engine.STREAMWRIGHT_KAFKA;
-        Input input = Workload.LATENCY.input(engine).withRecords(Latency.inputRecords(KAFKA_RATE, testbed.seconds()));
-        Trial trial = testbed.prepare(engine, Trial.Mode.LATENCY, input, Map.of("commit.interval.ms", "10"));
-        var unused = measureLatency(trial);
-        testbed.discard(trial);
-    }
-
     void run(Workload workload, List<Engine> engines) throws IOException, InterruptedException {
         Function<Engine, Input> input = engine -> workload.input(engine).scaled(scalePercent);
         switch (workload) {

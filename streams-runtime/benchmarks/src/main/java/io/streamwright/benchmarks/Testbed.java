@@ -50,6 +50,17 @@ final class Testbed implements AutoCloseable {
         return seconds;
     }
 
+    /** Runs a {@link BrokerWarmUp}, and returns the number of its transactions. */
+    int warmUpBroker() throws IOException, InterruptedException {
+        String topic = "warm-up";
+        try (LogClient log = Logs.open(broker().address(), Map.of())) {
+            log.topics().create(new TopicSpec(topic, BrokerWarmUp.PARTITIONS, Map.of()));
+            int transactions = BrokerWarmUp.run(broker().address(), topic);
+            log.topics().delete(topic);
+            return transactions;
+        }
+    }
+
     /** Creates the topics of a trial and loads its backlog, unless the broker has it already. */
     Trial prepare(Engine engine, Trial.Mode mode, Input input, Map<String, String> workloadSettings)
             throws IOException, InterruptedException {
