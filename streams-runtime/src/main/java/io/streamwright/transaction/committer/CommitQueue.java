@@ -67,6 +67,9 @@ final class CommitQueue {
      */
     synchronized void add(PendingCommit commit, boolean alone) {
         enqueue(alone ? Lane.ALONE : Lane.MAIN, List.of(commit));
+        if (!alone) {
+            gathering.commitArrived(clockMs.getAsLong());
+        }
     }
 
     private void enqueue(Lane lane, List<PendingCommit> commits) {

@@ -10,8 +10,8 @@ import java.util.Set;
  * Lets the workers of an instance seal their tasks' transactions together, just before the next group is sent. Sealing
  * earlier would gain nothing, and later records would have to wait for one more group.
  *
- * <p>The first commit starts the gathering, which calls all workers. It ends when they have responded, or after a part of
- * the time that a transaction takes: a worker may be busy with a slow record.
+ * <p>The first commit starts the gathering, which calls all workers. It ends when they have responded, or when no
+ * commit has arrived for a part of the time that a transaction takes: a worker may be busy with a slow record.
  *
  * <p>Thread-safe: guarded by the lock of the {@link CommitQueue}, which holds it when it calls. Times are milliseconds of a monotonic clock.
  */
@@ -28,6 +28,7 @@ public final class Gathering {
     private boolean started;
     private boolean sending;
     private long waitMs = MIN_WAIT_MS;
+    private long startMs;
     private long deadlineMs;
 
     Gathering(Object lock, Runnable wakeCommitter) {
@@ -53,6 +54,7 @@ public final class Gathering {
             return;
         }
         started = true;
+        startMs = nowMs;
         deadlineMs = nowMs + waitMs;
         for (Attendee worker : workers) {
             if (!worker.called) { // otherwise it has missed the last group too
@@ -61,6 +63,11 @@ public final class Gathering {
                 worker.wake.run();
             }
         }
+    }
+
+    /** Keeps the group open for a worker that is still sealing its tasks, whose rest would wait a whole transaction. */
+    void commitArrived(long nowMs) {
+        deadlineMs = Math.min(nowMs + waitMs, startMs + MAX_WAIT_MS);
     }
 
     /** Returns when the group is to be sent. */

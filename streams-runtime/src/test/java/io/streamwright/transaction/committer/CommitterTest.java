@@ -25,6 +25,8 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.errors.UnstableOffsetCommitException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Single situations of the committers, on simulated brokers. */
 class CommitterTest {
@@ -49,6 +51,22 @@ class CommitterTest {
             assertThat(commit).isCompleted();
         }
         assertThat(brokers.committedValues(OUTPUT)).hasSize(8).doesNotHaveDuplicates();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"40, false", "60, true"})
+    void workerThatIsStillSealing_keepsTheGroupOpen_forALimitedTime(int tasks, boolean isSent) {
+        SimulatedInstance instance = join(0);
+        run(instance);
+        var unusedWorker = instance.committers.gathering().attend(() -> {});
+
+        for (int task = 0; task < tasks; task++) {
+            var unused = sealed(instance, task).commit();
+            long nextMs = brokers.nowMs() + 5;
+            runUntil(() -> brokers.nowMs() >= nextMs, instance);
+        }
+
+        assertThat(brokers.recordsIn(OUTPUT) > 0).isEqualTo(isSent);
     }
 
     @Test
