@@ -1,5 +1,6 @@
 package io.streamwright.runtime;
 
+import com.google.common.primitives.Longs;
 import io.streamwright.metrics.TaskMeter;
 import io.streamwright.task.Task;
 import java.util.Map;
@@ -19,6 +20,12 @@ final class ScheduledTask {
      */
     private static final long MAX_OVERRUN_MS = 1_000;
 
+    /**
+     * The most unused time that a task can save for a later overrun. A task with little work thus does not skip time
+     * slices after a garbage collection or preemption that happened to fall into one of them.
+     */
+    private static final long MAX_SAVED_MS = 250;
+
     private final Task task;
     private final TaskMeter meter;
 
@@ -26,6 +33,8 @@ final class ScheduledTask {
     private long overrunMs;
     private long commitStartedMs = Long.MIN_VALUE;
     private long reportDueMs = Long.MIN_VALUE;
+    private boolean hasChanged;
+    private boolean isReportedAsCommitting;
 
     ScheduledTask(Task task, TaskMeter meter) {
         this.task = task;
@@ -42,10 +51,11 @@ final class ScheduledTask {
 
     /**
      * Records the duration of a time slice. The task makes up for time beyond {@link Task#TURN_MS} by skipping later
-     * slices.
+     * slices, unless it has left as much unused in earlier ones.
      */
     void ranFor(long elapsedMs) {
-        overrunMs = Math.min(MAX_OVERRUN_MS, overrunMs + Math.max(0, elapsedMs - Task.TURN_MS));
+        long maxSavedMs = task.work().records() > 0 ? MAX_SAVED_MS : 0; // the steps of opening save nothing
+        overrunMs = Longs.constrainToRange(overrunMs + elapsedMs - Task.TURN_MS, -maxSavedMs, MAX_OVERRUN_MS);
         changed();
     }
 
@@ -82,17 +92,21 @@ final class ScheduledTask {
 
     /** Marks the task's status as changed, so that the worker publishes it at the next opportunity. */
     void changed() {
-        reportDueMs = Long.MIN_VALUE;
+        hasChanged = true;
     }
 
     /**
      * Returns whether the task's status must be published now. If so, the next report is due after {@code intervalMs},
-     * or sooner if the task changes.
+     * or sooner if the task changes. Changes during commits wait for the interval, or until no commit is in flight:
+     * under load, reporting every turn would take a fifth of the worker's time.
      */
     boolean takeReportDue(long nowMs, long intervalMs) {
-        if (nowMs < reportDueMs) {
+        boolean isCommitting = task.isCommitting();
+        if (nowMs < reportDueMs && (!hasChanged || (isCommitting && isReportedAsCommitting))) {
             return false;
         }
+        hasChanged = false;
+        isReportedAsCommitting = isCommitting;
         reportDueMs = nowMs + intervalMs;
         return true;
     }

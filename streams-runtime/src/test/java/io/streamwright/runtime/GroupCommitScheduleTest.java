@@ -123,6 +123,23 @@ class GroupCommitScheduleTest {
     }
 
     @Test
+    void taskWithACommitInFlight_isReportedOncePerInterval_andWhenTheCommitEnds() {
+        ScheduledTask task = tasks.get(0);
+        process(0);
+        commitsAt(LONG_INTERVAL_MS);
+
+        int reports = 0;
+        for (long timeMs = 0; timeMs <= 250; timeMs += 5) {
+            task.ranFor(1);
+            reports += task.takeReportDue(timeMs, 100) ? 1 : 0;
+        }
+        app.finish();
+
+        assertThat(reports).isEqualTo(3);
+        assertThat(task.takeReportDue(251, 100)).isTrue();
+    }
+
+    @Test
     void closedSchedule_isNotAwaited() {
         schedule.close();
 

@@ -74,6 +74,22 @@ class WorkerSchedulingTest {
     }
 
     @Test
+    void pauseInTheTurnOfATaskWithLittleWork_costsItNoTurn() {
+        start(1, 100);
+        for (int records = 0; records < 10; records++) {
+            write("fast", 1, "");
+            app.run();
+        }
+        write("fast", 1, "paused");
+        runUntil(() -> fastRecords == 11);
+
+        write("fast", 1, "");
+        app.stepped().step();
+
+        assertThat(fastRecords).isEqualTo(12);
+    }
+
+    @Test
     void dueCommit_doesNotWaitForTheEndOfALongIteration() {
         start(8, 100);
         write("slow", 200, "");
@@ -112,7 +128,7 @@ class WorkerSchedulingTest {
         builder.stream("fast")
                 .peek((key, value) -> {
                     fastRecords++;
-                    app.advance(1);
+                    app.advance("paused".equals(value) ? 30 : 1);
                 })
                 .to("out");
         builder.stream("slow").foreach((key, value) -> {
