@@ -89,7 +89,11 @@ final class OffsetReader {
                 .forEach((topic, cause) ->
                         LOG.warn("event time waits behind topic {} until its offsets can be read: {}", topic, cause));
         failures = newFailures;
-        Set<String> grown = addedPartitions.check(layout, failures.keySet(), startMs);
+        Set<String> grown = addedPartitions.check(
+                layout.sourcePartitionCounts(),
+                failures.keySet(),
+                Maps.transformValues(positions, position -> position.time().partitionTime()),
+                startMs);
 
         long endMs = clock.monotonicMs();
         outages += followsFailure || endMs - startMs > SLOW_MS ? 1 : 0;
