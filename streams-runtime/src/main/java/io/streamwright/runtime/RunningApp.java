@@ -78,7 +78,7 @@ final class RunningApp {
         Duration metadataMaxAge = TopicWatcher.metadataMaxAge(config);
         boolean isRemote = log.topics().areMadeByOthers();
         var topics = new TopicSetup(
-                log.topics(),
+                log,
                 config.getBoolean(StreamsConfig.EMBEDDED_AUTO_CREATE_TOPICS_CONFIG) && !isRemote,
                 config.getInt(StreamsConfig.EMBEDDED_DEFAULT_PARTITIONS_CONFIG));
         LayoutTracker layout = call("look up the topics", () -> trackLayout(config));
@@ -86,7 +86,7 @@ final class RunningApp {
                 services.topology(), layout.current(), config, log.forBookkeeping(), services.clock());
         call("check the deployment", deployment::verify).log();
 
-        var definitions = new TaskDefinitions(services, log.topics());
+        var definitions = new TaskDefinitions(services, log);
         var member = new LocalMember(
                 services,
                 config,

@@ -145,7 +145,7 @@ public final class SteppedApp {
         if (running != null) {
             throw new IllegalStateException("application " + settings.applicationId() + " runs already");
         }
-        TopicSetup topics = new TopicSetup(log.topics(), true, 1);
+        TopicSetup topics = new TopicSetup(log, true, 1);
         TaskLayout layout =
                 LayoutResolver.resolve(blueprint, settings.applicationId(), topics, InternalTopicSettings.of(config));
         GroupMembership membership = log.join(settings.applicationId());
@@ -161,7 +161,7 @@ public final class SteppedApp {
                     new StatusBoard(clock),
                     new LocalTasks(),
                     new RestoreReports(clock));
-            var definitions = new TaskDefinitions(services, log.topics());
+            var definitions = new TaskDefinitions(services, log);
             boolean partitioned =
                     layout.tasks().stream().anyMatch(task -> task.id().partition() > 0);
             TimeSettings time = timeIfPartitioned.apply(partitioned);

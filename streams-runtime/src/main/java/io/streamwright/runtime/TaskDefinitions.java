@@ -3,7 +3,7 @@ package io.streamwright.runtime;
 import com.google.common.collect.Maps;
 import io.streamwright.AutoOffsetReset;
 import io.streamwright.assign.TaskSpec;
-import io.streamwright.log.LogTopics;
+import io.streamwright.log.LogClient;
 import io.streamwright.loop.Clock;
 import io.streamwright.processor.TaskId;
 import io.streamwright.runtime.offsets.OffsetHistory;
@@ -21,7 +21,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 
 /** Derives the stores, inputs and environment of tasks from the topology. Needs no group membership. */
@@ -33,12 +32,12 @@ final class TaskDefinitions {
     private final RuntimeSettings settings;
     private final OffsetHistory offsetHistory;
 
-    TaskDefinitions(AppServices services, LogTopics topics) {
+    TaskDefinitions(AppServices services, LogClient log) {
         this.services = services;
         this.topology = services.topology();
         this.settings = services.settings();
         this.offsetHistory =
-                new OffsetHistory(topics, settings.applicationId(), settings.stateDirectory(), Clock.system());
+                new OffsetHistory(log, settings.applicationId(), settings.stateDirectory(), Clock.system());
     }
 
     /** Opens the global stores; empty if the topology has none. */
@@ -63,7 +62,7 @@ final class TaskDefinitions {
                 restoredThrough(spec),
                 globals,
                 offsetResets(spec),
-                input -> offsetHistory.requireNeverCommitted(Set.of(input)));
+                offsetHistory::checkUncommittedInput);
     }
 
     TaskEnvironment environment(TaskId id) {

@@ -400,7 +400,7 @@ final class DeploymentCheckTest {
     private DeploymentCheck check(Topology topology, LogClient log) {
         var config = new StreamsConfig(harness.settings("application.id", id));
         TaskLayout layout = LayoutResolver.resolve(
-                topology.blueprint(), id, new TopicSetup(log.topics(), false, 1), InternalTopicSettings.of(config));
+                topology.blueprint(), id, new TopicSetup(log, false, 1), InternalTopicSettings.of(config));
         return new DeploymentCheck(topology.blueprint(), layout, config, log, Clock.system());
     }
 

@@ -94,10 +94,10 @@ final class KafkaLogClient implements LogClient {
                 ends,
                 new ConcurrentHashMap<>(),
                 clock);
-        this.limits = new TopicLimits(topics);
         this.memberships = new GroupMemberships(settings, clients, admin, clock);
 
         this.blockingCalls = new BlockingCalls(settings.clientName() + "-calls");
+        this.limits = new TopicLimits(topics, blockingCalls, clock);
     }
 
     /**
@@ -162,17 +162,17 @@ final class KafkaLogClient implements LogClient {
 
     @Override
     public TransactionalWriter openWriter(WriterOptions options) {
-        return openWriter(options, newRecordChecks());
+        return openWriter(options, newRecordChecks(/* boundsWait= */ false));
     }
 
     @Override
     public Optional<GroupCommitSupport> groupCommit() {
-        return Optional.of(
-                new KafkaGroupCommit(admin, AclFailures.of(settings.admin()), newRecordChecks(), this::openWriter));
+        return Optional.of(new KafkaGroupCommit(
+                admin, AclFailures.of(settings.admin()), newRecordChecks(/* boundsWait= */ true), this::openWriter));
     }
 
-    private RecordChecks newRecordChecks() {
-        return new RecordChecks(RecordLimits.of(limits, settings.configuredProducer()), clock);
+    private RecordChecks newRecordChecks(boolean boundsWait) {
+        return new RecordChecks(RecordLimits.of(limits, boundsWait, settings.configuredProducer()), clock);
     }
 
     private KafkaWriter openWriter(WriterOptions options, RecordChecks checks) {

@@ -1,5 +1,6 @@
 package io.streamwright.log.kafka;
 
+import io.streamwright.log.client.BoundedLookup;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RecordTooLargeException;
@@ -10,14 +11,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * Checks records against topic and producer limits before they reach the producer. Thread-safe.
  *
+ * @param boundsWait whether a lookup may wait only briefly, because the caller has other tasks to run
  * @param maxRequestBytes the producer's {@code max.request.size}
  * @param compresses whether batches are compressed, so that only the broker can check the topic's size limit
  */
-record RecordLimits(TopicLimits topics, int maxRequestBytes, boolean compresses) {
+record RecordLimits(TopicLimits topics, boolean boundsWait, int maxRequestBytes, boolean compresses) {
 
-    static RecordLimits of(TopicLimits topics, Map<String, Object> producer) {
+    static RecordLimits of(TopicLimits topics, boolean boundsWait, Map<String, Object> producer) {
         return new RecordLimits(
-                topics, KafkaLogSettings.maxRequestBytes(producer), KafkaLogSettings.compresses(producer));
+                topics, boundsWait, KafkaLogSettings.maxRequestBytes(producer), KafkaLogSettings.compresses(producer));
     }
 
     /**
@@ -27,9 +29,9 @@ record RecordLimits(TopicLimits topics, int maxRequestBytes, boolean compresses)
      */
     TopicLimits.Limit lookUp(TopicPartition partition) {
         try {
-            return topics.of(partition);
-        } catch (UnknownTopicOrPartitionException unknown) {
-            throw unknown;
+            return boundsWait ? topics.withBoundedWait(partition) : topics.of(partition);
+        } catch (UnknownTopicOrPartitionException | BoundedLookup.PendingException notDescribed) {
+            throw notDescribed;
         } catch (RuntimeException failure) {
             throw KafkaFailures.ofRecords("a record for partition " + partition, failure);
         }

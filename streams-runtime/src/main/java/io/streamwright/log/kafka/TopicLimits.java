@@ -1,10 +1,14 @@
 package io.streamwright.log.kafka;
 
 import io.streamwright.log.WriterLoad;
+import io.streamwright.log.client.BoundedLookup;
+import io.streamwright.loop.Clock;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.AuthorizationException;
@@ -25,10 +29,13 @@ import org.jspecify.annotations.Nullable;
 final class TopicLimits {
     private final KafkaTopics topics;
     private final Map<String, Limit> known = new ConcurrentHashMap<>();
+    private final Map<String, Limit> outdated = new ConcurrentHashMap<>();
+    private final BoundedLookup<String, Limit> bounded;
     private final AtomicInteger leastMessageBytes = new AtomicInteger(Integer.MAX_VALUE);
 
-    TopicLimits(KafkaTopics topics) {
+    TopicLimits(KafkaTopics topics, Executor blockingCalls, Clock clock) {
         this.topics = topics;
+        this.bounded = new BoundedLookup<>(blockingCalls, clock, this::load);
     }
 
     /**
@@ -37,17 +44,42 @@ final class TopicLimits {
      * @throws UnknownTopicOrPartitionException if the partition does not exist
      */
     Limit of(TopicPartition partition) {
+        return cached(partition, this::load);
+    }
+
+    /**
+     * As {@link #of}, for a worker. While the brokers do not respond, it returns the topic's former limits.
+     *
+     * @throws BoundedLookup.PendingException if there are none
+     */
+    Limit withBoundedWait(TopicPartition partition) {
+        try {
+            return cached(partition, bounded::get);
+        } catch (BoundedLookup.PendingException pending) {
+            Limit former = outdated.get(partition.topic());
+            if (former == null || partition.partition() >= former.partitions()) {
+                throw pending;
+            }
+            return former;
+        }
+    }
+
+    private Limit cached(TopicPartition partition, Function<String, Limit> onMiss) {
         Limit limit = known.get(partition.topic());
         if (limit == null || partition.partition() >= limit.partitions()) {
-            limit = Limit.of(
-                    topics.partitionCount(partition.topic()), topics.settings().effectiveOfTopic(partition.topic()));
-            known.put(partition.topic(), limit);
-            leastMessageBytes.accumulateAndGet(limit.maxMessageBytes(), Math::min);
+            limit = onMiss.apply(partition.topic());
         }
         if (partition.partition() >= limit.partitions()) {
             throw new UnknownTopicOrPartitionException("partition " + partition + " does not exist: topic "
                     + partition.topic() + " has " + limit.partitions() + " partitions");
         }
+        return limit;
+    }
+
+    private Limit load(String topic) {
+        Limit limit = Limit.of(topics.partitionCount(topic), topics.settings().effectiveOfTopic(topic));
+        known.put(topic, limit);
+        leastMessageBytes.accumulateAndGet(limit.maxMessageBytes(), Math::min);
         return limit;
     }
 
@@ -78,7 +110,10 @@ final class TopicLimits {
 
     /** Invalidates the topic's cached limits. */
     void forget(String topic) {
-        known.remove(topic);
+        known.computeIfPresent(topic, (any, limit) -> {
+            outdated.put(topic, limit);
+            return null;
+        });
     }
 
     /**

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -30,9 +31,11 @@ import org.apache.kafka.common.errors.UnstableOffsetCommitException;
  * because a stateless task would otherwise repeat its input into the repartition topic of a stateful one.
  *
  * <p>The evidence is the local {@link OffsetHistory}, or a committed record in an internal topic: the transaction that
- * wrote it also committed offsets.
+ * wrote it also committed offsets. A changelog partition that does not respond is left to its task, which cannot open
+ * without it anyway.
  */
 public record ExpiredOffsetsCheck(LogClient log, String groupId, OffsetHistory history) {
+    private static final long CHANGELOG_WAIT_MS = 2_000;
 
     /**
      * Checks that no input partition of the tasks has lost its committed offset. The internal topics must exist.
@@ -50,20 +53,21 @@ public record ExpiredOffsetsCheck(LogClient log, String groupId, OffsetHistory h
         // Offsets of former inputs explain state without offsets: the topology now reads other topics.
         if (inputs.containsAll(committed.keySet())) {
             Set<String> internal = internalTopics.stream().map(TopicSpec::name).collect(Collectors.toSet());
-            if (committed.isEmpty()) {
-                requireUnwritten(List.of(new Uncommitted(
-                        inputs,
-                        partitions(
-                                tasks,
-                                used -> internal.contains(used.topicPartition().topic())))));
-            } else {
-                requireUnwritten(tasks.stream()
-                        .map(task -> new Uncommitted(
-                                partitions(List.of(task), TaskTopicPartition::isSource),
-                                partitions(List.of(task), used -> !used.isSource())))
-                        .filter(task -> Collections.disjoint(task.inputs(), committed.keySet()))
-                        .toList());
-            }
+            List<Uncommitted> idle = tasks.stream()
+                    .map(task -> new Uncommitted(
+                            partitions(List.of(task), TaskTopicPartition::isSource),
+                            partitions(List.of(task), used -> !used.isSource())))
+                    .filter(task -> Collections.disjoint(task.inputs(), committed.keySet()))
+                    .toList();
+            var wholeGroup = new Uncommitted(
+                    inputs,
+                    partitions(
+                            tasks,
+                            used -> internal.contains(used.topicPartition().topic())));
+            Set<TopicPartition> silent = requireUnwritten(committed.isEmpty() ? List.of(wholeGroup) : idle);
+            idle.stream()
+                    .filter(task -> !Collections.disjoint(task.internal(), silent))
+                    .forEach(task -> history.defer(task.inputs(), () -> requireUnwritten(task)));
         }
         history.lookUpIds(inputs);
         history.note(() -> Maps.filterKeys(committed, inputs::contains), true);
@@ -73,21 +77,34 @@ public record ExpiredOffsetsCheck(LogClient log, String groupId, OffsetHistory h
     /**
      * Looks up the offsets for all candidates together, since every task that was idle so far is one. Either empty
      * inputs or empty internal partitions clear a candidate, so it need not wait for a leader of the others.
+     *
+     * @return the changelog partitions that were left out because they did not respond
      */
-    private void requireUnwritten(List<Uncommitted> candidates) {
+    private Set<TopicPartition> requireUnwritten(List<Uncommitted> candidates) {
         Set<TopicPartition> internal = union(candidates, Uncommitted::internal);
         if (internal.isEmpty()) {
-            return;
+            return Set.of();
         }
         var internalEnds = log.topics().requestOffsets(internal, OffsetQuery.STABLE);
         var inputEnds = log.topics().requestOffsets(union(candidates, Uncommitted::inputs), OffsetQuery.END);
+        var changelogEnds = Maps.filterKeys(internalEnds, partition -> !inputEnds.containsKey(partition));
+        await(all(changelogEnds).completeOnTimeout(Map.of(), CHANGELOG_WAIT_MS, TimeUnit.MILLISECONDS));
+        Set<TopicPartition> silent = Set.copyOf(
+                Maps.filterValues(changelogEnds, end -> !end.isDone()).keySet());
         for (Uncommitted candidate : candidates) {
-            var written = all(Maps.filterKeys(internalEnds, candidate.internal()::contains));
+            var written = all(Maps.filterKeys(internalEnds, Sets.difference(candidate.internal(), silent)::contains));
             var read = all(Maps.filterKeys(inputEnds, candidate.inputs()::contains));
             if (await(written.applyToEither(read, Map::values)).stream().anyMatch(end -> end > 0)) {
                 requireUnwritten(await(read), Maps.filterValues(await(written), end -> end > 0));
             }
         }
+        return silent;
+    }
+
+    private void requireUnwritten(Uncommitted task) {
+        requireUnwritten(
+                log.topics().endOffsets(task.inputs()),
+                Maps.filterValues(log.topics().stableOffsets(task.internal()), end -> end > 0));
     }
 
     private static CompletableFuture<Map<TopicPartition, Long>> all(Map<TopicPartition, CompletableFuture<Long>> ends) {

@@ -1,7 +1,10 @@
 package io.streamwright.runtime.offsets;
 
+import com.google.common.collect.Maps;
 import io.streamwright.errors.StreamsException;
+import io.streamwright.log.LogClient;
 import io.streamwright.log.LogTopics;
+import io.streamwright.log.client.BoundedLookup;
 import io.streamwright.loop.Clock;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -17,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -30,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * Remembers in a local file that the application has committed offsets, so that their expiry is not taken for a first
  * start. It is never used to continue from, because another instance may have committed later offsets.
  *
- * <p>Each line has a topic, its id, a partition and the last offset seen. Thread-safe: one lock.
+ * <p>Each line has a topic, its id, a partition and the last offset seen. Thread-safe: one lock, under which only bounded lookups wait.
  */
 public final class OffsetHistory {
     /** The file's name in the application's state directory. */
@@ -46,6 +50,12 @@ public final class OffsetHistory {
     private final Clock clock;
     private final Map<TopicPartition, Seen> seen = new HashMap<>();
     private final Map<String, String> topicIds = new HashMap<>();
+    private final BoundedLookup<String, String> newTopicIds;
+    private final BoundedLookup<TopicPartition, Boolean> inputChecks;
+
+    /** By input partition, the checks that the start of the application has left to the opening of its task. */
+    private final Map<TopicPartition, Runnable> deferred = new ConcurrentHashMap<>();
+
     private boolean unsaved;
     private boolean saveDue;
     private long savedAtMs;
@@ -55,8 +65,10 @@ public final class OffsetHistory {
      * Loads the previously seen committed offsets from the history file in {@code directory}, if it exists. On a log
      * whose offsets never expire, no file is read or written.
      */
-    public OffsetHistory(LogTopics topics, String groupId, Path directory, Clock clock) {
-        this.topics = topics;
+    public OffsetHistory(LogClient log, String groupId, Path directory, Clock clock) {
+        this.topics = log.topics();
+        this.newTopicIds = new BoundedLookup<>(log.blockingCalls(), clock, this::lookUpId);
+        this.inputChecks = new BoundedLookup<>(log.blockingCalls(), clock, this::checkInput);
         this.groupId = groupId;
         this.directory = directory;
         this.clock = clock;
@@ -83,12 +95,14 @@ public final class OffsetHistory {
     }
 
     /** Looks up the ids of the partitions' topics in one request, so that {@link #note} need not wait for them. */
-    synchronized void lookUpIds(Collection<TopicPartition> partitions) {
-        topics.topicIds(partitions.stream()
-                        .map(TopicPartition::topic)
-                        .distinct()
-                        .toList())
-                .forEach((topic, id) -> topicIds.put(topic, id.toString()));
+    Map<String, String> lookUpIds(Collection<TopicPartition> partitions) {
+        List<String> names =
+                partitions.stream().map(TopicPartition::topic).distinct().toList();
+        Map<String, String> ids = Maps.transformValues(topics.topicIds(names), Uuid::toString);
+        synchronized (this) {
+            topicIds.putAll(ids);
+        }
+        return ids;
     }
 
     /**
@@ -110,13 +124,15 @@ public final class OffsetHistory {
         boolean isDue = isFinal || nowMs - savedAtMs >= SAVE_INTERVAL_MS;
         try {
             for (Map.Entry<TopicPartition, Long> offset : committed.entrySet()) {
-                Seen next =
-                        new Seen(topicIds.computeIfAbsent(offset.getKey().topic(), this::lookUpId), offset.getValue());
+                Seen next = new Seen(
+                        topicIds.computeIfAbsent(offset.getKey().topic(), newTopicIds::get), offset.getValue());
                 Seen before = seen.put(offset.getKey(), next);
                 unsaved |= !next.equals(before);
                 isDue |= before == null || !before.topicId().equals(next.topicId());
             }
             saveDue |= unsaved && isDue;
+        } catch (BoundedLookup.PendingException e) {
+            LOG.debug("offsets are noted when the id of their topic is known", e);
         } catch (KafkaException e) {
             failed(e);
         }
@@ -174,17 +190,16 @@ public final class OffsetHistory {
      *
      * @throws StreamsException if one of them had an offset, which must have expired or been deleted
      */
-    public synchronized void requireNeverCommitted(Collection<TopicPartition> partitions) {
-        List<TopicPartition> known =
-                partitions.stream().filter(seen::containsKey).toList();
+    void requireNeverCommitted(Collection<TopicPartition> partitions) {
+        Map<TopicPartition, Seen> known = seenOf(partitions);
         if (known.isEmpty()) {
             return;
         }
-        known.stream().map(TopicPartition::topic).distinct().forEach(topic -> topicIds.put(topic, lookUpId(topic)));
+        Map<String, String> ids = lookUpIds(known.keySet());
         Map<String, Long> lost = new TreeMap<>();
-        topics.endOffsets(known).forEach((partition, end) -> {
-            Seen last = Objects.requireNonNull(seen.get(partition));
-            if (end > 0 && last.topicId().equals(topicIds.get(partition.topic()))) {
+        topics.endOffsets(known.keySet()).forEach((partition, end) -> {
+            Seen last = Objects.requireNonNull(known.get(partition));
+            if (end > 0 && last.topicId().equals(ids.get(partition.topic()))) {
                 lost.put(partition.toString(), last.offset());
             }
         });
@@ -195,6 +210,34 @@ public final class OffsetHistory {
                     "this instance saw " + lost
                             + " (later ones may have followed on another instance or before a crash)");
         }
+    }
+
+    private synchronized Map<TopicPartition, Seen> seenOf(Collection<TopicPartition> partitions) {
+        return Map.copyOf(Maps.filterKeys(seen, Set.copyOf(partitions)::contains));
+    }
+
+    /** Makes a check part of {@link #checkUncommittedInput} for the given partitions. It may block. */
+    void defer(Set<TopicPartition> inputs, Runnable check) {
+        inputs.forEach(input -> deferred.put(input, check));
+    }
+
+    /**
+     * Checks, for an opening task, that an input partition without a committed offset never had one.
+     *
+     * @throws StreamsException if its offset has expired or was deleted
+     * @throws BoundedLookup.PendingException if the log has not told yet
+     */
+    public void checkUncommittedInput(TopicPartition input) {
+        if (contains(input) || deferred.containsKey(input)) {
+            inputChecks.get(input);
+            deferred.remove(input);
+        }
+    }
+
+    private boolean checkInput(TopicPartition input) {
+        requireNeverCommitted(Set.of(input));
+        deferred.getOrDefault(input, () -> {}).run();
+        return true;
     }
 
     private record Seen(String topicId, long offset) {}

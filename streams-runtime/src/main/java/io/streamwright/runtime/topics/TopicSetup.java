@@ -3,8 +3,11 @@ package io.streamwright.runtime.topics;
 import com.google.common.collect.Sets;
 import io.streamwright.StreamsConfig;
 import io.streamwright.assign.TopicCatalog;
+import io.streamwright.log.LogClient;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.log.client.BoundedLookup;
+import io.streamwright.loop.Clock;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -33,13 +36,15 @@ public final class TopicSetup implements TopicCatalog {
             Map.of(TopicConfig.CLEANUP_POLICY_CONFIG, TopicConfig.CLEANUP_POLICY_COMPACT);
 
     private final LogTopics topics;
+    private final BoundedLookup<String, Integer> unknownOutputs;
     private final boolean autoCreate;
     private final int defaultPartitions;
     private final Map<String, Integer> internalPartitions = new ConcurrentHashMap<>();
     private final Map<String, AtomicInteger> outputPartitions = new ConcurrentHashMap<>();
 
-    public TopicSetup(LogTopics topics, boolean autoCreate, int defaultPartitions) {
-        this.topics = topics;
+    public TopicSetup(LogClient log, boolean autoCreate, int defaultPartitions) {
+        this.topics = log.topics();
+        this.unknownOutputs = new BoundedLookup<>(log.blockingCalls(), Clock.system(), this::lookUpOrCreate);
         this.autoCreate = autoCreate;
         this.defaultPartitions = defaultPartitions;
     }
@@ -93,7 +98,7 @@ public final class TopicSetup implements TopicCatalog {
      * missing topic if that is allowed, and otherwise throws {@link UnknownTopicOrPartitionException}.
      *
      * <p>On Kafka, the first call for a topic uses the count that the instance knows. A task calls again only after it
-     * has found the topic missing, so later calls ask the log.
+     * has found the topic missing, so later calls ask the log, in a {@link BoundedLookup}.
      */
     public Function<String, IntSupplier> outputLookup() {
         Set<String> asked = new HashSet<>();
@@ -104,12 +109,12 @@ public final class TopicSetup implements TopicCatalog {
         Integer expected = internalPartitions.get(topic);
         if (expected != null) {
             if (!mayUseKnown) {
-                lookUpOrCreate(topic);
+                unknownOutputs.get(topic);
             }
             return expected::intValue; // no task reads a partition that was added to a repartition topic
         }
         AtomicInteger known = mayUseKnown ? outputPartitions.get(topic) : null;
-        return (known != null ? known : update(topic, lookUpOrCreate(topic)))::get;
+        return (known != null ? known : update(topic, unknownOutputs.get(topic)))::get;
     }
 
     /** Looks up the partition counts of the output topics again, updating the views that tasks hold. */
