@@ -4,6 +4,7 @@ import io.streamwright.processor.StateStore;
 import io.streamwright.processor.api.Record;
 import io.streamwright.processor.api.RecordMetadata;
 import java.util.Optional;
+import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,8 +20,9 @@ public interface RecordBuffer<K extends @Nullable Object, V> extends StateStore,
      * A record removed from the buffer, with its original timestamp and headers.
      *
      * @param origin the input record's metadata; empty if the record does not derive from one
+     * @param place its key in the store
      */
-    record Waited<K extends @Nullable Object, V>(Record<K, V> record, Optional<RecordMetadata> origin) {}
+    record Waited<K extends @Nullable Object, V>(Record<K, V> record, Optional<RecordMetadata> origin, Bytes place) {}
 
     /**
      * Buffers a record, and advances stream time to its timestamp if that is later.
@@ -33,9 +35,11 @@ public interface RecordBuffer<K extends @Nullable Object, V> extends StateStore,
      * Removes and returns the earliest record in a time range. Ties are broken by serialized key, then by arrival.
      *
      * @param fromMs a lower bound for the timestamps of all buffered records
+     * @param after a removed record that precedes all buffered ones, or null. The search starts there, and so does not
+     *     pass the deleted records with the same timestamp again
      * @param toMs the inclusive end of the range
      * @return null if the range has no record
      */
     @Nullable
-    Waited<K, V> take(long fromMs, long toMs);
+    Waited<K, V> take(long fromMs, @Nullable Waited<K, V> after, long toMs);
 }

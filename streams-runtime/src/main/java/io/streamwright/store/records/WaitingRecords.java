@@ -6,6 +6,7 @@ import io.streamwright.processor.api.RecordMetadata;
 import io.streamwright.state.RecordBufferSpec;
 import io.streamwright.store.TypedStore;
 import io.streamwright.store.buffer.BufferedUpdate;
+import io.streamwright.store.committed.KeyRange;
 import io.streamwright.topology.RecordBuffer;
 import java.util.Objects;
 import java.util.Optional;
@@ -66,9 +67,13 @@ public final class WaitingRecords<K, V> extends TypedStore<K, V> implements Reco
     }
 
     @Override
-    public @Nullable Waited<K, V> take(long fromMs, long toMs) {
+    public @Nullable Waited<K, V> take(long fromMs, @Nullable Waited<K, V> after, long toMs) {
         Binding<K, V> binding = binding();
-        KeyValue<Bytes, byte[]> first = binding.bytes().nearest(RecordPlace.between(Math.max(0, fromMs), toMs), true);
+        KeyRange range = RecordPlace.between(Math.max(0, fromMs), toMs);
+        if (after != null && after.record().timestamp() >= fromMs) {
+            range = range.beyond(after.place(), true);
+        }
+        KeyValue<Bytes, byte[]> first = binding.bytes().nearest(range, true);
         if (first == null) {
             return null;
         }
@@ -84,7 +89,8 @@ public final class WaitingRecords<K, V> extends TypedStore<K, V> implements Reco
         Optional<RecordMetadata> origin = cause.topic().isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Origin(cause.topic(), cause.partition(), cause.offset()));
-        return new Waited<>(new Record<>(key, value, cause.timestamp(), new RecordHeaders(cause.headers())), origin);
+        return new Waited<>(
+                new Record<>(key, value, cause.timestamp(), new RecordHeaders(cause.headers())), origin, first.key);
     }
 
     @Override

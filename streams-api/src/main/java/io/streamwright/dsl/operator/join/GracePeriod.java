@@ -43,6 +43,8 @@ public record GracePeriod(String store, long graceMs) {
         private final long graceMs;
         /** A lower bound for the buffered timestamps. */
         private long firstMs;
+        /** The last record that was removed, as long as it precedes all buffered ones. */
+        private RecordBuffer.@Nullable Waited<K, V> last;
 
         private Waiting(RecordBuffer<K, V> buffer, OperatorClock clock, long graceMs) {
             this.clock = clock;
@@ -66,6 +68,9 @@ public record GracePeriod(String store, long graceMs) {
         }
 
         void add(Record<K, V> record, Optional<RecordMetadata> origin) {
+            if (last != null && record.timestamp() <= last.record().timestamp()) {
+                last = null;
+            }
             buffer.put(record, origin);
             clock.observe(record.timestamp());
         }
@@ -76,7 +81,8 @@ public record GracePeriod(String store, long graceMs) {
             if (dueMs < firstMs) {
                 return null;
             }
-            RecordBuffer.Waited<K, V> earliest = buffer.take(firstMs, dueMs);
+            RecordBuffer.Waited<K, V> earliest = buffer.take(firstMs, last, dueMs);
+            last = earliest == null ? last : earliest;
             firstMs = earliest == null ? dueMs : earliest.record().timestamp();
             return earliest;
         }
