@@ -145,7 +145,12 @@ final class SimulatedRun implements AutoCloseable {
             case SLOW_COMMIT -> app.delayNextCommit(durationMs);
             case SLOW_FETCH -> app.holdFetches(partition, durationMs);
             case SLOW_REQUEST -> app.delayNextRequest(durationMs, 0);
-            case SLOW_RESPONSE -> app.delayNextRequest(0, durationMs);
+            case SLOW_RESPONSE -> {
+                for (int earlier = dice.between(0, 2); earlier > 0; earlier--) { // a reading has several requests
+                    app.delayNextRequest(0, 0);
+                }
+                app.delayNextRequest(0, durationMs);
+            }
             case FAILING_REQUESTS -> app.failRequests(durationMs);
             case PAUSE -> app.pause(durationMs);
             case DELETED_TOPIC -> app.deleteTopic(RandomTopology.UNRELATED);
