@@ -12,6 +12,7 @@ import io.streamwright.log.TopicReader;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TopicWriter;
 import io.streamwright.runtime.StreamsApp.State;
+import io.streamwright.state.BuiltInDslStoreSuppliers.InMemoryDslStoreSuppliers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,6 +31,9 @@ import org.apache.kafka.common.serialization.StringSerializer;
 /** A log, in memory by default, with helpers to run applications on it. */
 final class AppHarness implements AutoCloseable {
     static final Duration LONG = Duration.ofSeconds(30);
+
+    /** A value for {@code dsl.store.suppliers.class}. */
+    static final String IN_MEMORY = InMemoryDslStoreSuppliers.class.getName();
 
     private static final AtomicInteger NUMBER = new AtomicInteger();
 

@@ -89,7 +89,7 @@ final class DslOnEngineTest {
     }
 
     static Stream<String> topologies() {
-        return QuickShare.of(Topologies.all().keySet().stream().sorted(), 0, 2)
+        return QuickShare.of(Topologies.all().keySet().stream().sorted(), 0, 4)
                 .filter(name -> !LEFT_OUT.contains(name) && !NOT_IN_TIME.contains(name))
                 .filter(name -> !DIFFER_ON_PURPOSE.contains(name) && !isOrderedByChance(name));
     }

@@ -125,7 +125,7 @@ class OffsetMetadataLimitTest {
     }
 
     private static ManualCommitApp start(AppHarness harness, Topology topology, long idleMs) {
-        return new ManualCommitApp(topology, harness.settings("default.dsl.store", "in_memory"), harness.log(), idleMs);
+        return new ManualCommitApp(topology, harness.settings("dsl.store.suppliers.class", AppHarness.IN_MEMORY), harness.log(), idleMs);
     }
 
     private static void commit(AppHarness harness, ManualCommitApp app) {

@@ -84,6 +84,9 @@ class OverlappedCommitDifferentialTest {
 
         Properties settings = harness.settings(
                 "application.id", "oracle", "bootstrap.servers", "unused:9092", "statestore.cache.max.bytes", "0");
+        settings.put(
+                "dsl.store.suppliers.class",
+                org.apache.kafka.streams.state.BuiltInDslStoreSuppliers.InMemoryDslStoreSuppliers.class);
         try (var oracle = new org.apache.kafka.streams.TopologyTestDriver(kafkaTopology(), settings)) {
             var input = oracle.createInputTopic("in", new StringSerializer(), new StringSerializer());
             written.forEach(record -> input.pipeInput(record.key(), record.value(), record.timestamp()));

@@ -32,7 +32,10 @@ final class WatermarkScenariosTest {
     @TempDir
     private Path directory;
 
-    /** The closing record goes to another partition, and reaches only one side of the join. */
+    /**
+     * The closing record goes to another partition, and reaches only one side of the join. The session's task gets no record,
+     * so the stopped side must not keep its time back.
+     */
     @ParameterizedTest(name = "partitions={0} repartitions={1}")
     @CsvSource({"1,false", "1,true", "3,false", "3,true"})
     void sessionsBehindAJoinOfWindows_closeWhenOneSideHasStopped(int partitions, boolean repartitions) {
@@ -81,7 +84,7 @@ final class WatermarkScenariosTest {
     @SafeVarargs
     private List<String> run(int partitions, ProducerRecord<String, Long>... records) {
         var settings = new Properties();
-        settings.put("default.dsl.store", "in_memory");
+        settings.put("dsl.store.suppliers.class", AppHarness.IN_MEMORY);
         settings.put("commit.interval.ms", "100");
         try (var app = new SimulatedApp(builder.build(), settings, directory, 0)) {
             app.createTopic("left", partitions);

@@ -6,6 +6,7 @@ import io.streamwright.KeyValue;
 import io.streamwright.process.JavaProcess;
 import io.streamwright.state.KeyValueIterator;
 import io.streamwright.state.KeyValueStore;
+import io.streamwright.testing.QuickShare;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A killed task keeps exactly its committed state. */
 @Tag("process")
 final class KilledTaskTest {
-    private static final int KILLS = 6;
+    private static final int KILLS = QuickShare.times(3, 6);
     private static final long SEED = 42;
 
     @TempDir

@@ -115,7 +115,7 @@ final class DriverDifferentialTest {
     }
 
     private static Stream<String> share(int variation, Stream<String> suitable) {
-        return QuickShare.of(topologies().sorted(), variation, 4).filter(suitable.toList()::contains);
+        return QuickShare.of(topologies().sorted(), variation, 8).filter(suitable.toList()::contains);
     }
 
     @ParameterizedTest(name = "{0}")

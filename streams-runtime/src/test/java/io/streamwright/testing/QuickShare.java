@@ -14,6 +14,11 @@ public final class QuickShare {
 
     private QuickShare() {}
 
+    /** Returns how often to repeat a random experiment. */
+    public static int times(int quick, int all) {
+        return ALL ? all : quick;
+    }
+
     /** Deals the cases into {@code shares} in turn, and returns those of one. */
     public static <T> Stream<T> of(Stream<T> cases, int share, int shares) {
         List<T> all = cases.toList();

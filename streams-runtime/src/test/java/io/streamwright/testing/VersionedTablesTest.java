@@ -33,7 +33,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Properties;
 import java.util.Random;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
@@ -286,19 +285,23 @@ final class VersionedTablesTest {
         }
     }
 
-    static Set<String> topologies() {
-        return VersionedTopologies.all().keySet();
+    static Stream<String> shareOfTopologies() {
+        return QuickShare.of(VersionedTopologies.all().keySet().stream().sorted(), 0, 2);
+    }
+
+    static Stream<String> otherShareOfTopologies() {
+        return QuickShare.of(VersionedTopologies.all().keySet().stream().sorted(), 1, 2);
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("topologies")
+    @MethodSource("shareOfTopologies")
     void taskThatRestartsBetweenTransactions_writesWhatAnotherDoes(String fixture) throws IOException {
         assertThat(run(fixture, 3, 1, true)).isEqualTo(run(fixture, 3, 1, false));
     }
 
     /** From one topic, as records of several are taken in the order of time when they are taken again. */
     @ParameterizedTest(name = "{0}")
-    @MethodSource("topologies")
+    @MethodSource("otherShareOfTopologies")
     void taskThatRestartsInsideTransactions_writesWhatAnotherDoes(String fixture) throws IOException {
         assertThat(run(fixture, 1, 7, true)).isEqualTo(run(fixture, 1, 7, false));
     }

@@ -9,9 +9,11 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** The broker that the other tests stand on. */
 @Tag("broker")
+@EnabledIfSystemProperty(named = "share.all", matches = "true", disabledReason = "other tests restart brokers too")
 final class KafkaBrokerTest {
 
     @Test

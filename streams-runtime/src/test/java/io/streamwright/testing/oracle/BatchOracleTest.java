@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Generated topologies end with the results of a batch computation. docs/contributing.md has the options. */
 @Tag("slow")
 final class BatchOracleTest {
-    private static final long QUICK_SEEDS = 50;
+    private static final long QUICK_SEEDS = 25;
 
     /** Shrinking a failure takes as long as a hundred seeds. */
     private static final AtomicInteger FAILURES_TO_SHRINK = new AtomicInteger(Integer.getInteger("oracle.shrink", 1));

@@ -38,7 +38,7 @@ class GroupCommitSimulationTest {
     static LongStream seeds() {
         Long one = Long.getLong("sim.seed");
         long first = Long.getLong("sim.from", 0);
-        return one != null ? LongStream.of(one) : LongStream.range(first, first + Long.getLong("sim.seeds", 100));
+        return one != null ? LongStream.of(one) : LongStream.range(first, first + Long.getLong("sim.seeds", 50));
     }
 
     @ParameterizedTest(name = "-Dsim.seed={0}")

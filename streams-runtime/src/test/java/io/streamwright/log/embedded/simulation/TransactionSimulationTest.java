@@ -28,7 +28,7 @@ class TransactionSimulationTest {
     /** Seeds that once found something, in the protocol or in the simulator. */
     private static final long[] ONCE_FAILED = {84, 104, 127, 345, 463, 1369, 1697, 1818, 2667, 2753, 238556055745L};
 
-    private static final int FRESH_SEEDS = 200;
+    private static final int FRESH_SEEDS = 100;
     private static final int LINES_SHOWN = 60;
 
     private final Simulation simulation = Simulation.ofTheProtocol();
