@@ -13,6 +13,11 @@
     <artifactId>examples</artifactId>
     <name>Streamwright: examples</name>
 
+    <properties>
+        <!-- Test classes at a time, each in a process. -->
+        <forkCount>2</forkCount>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>io.streamwright</groupId>

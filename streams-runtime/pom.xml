@@ -15,7 +15,7 @@
 
     <properties>
         <!-- Test classes at a time, each in a process: many wait for brokers, which leaves a core to others. -->
-        <forkCount>2</forkCount>
+        <forkCount>3</forkCount>
         <module.name>io.streamwright.runtime</module.name>
     </properties>
 
