@@ -12,10 +12,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FixedKeyRecord<K extends @Nullable Object, V extends @Nullable Object> {
 
-    private final Record<K, V> record;
+    private Record<K, V> record;
 
-    private FixedKeyRecord(Record<K, V> record) {
+    /** Whether others hold {@link #record}, so that it must be copied before its headers are handed out. */
+    private boolean isShared;
+
+    private FixedKeyRecord(Record<K, V> record, boolean isShared) {
         this.record = record;
+        this.isShared = isShared;
     }
 
     /**
@@ -24,7 +28,7 @@ public final class FixedKeyRecord<K extends @Nullable Object, V extends @Nullabl
      */
     public static <K extends @Nullable Object, V extends @Nullable Object> FixedKeyRecord<K, V> of(
             Record<K, V> record) {
-        return new FixedKeyRecord<>(record);
+        return new FixedKeyRecord<>(record, true);
     }
 
     /** Returns the key. */
@@ -44,12 +48,16 @@ public final class FixedKeyRecord<K extends @Nullable Object, V extends @Nullabl
 
     /** Returns the headers, which are mutable. */
     public Headers headers() {
+        if (isShared) {
+            record = toRecord();
+            isShared = false;
+        }
         return record.headers();
     }
 
     /** Returns a copy with the given value. The headers are copied. */
     public <NewV extends @Nullable Object> FixedKeyRecord<K, NewV> withValue(NewV value) {
-        return new FixedKeyRecord<>(record.withValue(value));
+        return new FixedKeyRecord<>(record.withValue(value), false);
     }
 
     /**
@@ -59,12 +67,12 @@ public final class FixedKeyRecord<K extends @Nullable Object, V extends @Nullabl
      * @throws StreamsException if the timestamp is negative
      */
     public FixedKeyRecord<K, V> withTimestamp(long timestamp) {
-        return new FixedKeyRecord<>(record.withTimestamp(timestamp));
+        return new FixedKeyRecord<>(record.withTimestamp(timestamp), false);
     }
 
     /** Returns a copy of this record with a copy of the given headers. */
     public FixedKeyRecord<K, V> withHeaders(Headers headers) {
-        return new FixedKeyRecord<>(record.withHeaders(headers));
+        return new FixedKeyRecord<>(record.withHeaders(headers), false);
     }
 
     /** Returns a {@link Record} with the same content; the headers are copied. */

@@ -1,5 +1,6 @@
 package io.streamwright.task.graph;
 
+import io.streamwright.log.LogRecord;
 import io.streamwright.loop.Clock;
 import io.streamwright.metrics.MetricGroup;
 import io.streamwright.metrics.Sampler;
@@ -7,6 +8,8 @@ import io.streamwright.metrics.Samples;
 import io.streamwright.processor.api.Record;
 import io.streamwright.task.time.NodeTime;
 import java.util.List;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,6 +74,23 @@ public abstract class GraphNode {
         time.received(record.timestamp());
         if (received.next()) {
             ageMs.record((double) (clock.nowMs() - record.timestamp()));
+        }
+    }
+
+    /**
+     * Passes a record to some of this node's children in turn. Each receives the headers as they are now, whatever an
+     * earlier one does to them. The record is copied only if headers are in use.
+     */
+    static void deliver(Record<@Nullable Object, @Nullable Object> record, GraphNode[] children, Cursor cursor) {
+        Header[] headers = children.length > 1 ? record.headerArray() : LogRecord.NO_HEADERS;
+        Record<@Nullable Object, @Nullable Object> own = record;
+        for (int index = 0; index < children.length; index++) {
+            if (index > 0 && (headers.length > 0 || own.headerArray().length > 0)) {
+                own = record.withHeaders(new RecordHeaders(headers));
+                cursor.record(own);
+            }
+            cursor.moveTo(children[index]);
+            children[index].process(own);
         }
     }
 

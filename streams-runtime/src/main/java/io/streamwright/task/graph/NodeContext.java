@@ -165,10 +165,7 @@ final class NodeContext
         ForwardCall call = node.forwardCall();
         call.begin();
         try {
-            for (GraphNode child : children) {
-                cursor.moveTo(child);
-                child.process((Record<@Nullable Object, @Nullable Object>) record);
-            }
+            GraphNode.deliver((Record<@Nullable Object, @Nullable Object>) record, children, cursor);
             call.runDeferred();
         } finally {
             call.end();

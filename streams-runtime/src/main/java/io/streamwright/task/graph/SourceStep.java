@@ -153,10 +153,7 @@ final class SourceStep extends GraphNode implements InputSource {
         receive(record);
         Cursor cursor = task.cursor();
         cursor.record(record);
-        for (GraphNode child : children()) {
-            cursor.moveTo(child);
-            child.process(record);
-        }
+        deliver(record, children(), cursor);
         cursor.moveTo(null);
     }
 
