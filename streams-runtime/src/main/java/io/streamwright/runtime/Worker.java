@@ -352,6 +352,7 @@ final class Worker {
 
     private boolean runTurn(ScheduledTask scheduled, long nowMs) {
         long start = meter.now();
+        scheduled.task().setPaused(services.supervisor().isPaused());
         boolean worked = scheduled.task().step(nowMs);
         if (worked) {
             scheduled.meter().ran(start, scheduled.task().work());

@@ -94,6 +94,7 @@ public final class Task {
     private TaskPhase phase = TaskPhase.RUNNING;
     private boolean started;
     private boolean closeRequested;
+    private boolean paused;
     private long closingSinceMs = NEVER;
     private long resumeAtMs = Long.MIN_VALUE;
     private long commitIntervalMs;
@@ -261,7 +262,7 @@ public final class Task {
             return false;
         }
         inputs.skipGaps();
-        if (!pipeline.hasWork(nowMs)) {
+        if (!pipeline.hasWork(nowMs) || paused) {
             return context.stores().flushIfDue();
         }
         transaction.open(nowMs);
@@ -331,6 +332,11 @@ public final class Task {
             transaction.open(nowMs);
         }
         context.requestCommit();
+    }
+
+    /** Sets whether the task holds back records and punctuations. It still opens, restores and commits. */
+    public void setPaused(boolean newPaused) {
+        paused = newPaused;
     }
 
     /** Changes the commit interval; 0 commits each record by itself. */
@@ -699,7 +705,7 @@ public final class Task {
         if (backoffEndMs > nowMs) {
             return backoffEndMs;
         }
-        long timerMs = phase == TaskPhase.RUNNING ? pipeline.untilTimerMs() : NEVER;
+        long timerMs = phase == TaskPhase.RUNNING && !paused ? pipeline.untilTimerMs() : NEVER;
         long stepMs = Math.max(nowMs, transaction.nextStepMs());
         return timerMs != NEVER && mayProcess() ? Math.min(stepMs, nowMs + timerMs) : stepMs;
     }

@@ -133,7 +133,7 @@ final class Diagnosis {
         return backoff(id, status.activity())
                 .or(() -> transaction(id, status.activity()))
                 .or(() -> failedRead(task.thread()))
-                .or(() -> paused(status.activity()))
+                .or(this::paused)
                 .or(() -> table(status.activity(), inputs))
                 .or(() -> queuedRecords(task, status.activity(), inputs))
                 .or(() -> status.time().failure().map(Diagnosis::unreadableProgress))
@@ -280,11 +280,8 @@ final class Diagnosis {
                         .orElse("Waits for a committer to open, or for its previous owner's transaction to end."));
     }
 
-    private Optional<Wait> paused(TaskActivity activity) {
-        boolean drains = activity.queued() > 0
-                && activity.awaitedInputs().isEmpty()
-                && activity.tableWait().isEmpty();
-        return sources.supervisor().isPaused() && !drains
+    private Optional<Wait> paused() {
+        return sources.supervisor().isPaused()
                 ? found(Kind.PAUSED, "Fetches no input until the paused application is resumed.")
                 : Optional.empty();
     }
