@@ -32,11 +32,11 @@ final class RecentRatioTest {
     }
 
     @Test
-    void rateRightAfterTheStart_isNotExtrapolated() {
+    void rateInTheFirstWindow_isSpreadOverAWholeWindow() {
         RecentRatio rate = RecentRatio.perSecond(() -> part, windows);
 
         part += 7;
 
-        assertThat(rate.measure(windows, 0)).isPositive().isLessThanOrEqualTo(7);
+        assertThat(rate.measure(windows, 0)).isEqualTo(7.0 / 3600);
     }
 }
