@@ -95,6 +95,13 @@ public final class PortSources {
                     + "|^import .*(?:StreamsBuilderFactoryBean|EnableKafkaStreams|\\.binder\\.kafka\\.|quarkus\\.kafka\\.streams)"
                     + "|(?:<artifactId>|org\\.apache\\.kafka\\W+)kafka-streams(?:-test-utils|-scala[\\w.]*)?[<:'\"]");
 
+    private static final String XML_COMMENT = "(?s:<!--.*?-->)";
+    private static final String LOG_LEVEL = "[=:]\\s*[\"']?(?:trace|debug|info|warn|error|off)[\"']?\\s*";
+
+    /** Matches a dependency on an artifact of Kafka, up to its artifact id. */
+    private static final String KAFKA_COORDINATES =
+            "<dependency>(?=(?:\\s*<(?:artifactId|version)>[^<]*</\\w+>)*\\s*<groupId>\\s*org\\.apache\\.kafka\\s*<)(?s:.*?)</artifactId>";
+
     private static final Set<String> SOURCES = Set.of("java", "kt", "scala", "groovy");
     private static final Set<String> OTHER_FILES =
             Set.of("properties", "yml", "yaml", "conf", "xml", "gradle", "kts", "sbt", "toml");
@@ -175,8 +182,9 @@ public final class PortSources {
                 out.println((dryRun ? "would change " : "changed ") + file);
             }
             List<String> lines = after.lines().toList();
-            for (int index = 0; index < lines.size(); index++) {
-                if (NOT_PORTABLE.matcher(lines.get(index)).find()) {
+            List<String> uses = withoutMentions(file, after).lines().toList();
+            for (int index = 0; index < uses.size(); index++) {
+                if (NOT_PORTABLE.matcher(uses.get(index)).find()) {
                     manual.add(file + ":" + (index + 1) + ": needs Kafka Streams itself: "
                             + lines.get(index).strip());
                 }
@@ -186,6 +194,31 @@ public final class PortSources {
         out.println(changed + " of " + files.size() + (dryRun ? " files would change" : " files changed")
                 + (manual.isEmpty() ? "" : "; change the lines above by hand, see docs/porting.md"));
         return manual.isEmpty() ? 0 : 1;
+    }
+
+    /**
+     * Blanks out the text that can name Kafka Streams without using it: comments, names of loggers, and artifact ids
+     * outside dependencies on Kafka. Lines keep their numbers.
+     */
+    private static String withoutMentions(Path file, String text) {
+        String extension = extension(file);
+        if (SOURCES.contains(extension) || Set.of("gradle", "kts", "sbt").contains(extension)) {
+            return blank("getLogger\\(\\s*\"[^\"]*\"|//.*|(?s:/\\*.*?\\*/)", LITERAL_OR_COMMENT, text);
+        }
+        if (file.endsWith("pom.xml")) {
+            return blank(XML_COMMENT + "|<artifactId>[^<]*", KAFKA_COORDINATES, text);
+        }
+        return extension.equals("xml")
+                ? blank(XML_COMMENT + "|(?i:<(?:async)?(?:logger|category)\\s[^>]*)", "(?!)", text)
+                : blank("(?m)^\\s*[#!].*|\\s#.*|(?i:^(?:log4j|logg(?:er|ing)).*|^.*" + LOG_LEVEL + "$)", "(?!)", text);
+    }
+
+    /** Blanks out the matches of {@code mention}, except within matches of {@code kept}. */
+    private static String blank(String mention, String kept, String text) {
+        return replaceAll(
+                Pattern.compile("(" + mention + ")|" + kept),
+                text,
+                match -> match.group(1) == null ? match.group() : match.group().replaceAll("[^\\r\\n]", " "));
     }
 
     /** Replaces a file's content through a temporary file, so that a failed write leaves the original intact. */

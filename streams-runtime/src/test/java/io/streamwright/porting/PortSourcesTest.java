@@ -115,6 +115,30 @@ final class PortSourcesTest {
     }
 
     @Test
+    void loggerNamesCommentsAndOwnArtifactId_needNoChange() throws IOException {
+        String internal = "org.apache.kafka.streams.processor.internals.StreamThread";
+        write("log4j.properties", "log4j.logger.%s=WARN, out\n# uses %<s\nlogger.a.name = %<s".formatted(internal));
+        write("application.yml", "logging:\n  level:\n    %s: debug".formatted(internal));
+        write("logback.xml", "<logger level='warn'\n name='%s'/>\n<!--\n %<s -->".formatted(internal));
+        write("A.java", "// %s\n/**\n * %<s\n */ Object log = getLogger(\"%<s\");".formatted(internal));
+        write("build.gradle", "// implementation 'org.apache.kafka:kafka-streams-scala_2.13'");
+        write("pom.xml", "<artifactId>kafka-streams</artifactId>" + dependency("com.example", "kafka-streams", "1"));
+
+        assertThat(run(project.toString())).as(printed.toString(UTF_8)).isZero();
+    }
+
+    @Test
+    void internalsNextToAComment_areReported() throws IOException {
+        String internal = "org.apache.kafka.streams.state.internals.RocksDBStore";
+        write("A.java", "/*\n*/ String url = \"http://a\"; %s store; // a logger".formatted(internal));
+        write("a.properties", "# a\nstore=" + internal);
+        write("pom.xml", dependency("org.apache.kafka", "kafka-streams-scala_2.13", "1"));
+
+        assertThat(run(project.toString())).isEqualTo(1);
+        assertThat(printed.toString(UTF_8)).contains("A.java:2: needs", "a.properties:2: needs", "pom.xml:4: needs");
+    }
+
+    @Test
     void dryRunWrongOptionBuildOutputAndLinks_changeNothing() throws IOException {
         String text = "import org.apache.kafka.streams.Topology;";
         Path outside = write("other/A.java", text);
