@@ -65,6 +65,7 @@ final class KafkaLogClient implements LogClient {
     private final TopicLimits limits;
     private final GroupMemberships memberships;
     private final TransactionEnds ends;
+    private final TransactionLogCheck transactionLog;
     private final BlockingCalls blockingCalls;
     private final Set<KafkaReader> readers = ConcurrentHashMap.newKeySet();
     private final Set<KafkaWriter> writers = ConcurrentHashMap.newKeySet();
@@ -77,6 +78,7 @@ final class KafkaLogClient implements LogClient {
         this.clock = clock;
         this.admin = admin;
         this.ends = new TransactionEnds(admin, clock);
+        this.transactionLog = new TransactionLogCheck(admin);
         NewTopics newTopics = new NewTopics(clock);
         this.topics = new KafkaTopics(
                 admin,
@@ -177,6 +179,7 @@ final class KafkaLogClient implements LogClient {
 
     private KafkaWriter openWriter(WriterOptions options, RecordChecks checks) {
         checkOpen();
+        transactionLog.ensure();
         OptionalInt partitions = limits.partitionsOf(options.load());
         ends.missingMarkers().write(options);
         ProducerSizing sizing = new ProducerSizing(

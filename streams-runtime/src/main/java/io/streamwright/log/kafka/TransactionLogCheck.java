@@ -1,0 +1,79 @@
+package io.streamwright.log.kafka;
+
+import java.util.Collection;
+import java.util.Set;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Checks before the first transaction that the cluster has a transaction log, or enough brokers to create it. Clients
+ * would only time out.
+ *
+ * <p>Thread-safe: a race at worst repeats the check.
+ */
+final class TransactionLogCheck {
+    private static final Logger LOG = LoggerFactory.getLogger(TransactionLogCheck.class);
+
+    private static final String TOPIC = "__transaction_state";
+    private static final String REPLICAS = "transaction.state.log.replication.factor";
+
+    private final Admin admin;
+    // Volatile: shared by all calling threads.
+    private volatile boolean passed;
+
+    TransactionLogCheck(Admin admin) {
+        this.admin = admin;
+    }
+
+    /**
+     * Returns unless the log is known to be impossible.
+     *
+     * @throws CoordinatorNotAvailableException which is retriable, because more brokers may be about to start
+     */
+    void ensure() {
+        String advice = passed ? null : advice();
+        if (advice != null) {
+            throw new CoordinatorNotAvailableException(advice);
+        }
+        passed = true;
+    }
+
+    private @Nullable String advice() {
+        try {
+            if (exists()) {
+                return null;
+            }
+            Collection<Node> brokers = KafkaFailures.await(admin.describeCluster().nodes());
+            var broker = new ConfigResource(
+                    ConfigResource.Type.BROKER, brokers.iterator().next().idString());
+            ConfigEntry replicas = KafkaFailures.await(
+                            admin.describeConfigs(Set.of(broker)).values(), broker)
+                    .get(REPLICAS);
+            return replicas == null || Integer.parseInt(replicas.value()) <= brokers.size()
+                    ? null
+                    : "the cluster cannot create its transaction log, because it has brokers=" + brokers.size()
+                            + " and " + REPLICAS + "=" + replicas.value() + ": start more brokers, or set " + REPLICAS
+                            + "=" + brokers.size() + " and transaction.state.log.min.isr=1 on the brokers";
+        } catch (KafkaException failure) {
+            LOG.debug("the transaction log cannot be checked", failure); // the ACLs for this are optional
+            return null;
+        }
+    }
+
+    private boolean exists() {
+        try {
+            KafkaFailures.await(admin.describeTopics(Set.of(TOPIC)).topicNameValues(), TOPIC);
+            return true;
+        } catch (UnknownTopicOrPartitionException absent) {
+            return false;
+        }
+    }
+}
