@@ -23,7 +23,7 @@ public class CloseOptions {
 
     /** Whether the instance leaves its group on close. */
     public enum GroupMembershipOperation {
-        /** The default behavior, which is to leave the group. */
+        /** Leaves the group, unless {@code group.instance.id} is set. */
         DEFAULT,
         /** Leaves, so that others can take the tasks at once. */
         LEAVE_GROUP,

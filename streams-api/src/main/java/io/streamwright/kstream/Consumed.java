@@ -3,6 +3,7 @@ package io.streamwright.kstream;
 import static java.util.Objects.requireNonNull;
 
 import io.streamwright.AutoOffsetReset;
+import io.streamwright.Dialect;
 import io.streamwright.Topology;
 import io.streamwright.processor.TimestampExtractor;
 import java.util.Objects;
@@ -140,26 +141,30 @@ public class Consumed<K extends @Nullable Object, V extends @Nullable Object>
 
     /** Sets the key serde; null: the configured default. Returns this. */
     public Consumed<K, V> withKeySerde(@Nullable Serde<K> keySerde) {
-        this.keySerde = keySerde;
-        return this;
+        Consumed<K, V> changed = toChange();
+        changed.keySerde = keySerde;
+        return changed;
     }
 
     /** Sets the value serde; null: the configured default. Returns this. */
     public Consumed<K, V> withValueSerde(@Nullable Serde<V> valueSerde) {
-        this.valueSerde = valueSerde;
-        return this;
+        Consumed<K, V> changed = toChange();
+        changed.valueSerde = valueSerde;
+        return changed;
     }
 
     /** Sets the timestamp extractor; null selects the configured default. Returns this. */
     public Consumed<K, V> withTimestampExtractor(@Nullable TimestampExtractor timestampExtractor) {
-        this.timestampExtractor = timestampExtractor;
-        return this;
+        Consumed<K, V> changed = toChange();
+        changed.timestampExtractor = timestampExtractor;
+        return changed;
     }
 
     /** Sets where to start without a committed offset; null: as configured. Returns this. */
     public Consumed<K, V> withOffsetResetPolicy(@Nullable AutoOffsetReset resetPolicy) {
-        this.resetPolicy = resetPolicy;
-        return this;
+        Consumed<K, V> changed = toChange();
+        changed.resetPolicy = resetPolicy;
+        return changed;
     }
 
     /**
@@ -190,15 +195,22 @@ public class Consumed<K extends @Nullable Object, V extends @Nullable Object>
      * @return this
      */
     public Consumed<K, V> withLoadFirst() {
-        this.loadFirst = true;
-        return this;
+        Consumed<K, V> changed = toChange();
+        changed.loadFirst = true;
+        return changed;
     }
 
     /** Sets the name of the source. Returns this. */
     @Override
     public Consumed<K, V> withName(String processorName) {
-        this.processorName = requireNonNull(processorName, "processor name cannot be null");
-        return this;
+        Consumed<K, V> changed = toChange();
+        changed.processorName = requireNonNull(processorName, "processor name cannot be null");
+        return changed;
+    }
+
+    /** Kafka Streams changes a copy, and Streamwright's own API the object itself. */
+    private Consumed<K, V> toChange() {
+        return Dialect.isKafkaStreams() ? new Consumed<>(this) : this;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.streamwright.processor;
 
+import io.streamwright.Dialect;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +41,9 @@ public class To {
 
     /** Returns a copy that gives the forwarded record this timestamp, in milliseconds since the epoch. */
     public To withTimestamp(long timestamp) {
-        return new To(childName, timestamp);
+        To changed = Dialect.isKafkaStreams() ? this : new To(this);
+        changed.timestamp = timestamp;
+        return changed;
     }
 
     @Override

@@ -1,8 +1,10 @@
 package io.streamwright.runtime;
 
 import com.google.common.base.Throwables;
+import io.streamwright.errors.StreamsException;
 import io.streamwright.errors.StreamsUncaughtExceptionHandler;
 import io.streamwright.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
+import io.streamwright.loop.LoopThread;
 import io.streamwright.runtime.StreamsApp.State;
 import io.streamwright.runtime.StreamsApp.StateListener;
 import io.streamwright.runtime.reading.Supervisor;
@@ -90,10 +92,7 @@ final class Lifecycle implements Supervisor {
 
     /** Assembles the application and starts its threads. If that fails, everything is released. */
     void start(Supplier<RunningApp> assembly) {
-        if (state() != State.CREATED || !move(State.REBALANCING, "start")) {
-            throw new IllegalStateException(
-                    "application " + applicationId + " can be started once only; its state is " + state());
-        }
+        beginStart();
         try {
             run(assembly.get());
         } catch (Throwable e) { // such as a native library that does not fit this machine
@@ -101,6 +100,30 @@ final class Lifecycle implements Supervisor {
             beginShutdown(e);
             completeShutdown();
             throw e;
+        }
+    }
+
+    /** Like {@link #start}, but on a thread of its own, whose failure goes to the uncaught exception handler. */
+    void startInBackground(Supplier<RunningApp> assembly) {
+        beginStart();
+        LoopThread.startLasting(applicationId + "-start", () -> {
+            try {
+                run(assembly.get());
+            } catch (Throwable e) { // as in start()
+                RuntimeException cause = e instanceof StreamsException known ? known : new StreamsException(e);
+                if (isActive() && shouldRetry(cause)) {
+                    fail(cause); // only the wait for source topics can be repeated
+                }
+                beginShutdown(cause); // records the failure if the application is closing
+                completeShutdown();
+            }
+        });
+    }
+
+    private void beginStart() {
+        if (state() != State.CREATED || !move(State.REBALANCING, "start")) {
+            throw new IllegalStateException(
+                    "application " + applicationId + " can be started once only; its state is " + state());
         }
     }
 

@@ -1,5 +1,6 @@
 package io.streamwright.runtime;
 
+import io.streamwright.Dialect;
 import io.streamwright.StreamsConfig;
 import io.streamwright.ThreadMetadata;
 import io.streamwright.assign.InternalTopicSettings;
@@ -7,17 +8,20 @@ import io.streamwright.assign.LayoutResolver;
 import io.streamwright.assign.Subscription;
 import io.streamwright.assign.TaskLayout;
 import io.streamwright.assign.TaskSpec;
+import io.streamwright.errors.MissingSourceTopicException;
 import io.streamwright.log.GroupCommitSupport;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogClient;
 import io.streamwright.loop.BlockingCalls;
 import io.streamwright.loop.LastSteps;
+import io.streamwright.loop.Pause;
 import io.streamwright.runtime.deployment.DeploymentCheck;
 import io.streamwright.runtime.disk.StateDirectory;
 import io.streamwright.runtime.group.LayoutTracker;
 import io.streamwright.runtime.group.RebalanceParticipant;
 import io.streamwright.runtime.offsets.ExpiredOffsetsCheck;
 import io.streamwright.runtime.query.MetadataQueries;
+import io.streamwright.runtime.reading.Supervisor;
 import io.streamwright.runtime.standby.StandbySupport;
 import io.streamwright.runtime.standby.Standbys;
 import io.streamwright.runtime.status.ProgressMeter;
@@ -48,6 +52,8 @@ final class RunningApp {
     /** How long to wait for a shutdown request to reach the other instances. */
     private static final Duration GROUP_SHUTDOWN_TIMEOUT = Duration.ofSeconds(10);
 
+    private static final long MISSING_TOPIC_BACKOFF_MS = 1_000;
+
     private final AppServices services;
     private final LogClient log;
     private final RebalanceParticipant participant;
@@ -55,6 +61,8 @@ final class RunningApp {
     private final Engine engine;
     private final Standbys standbys;
     private final WorkerPool workers;
+    // Volatile: set by the thread that starts the workers.
+    private volatile boolean hasStartedWorkers;
 
     /**
      * Checks that the stores are compatible with existing state, creates the internal topics and joins the group. No
@@ -81,7 +89,7 @@ final class RunningApp {
                 log,
                 config.getBoolean(StreamsConfig.EMBEDDED_AUTO_CREATE_TOPICS_CONFIG) && !isRemote,
                 config.getInt(StreamsConfig.EMBEDDED_DEFAULT_PARTITIONS_CONFIG));
-        LayoutTracker layout = call("look up the topics", () -> trackLayout(config));
+        LayoutTracker layout = lookUpTopics(config);
         var deployment = new DeploymentCheck(
                 services.topology(), layout.current(), config, log.forBookkeeping(), services.clock());
         call("check the deployment", deployment::verify).log();
@@ -231,6 +239,22 @@ final class RunningApp {
         }
     }
 
+    /** In the replacement jar, {@code REPLACE_THREAD} makes the start wait for missing source topics. */
+    private LayoutTracker lookUpTopics(StreamsConfig config) {
+        while (true) {
+            try {
+                return call("look up the topics", () -> trackLayout(config));
+            } catch (MissingSourceTopicException missing) {
+                Supervisor supervisor = services.supervisor();
+                if (!Dialect.isKafkaStreams() || !supervisor.isActive() || !supervisor.shouldRetry(missing)) {
+                    throw missing;
+                }
+                LOG.warn("the topics are looked up again in {} ms: {}", MISSING_TOPIC_BACKOFF_MS, missing.getMessage());
+                Pause.forMs(MISSING_TOPIC_BACKOFF_MS);
+            }
+        }
+    }
+
     private LayoutTracker trackLayout(StreamsConfig config) {
         Blueprint topology = services.topology();
         String applicationId = services.settings().applicationId();
@@ -277,7 +301,19 @@ final class RunningApp {
     /** Applies the first assignment. Workers start once any global stores are restored. */
     void start() {
         participant.begin(workers);
-        engine.globalLoop().ifPresentOrElse(loop -> loop.start(workers::start, workers::abandon), workers::start);
+        engine.globalLoop()
+                .ifPresentOrElse(loop -> loop.start(this::startWorkers, workers::abandon), this::startWorkers);
+    }
+
+    private void startWorkers() {
+        workers.start();
+        hasStartedWorkers = true;
+        services.board().signal();
+    }
+
+    /** Returns whether the workers were started, which happens when the global stores are restored. */
+    boolean hasStartedWorkers() {
+        return hasStartedWorkers;
     }
 
     LogClient log() {

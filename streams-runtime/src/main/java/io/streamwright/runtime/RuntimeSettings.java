@@ -1,6 +1,8 @@
 package io.streamwright.runtime;
 
+import com.google.common.collect.Maps;
 import io.streamwright.AutoOffsetReset;
+import io.streamwright.Dialect;
 import io.streamwright.StreamsConfig;
 import io.streamwright.errors.TransactionErrorHandler;
 import io.streamwright.loop.Jitter;
@@ -11,7 +13,9 @@ import io.streamwright.task.time.TimeSettings;
 import io.streamwright.transaction.ErrorListener;
 import io.streamwright.transaction.ErrorRules;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.serialization.Serde;
@@ -20,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The runtime's settings, derived from the application's configuration.
  *
- * @param configs the original properties, as exposed to processors
+ * @param configs the settings as processors see them
  * @param offsetReset the default reset policy of sources; null if none is configured
  * @param keySerde supplies the default key serde, or null if none is configured
  * @param valueSerde supplies the default value serde, or null if none is configured
@@ -40,6 +44,14 @@ record RuntimeSettings(
 
     private static final long HELD_OUTPUT_MAX_BYTES = 16L << 20;
 
+    private static Map<String, Object> appConfigs(StreamsConfig config) {
+        Map<String, Object> configs = new HashMap<>(config.originals());
+        if (Dialect.isKafkaStreams()) {
+            configs.putAll(Maps.filterValues(config.values(), Objects::nonNull));
+        }
+        return configs;
+    }
+
     private static ErrorRules errorRules(StreamsConfig config, ErrorListener listener) {
         return new ErrorRules(
                 config.errorClassifier(),
@@ -51,9 +63,10 @@ record RuntimeSettings(
                 listener);
     }
 
-    private static boolean hasOffsetReset(StreamsConfig config) {
+    /** Returns whether the user has given a setting to the consumers that read the input. */
+    static boolean hasConsumerSetting(StreamsConfig config, String name) {
         return Stream.of("", StreamsConfig.CONSUMER_PREFIX, StreamsConfig.MAIN_CONSUMER_PREFIX)
-                .anyMatch(prefix -> config.originals().containsKey(prefix + "auto.offset.reset"));
+                .anyMatch(prefix -> config.originals().get(prefix + name) != null);
     }
 
     RuntimeSettings with(TransactionErrorHandler handler) {
@@ -78,7 +91,7 @@ record RuntimeSettings(
                 applicationId,
                 InstanceIdentity.create(config),
                 config.bootstrapServers(),
-                config.originals(),
+                appConfigs(config),
                 config.stateDirectory().resolve(applicationId),
                 new WorkerSettings(
                         clientId.isEmpty() ? applicationId : clientId,
@@ -86,7 +99,7 @@ record RuntimeSettings(
                         config.getLong(StreamsConfig.POLL_MS_CONFIG),
                         config.getLong(StreamsConfig.REPARTITION_PURGE_INTERVAL_MS_CONFIG),
                         errorRules(config, errors)),
-                hasOffsetReset(config) ? config.defaultOffsetReset() : null,
+                hasConsumerSetting(config, "auto.offset.reset") ? config.defaultOffsetReset() : null,
                 config::defaultKeySerde,
                 config::defaultValueSerde,
                 new TaskSettings(

@@ -1,6 +1,7 @@
 package io.streamwright.runtime;
 
 import io.streamwright.ClassLoading;
+import io.streamwright.Dialect;
 import io.streamwright.KafkaClientSupplier;
 import io.streamwright.StreamsConfig;
 import io.streamwright.Topology;
@@ -50,6 +51,12 @@ import org.jspecify.annotations.Nullable;
 public class StreamsApp extends QueryableApp implements AutoCloseable {
     /** How often {@link #awaitCaughtUp} rechecks, since input can change without any task reporting it. */
     private static final Duration RECHECK_INTERVAL = Duration.ofMillis(50);
+
+    /**
+     * How long the replacement jar's {@link #start} waits for the workers. In Kafka Streams it does not block, and yet
+     * the threads and their metrics exist when it returns.
+     */
+    private static final Duration START_WAIT = Duration.ofSeconds(5);
 
     private static final Duration FOREVER = Duration.ofMillis(Long.MAX_VALUE);
 
@@ -155,6 +162,7 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
         this.settings = RuntimeSettings.of(this.config, board.errors());
         this.clientId = settings.identity().clientId();
         this.applicationConfigs = config;
+        this.remainsInGroup = RuntimeSettings.hasConsumerSetting(config, "group.instance.id");
         this.lifecycle = new Lifecycle(settings.applicationId(), board, cleanup);
         TopologyCheck.check(blueprint, settings);
         TopologyCheck.checkNames(topology, this.config);
@@ -178,7 +186,27 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
      * @throws org.apache.kafka.common.errors.InvalidConfigurationException if the log cannot be opened
      */
     public synchronized void start() {
-        ClassLoading.run(config.classLoader(), () -> lifecycle.start(this::assemble));
+        if (Dialect.isKafkaStreams()) {
+            ClassLoading.run(config.classLoader(), () -> lifecycle.startInBackground(this::assemble));
+            awaitWorkers(blueprint.globals().isEmpty() ? START_WAIT : FOREVER);
+        } else {
+            ClassLoading.run(config.classLoader(), () -> lifecycle.start(this::assemble));
+        }
+    }
+
+    /** Waits until the workers have started, the start fails, the application stops, or the timeout has elapsed. */
+    private void awaitWorkers(Duration timeout) {
+        long startMs = clock.monotonicMs();
+        try {
+            while (lifecycle.isActive()
+                    && lifecycle.uncaughtCount() == 0
+                    && running().filter(RunningApp::hasStartedWorkers).isEmpty()
+                    && clock.monotonicMs() - startMs < timeout.toMillis()) {
+                board.awaitChange(board.snapshot().version(), RECHECK_INTERVAL);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt(); // the start continues in the background
+        }
     }
 
     private RunningApp assemble() {
@@ -273,12 +301,15 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
         transactionHandler = newHandler;
     }
 
-    /** Stops fetching input until {@link #resume}. Tasks stay assigned, and open transactions still commit. */
+    /**
+     * Stops fetching, processing and punctuations until {@link #resume}, after the few milliseconds that a running task
+     * has left of its turn. Tasks stay assigned, open transactions still commit, and global stores are still updated.
+     */
     public void pause() {
         lifecycle.setPaused(true);
     }
 
-    /** Resumes fetching input after {@link #pause}. */
+    /** Resumes processing after {@link #pause}. */
     public void resume() {
         lifecycle.setPaused(false);
     }
@@ -416,7 +447,7 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
 
     /**
      * Commits open transactions, then closes all tasks and the log client. Does not wait when called from a listener or
-     * one of the application's threads.
+     * one of the application's threads. The instance leaves its group, unless {@code group.instance.id} is set.
      *
      * @param timeout the maximum wait, after which the shutdown continues in the background
      * @return whether the shutdown has completed
@@ -440,9 +471,7 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
      */
     public boolean close(io.streamwright.CloseOptions options) {
         var request = new CloseRequest(options);
-        if (request.remainsInGroup()) {
-            remainsInGroup = true;
-        }
+        request.remainsInGroup().ifPresent(remains -> remainsInGroup = remains);
         return close(request.maxWait());
     }
 
@@ -453,9 +482,7 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
      */
     @Deprecated
     public boolean close(CloseOptions options) {
-        if (!options.leaveGroup) {
-            remainsInGroup = true;
-        }
+        remainsInGroup = !options.leaveGroup;
         return close(options.timeout);
     }
 
@@ -590,8 +617,11 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
             return timeout.orElse(FOREVER);
         }
 
-        boolean remainsInGroup() {
-            return operation == GroupMembershipOperation.REMAIN_IN_GROUP;
+        /** Returns empty if the settings decide. */
+        Optional<Boolean> remainsInGroup() {
+            return operation == GroupMembershipOperation.DEFAULT
+                    ? Optional.empty()
+                    : Optional.of(operation == GroupMembershipOperation.REMAIN_IN_GROUP);
         }
     }
 }

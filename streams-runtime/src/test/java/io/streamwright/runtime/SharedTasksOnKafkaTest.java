@@ -2,11 +2,15 @@ package io.streamwright.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Maps;
 import io.streamwright.CloseOptions;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.log.Logs;
 import io.streamwright.log.kafka.KafkaBroker;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -23,6 +27,43 @@ final class SharedTasksOnKafkaTest extends SharedTasksFixture {
     @Test
     void instancesShareTheTasks_andThoseThatStayAreNotOpenedAgain() throws Exception {
         checkThatASecondInstanceTakesItsShare();
+    }
+
+    @Test
+    void instanceWithAGroupInstanceId_keepsItsTasksOverARestart_unlessItAsksToLeave() throws Exception {
+        StreamsApp first = startStatic("first");
+        StreamsApp second = startStatic("second");
+        awaitShare(first, 2);
+        awaitShare(second, 2);
+        Map<String, Integer> openingsOfFirst = openingsOf("first");
+
+        second.close();
+
+        try (Admin admin = Admin.create(Map.of("bootstrap.servers", broker.address()))) {
+            assertThat(admin.describeConsumerGroups(List.of(id))
+                            .all()
+                            .get()
+                            .get(id)
+                            .members())
+                    .hasSize(2);
+        }
+        StreamsApp back = startStatic("second");
+        awaitShare(back, 2);
+        assertThat(openingsOf("first")).isNotEmpty().isEqualTo(openingsOfFirst);
+
+        back.close(CloseOptions.groupMembershipOperation(CloseOptions.GroupMembershipOperation.LEAVE_GROUP));
+
+        awaitShare(first, PARTITIONS);
+    }
+
+    private StreamsApp startStatic(String instance) {
+        StreamsApp app = prepare(instance, "group.instance.id", instance, "consumer.session.timeout.ms", "600000");
+        app.start();
+        return app;
+    }
+
+    private Map<String, Integer> openingsOf(String instance) {
+        return Map.copyOf(Maps.filterKeys(openings, task -> task.contains(instance)));
     }
 
     /** A restarted static member inherits its previous assignment and leadership. */

@@ -46,7 +46,7 @@ public final class FixedKeyRecord<K extends @Nullable Object, V extends @Nullabl
         return record.timestamp();
     }
 
-    /** Returns the headers, which are mutable. */
+    /** Returns the headers, which are mutable. Changes do not reach the record that this one was created from. */
     public Headers headers() {
         if (isShared) {
             record = toRecord();

@@ -1,5 +1,6 @@
 package io.streamwright.runtime.query;
 
+import io.streamwright.Dialect;
 import io.streamwright.KeyQueryMetadata;
 import io.streamwright.LagInfo;
 import io.streamwright.StreamsMetadata;
@@ -148,10 +149,14 @@ public final class MetadataQueries {
         return chosen.get().iterator().next();
     }
 
+    @SuppressWarnings("NullAway") // only the replacement jar returns null
     private <K> KeyQueryMetadata ofKey(String store, K key, ToIntFunction<Input> partitioning) {
         Objects.requireNonNull(store, "storeName cannot be null");
         Objects.requireNonNull(key, "key cannot be null");
         requireRunning();
+        if (Dialect.isKafkaStreams() && !stores.exists(store)) {
+            return null;
+        }
         stores.example(store);
         Optional<MemberAssignment> assignment = tasks.assignment();
         if (tasks.allTasks().isEmpty() || assignment.isEmpty()) {

@@ -1,5 +1,6 @@
 package io.streamwright.runtime.query;
 
+import io.streamwright.Dialect;
 import io.streamwright.StoreQueryParameters;
 import io.streamwright.assign.TaskSpec;
 import io.streamwright.errors.InvalidStateStoreException;
@@ -55,6 +56,9 @@ public final class StoreQueries {
      * Implements {@code StreamsApp.store}.
      */
     public <T> T store(StoreQueryParameters<T> wanted) {
+        if (Dialect.isKafkaStreams() && status.hasEnded()) {
+            throw new IllegalStateException("the application does not run any more: " + status.describe());
+        }
         requireRunning(wanted.storeName());
         StateStore example = example(wanted.storeName());
         QueryableStoreType<T> type = wanted.queryableStoreType();
@@ -158,6 +162,10 @@ public final class StoreQueries {
     /** Returns an unopened instance of the store, for type checks. */
     StateStore example(String store) {
         return examples.computeIfAbsent(store, any -> required(store).builder().build());
+    }
+
+    boolean exists(String store) {
+        return topology.stores().containsKey(store);
     }
 
     /** Returns the store's definition, or throws if the topology has none. */
