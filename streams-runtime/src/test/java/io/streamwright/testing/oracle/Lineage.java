@@ -16,8 +16,11 @@ record Lineage(Set<String> topics, Set<Trait> traits) {
         /** Streams with different shifts were merged, so that no grace period covers their disorder. */
         UNORDERED,
         HELD,
-        /** A suppression with a time limit was passed, whose timing depends on the order of updates. */
-        RATE_LIMITED,
+        /**
+         * A suppression with a time limit or a table's filter was passed. Which of their updates advance time depends on
+         * the order of updates and on the commits that flush caches.
+         */
+        TIMING_VARIES,
         /** Results were held, and no repartition has followed. */
         HELD_IN_THIS_TASK,
         /** Results were held before any repartition, so only records of their own source partition release them. */

@@ -2,6 +2,9 @@ package io.streamwright.testing.oracle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.streamwright.Topology;
+import io.streamwright.TopologyDescription;
+import io.streamwright.kstream.Named;
 import io.streamwright.processor.PunctuationType;
 import io.streamwright.processor.api.ContextualProcessor;
 import io.streamwright.processor.api.ProcessorContext;
@@ -11,7 +14,9 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Observes the time at one place in a topology, by writing its records and stream-time punctuations to the output.
@@ -30,8 +35,21 @@ record Probe(String name, boolean isOnTime) {
             draft.addWindow(input);
         }
         String name = draft.add("punctuation every " + INTERVAL_MS + " ms behind " + node.name());
-        draft.write(name, node.stream().process(Observer::new));
+        draft.write(name, node.stream().process(Observer::new, Named.as(name)));
         return new Probe(name, isOnTime);
+    }
+
+    /** Returns the topics that the probe's task reads, without the numbers in generated names. */
+    List<String> inputs(Topology topology) {
+        return topology.describe().subtopologies().stream()
+                .map(TopologyDescription.Subtopology::nodes)
+                .filter(nodes -> nodes.stream().anyMatch(node -> node.name().equals(name)))
+                .flatMap(Set::stream)
+                .flatMap(node ->
+                        node instanceof TopologyDescription.Source source ? source.topicSet().stream() : Stream.empty())
+                .map(topic -> topic.replaceAll("\\d{10}", ""))
+                .sorted()
+                .toList();
     }
 
     /** Checks the committed observations, whose keys are partitions. */

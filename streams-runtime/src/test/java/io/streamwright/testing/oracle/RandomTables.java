@@ -260,7 +260,7 @@ final class RandomTables {
                 from.table.filter((key, value) -> UserCode.accepts(keyOf(key).name(), value), store()),
                 Batch.map(from.expected, (key, value) -> UserCode.accepts(key.name(), value) ? value : null),
                 from.kind,
-                from.lineage,
+                from.lineage.with(Trait.TIMING_VARIES),
                 null); // a tombstone's timestamp can become that of a join's result
     }
 
@@ -299,7 +299,7 @@ final class RandomTables {
                             Duration.ofMillis(waitMs), Suppressed.BufferConfig.maxRecords(maxRecords))),
                     from.expected,
                     from.kind,
-                    from.lineage.held().with(Trait.RATE_LIMITED),
+                    from.lineage.held().with(Trait.TIMING_VARIES),
                     from.timestamps);
         }
     }
@@ -341,7 +341,10 @@ final class RandomTables {
     }
 
     private void join(Node left, Node right) {
-        Join type = dice().pick(List.of(Join.values()));
+        // A tick is in different windows on a shifted and an unshifted side, so it would not pass an inner join.
+        boolean matchesTicks =
+                left.kind == Kind.UNWINDOWED || left.lineage.is(Trait.SHIFTED) == right.lineage.is(Trait.SHIFTED);
+        Join type = dice().pick(matchesTicks ? List.of(Join.values()) : List.of(Join.LEFT, Join.OUTER));
         boolean stored = dice().oneIn(3);
         KTable<Object, Long> joined = switch (type) {
             case INNER ->

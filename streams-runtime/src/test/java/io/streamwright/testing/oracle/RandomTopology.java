@@ -219,19 +219,40 @@ final class RandomTopology {
     List<String> emitted(List<TestRecord<String, Long>> output) {
         List<String> emitted = new ArrayList<>();
         for (RandomStreams.Node node : streams.nodes()) {
-            if (!node.lineage().is(Trait.RATE_LIMITED)) {
+            if (!node.lineage().is(Trait.TIMING_VARIES)) {
                 eventsOf(node.name(), output).forEach(event -> emitted.add(node.name() + " " + event));
             }
         }
         for (RandomTables.Node node : results) {
-            if (node.kind() == RandomTables.Kind.FINAL && !node.lineage().is(Trait.RATE_LIMITED)) {
+            if (node.kind() == RandomTables.Kind.FINAL && !node.lineage().is(Trait.TIMING_VARIES)) {
                 rows(Batch.latest(eventsOf(node.name(), output))).forEach(row -> emitted.add(node.name() + " " + row));
             }
         }
-        probes.forEach(probe -> Probe.lastPunctuations(eventsOf(probe.name(), output))
-                .forEach((partition, timeMs) ->
-                        emitted.add(probe.name() + " in partition " + partition + " at " + timeMs)));
+        for (Probe probe : probes) {
+            // A foreign-key join responds only to some updates, and commits decide which updates a cache emits. Its
+            // responses advance the stream time of their task.
+            if (probe.inputs(topology).stream().noneMatch(topic -> topic.contains("SUBSCRIPTION-RESPONSE"))) {
+                Probe.lastPunctuations(eventsOf(probe.name(), output))
+                        .forEach((partition, timeMs) ->
+                                emitted.add(probe.name() + " in partition " + partition + " at " + timeMs));
+            }
+        }
         return emitted;
+    }
+
+    /**
+     * Removes the punctuations whose task has other inputs in another topology, and so another stream time. As in Kafka
+     * Streams, the optimizer does not move a repartition across a processor.
+     */
+    List<String> comparableWith(RandomTopology other, List<String> emitted) {
+        List<String> rest = new ArrayList<>(emitted);
+        for (Probe probe : probes) {
+            if (settings.get(StreamsConfig.TOPOLOGY_OPTIMIZATION_CONFIG).equals("all")
+                    && !probe.inputs(topology).equals(probe.inputs(other.topology))) {
+                rest.removeIf(line -> line.startsWith(probe.name() + " "));
+            }
+        }
+        return rest;
     }
 
     /** Compares two multisets, and reports only their difference. */

@@ -137,7 +137,10 @@ final class Trial {
         try (var run = new SimulatedRun(others, plain, directory.resolve("runtime"), new ArrayList<>())) {
             run.writeInput();
             run.settle();
-            RandomTopology.assertSame("the output before the ticks", withProcessors, plain.emitted(run.output()));
+            RandomTopology.assertSame(
+                    "the output before the ticks",
+                    generated.comparableWith(plain, withProcessors),
+                    generated.comparableWith(plain, plain.emitted(run.output())));
         }
     }
 
