@@ -50,6 +50,12 @@ public interface OperatorClock {
     default void acceptsOldRecords() {}
 
     /**
+     * Announces that the operator may hold a result beyond the time at which it is due, and that it reports the first such
+     * time to {@link #holdsResultsUntil}. The operators behind it then wait for that result.
+     */
+    default void mayHoldDueResults() {}
+
+    /**
      * Returns the number that the operator saved under {@code key} with {@link #setNote}, possibly before a restart, or
      * {@link #NONE}. Read it in the processor's {@code init}, because a commit discards the saved numbers that have
      * been neither read nor set since then.

@@ -8,6 +8,8 @@ import io.streamwright.Topology;
 import io.streamwright.kstream.EmitStrategy;
 import io.streamwright.kstream.JoinWindows;
 import io.streamwright.kstream.KStream;
+import io.streamwright.kstream.Materialized;
+import io.streamwright.kstream.Suppressed;
 import io.streamwright.kstream.TimeWindows;
 import io.streamwright.processor.PunctuationType;
 import io.streamwright.processor.api.ContextualProcessor;
@@ -97,6 +99,25 @@ class DriverAsInProductionTest {
         assertThat(output()).containsSubsequence("record at 0", "punctuation at 100");
     }
 
+    @Test
+    void suppressionWaitsForOneSideOfAJoin_windowBehindItWaitsToo() {
+        KStream<String, String> in = builder.stream("in");
+        TimeWindows windows = TimeWindows.ofSizeWithNoGrace(ofMillis(10));
+        KStream<String, String> rare = in.filter((key, value) -> value.equals("at 2000"));
+        count(in.groupByKey()
+                .windowedBy(windows)
+                .count()
+                .outerJoin(rare.groupByKey().windowedBy(windows).count(), (all, few) -> 1L, Materialized.with(null, Serdes.Long()))
+                .suppress(Suppressed.untilWindowCloses(Suppressed.BufferConfig.unbounded()))
+                .toStream((window, one) -> window.key())
+                .mapValues(one -> "final"));
+        start(builder.build(), 1);
+
+        List.of(0L, 1_000L, 2_000L).forEach(timestamp -> pipe("in", 0, timestamp));
+
+        assertThat(output()).containsExactly("0=1", "1000=1");
+    }
+
     private Topology countsOfMatchedAndUnmatched() {
         count(builder.<String, String>stream("in")
                 .leftJoin(
@@ -138,7 +159,7 @@ class DriverAsInProductionTest {
 
     private void pipe(String topic, int partition, long timestamp) {
         driver.createInputTopic(topic, new StringSerializer(), new StringSerializer())
-                .pipeInputTo(partition, new TestRecord<>("key", "value", Instant.ofEpochMilli(timestamp)));
+                .pipeInputTo(partition, new TestRecord<>("key", "at " + timestamp, Instant.ofEpochMilli(timestamp)));
     }
 
     private List<String> output() {

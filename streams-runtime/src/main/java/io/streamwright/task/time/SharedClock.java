@@ -30,6 +30,7 @@ final class SharedClock implements OperatorClock {
     private @Nullable LongUnaryOperator dueMs;
 
     private boolean acceptsOld;
+    private boolean mayBeOverdue;
     private boolean waits;
     private long observedMs;
     private long timeMs;
@@ -122,12 +123,13 @@ final class SharedClock implements OperatorClock {
      * pending, or whose inputs are idle, only delays the time of its inputs: otherwise it would stop all nodes behind it.
      */
     Watermark behind(Watermark input) {
-        long ownMs = timeMs == NONE ? input.timeMs() : timeMs;
+        boolean isOverdue = mayBeOverdue && !input.idle() && dueMs() != NONE && dueMs() <= timeMs;
+        long ownMs = isOverdue ? dueMs() - 1 : timeMs == NONE ? input.timeMs() : timeMs;
         long earliestMs = dueMs == null || ownMs < 0 ? Long.MIN_VALUE : earliestResult.applyAsLong(ownMs);
         if (earliestMs == Long.MIN_VALUE) {
             return input.withParent(dueMs == null ? nextMs() : NONE);
         }
-        boolean blocks = !input.idle() && dueMs() > timeMs;
+        boolean blocks = isOverdue || (!input.idle() && dueMs() > timeMs);
         long passedMs = blocks || input.timeMs() < 0 ? earliestMs : earliestResult.applyAsLong(input.timeMs());
         return new Watermark(
                 Math.min(input.timeMs(), passedMs),
@@ -152,6 +154,11 @@ final class SharedClock implements OperatorClock {
     @Override
     public void acceptsOldRecords() {
         acceptsOld = true;
+    }
+
+    @Override
+    public void mayHoldDueResults() {
+        mayBeOverdue = true;
     }
 
     boolean holdsResults() {

@@ -77,6 +77,7 @@ public final class SuppressTable<K, V> extends ContextualProcessor<K, Change<V>,
                 && (upstream.hasSeveralPaths() || !upstream.buffers().isEmpty())) {
             slowest = new SlowestInput(context, upstream, rule.store);
             slowest.reconcile();
+            clock.mayHoldDueResults();
         }
         if (opened.records() > 0) {
             logger.info(
