@@ -1,6 +1,6 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0">
     <modelVersion>4.0.0</modelVersion>
-    <!-- Not a module of the Streamwright build: it uses the installed jars, with the dependency versions of Spring Boot. -->
+    <!-- Not a module of the Streamwright build: it uses the installed jars, with the dependency versions of its framework. -->
     <parent>
         <groupId>org.springframework.boot</groupId>
         <artifactId>spring-boot-starter-parent</artifactId>
@@ -8,21 +8,35 @@
         <relativePath/>
     </parent>
     <groupId>com.example</groupId>
-    <artifactId>word-service</artifactId>
+    <artifactId>score-service</artifactId>
     <version>1.0</version>
     <dependencies>
+        <!-- In place of org.apache.kafka:kafka-streams. -->
         <dependency>
             <groupId>io.streamwright</groupId>
-            <artifactId>streams-runtime</artifactId>
+            <artifactId>streamwright-kafka-streams</artifactId>
             <version>0.1.0-SNAPSHOT</version>
+        </dependency>
+        <dependency>
+            <groupId>org.springframework.boot</groupId>
+            <artifactId>spring-boot-starter-kafka</artifactId>
         </dependency>
         <dependency>
             <groupId>org.springframework.boot</groupId>
             <artifactId>spring-boot-starter-web</artifactId>
         </dependency>
+        <dependency>
+            <groupId>org.springframework.boot</groupId>
+            <artifactId>spring-boot-starter-actuator</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>org.jspecify</groupId>
+            <artifactId>jspecify</artifactId>
+            <version>1.0.1</version>
+        </dependency>
     </dependencies>
     <build>
-        <finalName>word-service</finalName>
+        <finalName>score-service</finalName>
         <plugins>
             <plugin>
                 <groupId>org.springframework.boot</groupId>

@@ -15,6 +15,7 @@
 
     <properties>
         <maven.install.skip>true</maven.install.skip>
+        <services>false</services>
     </properties>
 
     <dependencies>
@@ -150,8 +151,10 @@
                 <artifactId>maven-surefire-plugin</artifactId>
                 <configuration>
                     <systemPropertyVariables>
+                        <org.slf4j.simpleLogger.defaultLogLevel>error</org.slf4j.simpleLogger.defaultLogLevel>
                         <frameworks>${project.build.directory}/frameworks</frameworks>
-                        <maven.repo.local>${settings.localRepository}</maven.repo.local>
+                        <repository>${settings.localRepository}</repository>
+                        <services>${services}</services>
                         <kafka.library>${org.apache.kafka:kafka-streams:jar}</kafka.library>
                         <kafka.test-utils>${org.apache.kafka:kafka-streams-test-utils:jar}</kafka.test-utils>
                         <replacement.library>${io.streamwright:streamwright-kafka-streams:jar}</replacement.library>
@@ -191,4 +194,14 @@
             </plugin>
         </plugins>
     </build>
+
+    <profiles>
+        <!-- Also builds and runs the Spring and Quarkus examples, which need the installed jars. -->
+        <profile>
+            <id>services</id>
+            <properties>
+                <services>true</services>
+            </properties>
+        </profile>
+    </profiles>
 </project>

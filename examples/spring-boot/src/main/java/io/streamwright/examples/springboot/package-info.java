@@ -1,4 +1,4 @@
-/** A Spring Boot service that counts words. */
+/** A Spring Boot service that sums each player's points. It is written for Kafka Streams. */
 @NullMarked
 package io.streamwright.examples.springboot;
 

@@ -1,6 +1,7 @@
 package io.streamwright.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.DOUBLE;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,11 +23,14 @@ import org.apache.kafka.streams.TopologyTestDriver;
 import org.apache.kafka.streams.errors.DeserializationExceptionHandler;
 import org.apache.kafka.streams.errors.ErrorHandlerContext;
 import org.apache.kafka.streams.kstream.Consumed;
+import org.apache.kafka.streams.kstream.KStream;
 import org.apache.kafka.streams.kstream.Materialized;
 import org.apache.kafka.streams.kstream.Produced;
 import org.apache.kafka.streams.kstream.internals.SessionWindow;
 import org.apache.kafka.streams.kstream.internals.TimeWindow;
 import org.apache.kafka.streams.processor.PunctuationType;
+import org.apache.kafka.streams.processor.api.FixedKeyProcessor;
+import org.apache.kafka.streams.processor.api.FixedKeyRecord;
 import org.apache.kafka.streams.processor.api.MockProcessorContext;
 import org.apache.kafka.streams.processor.api.Processor;
 import org.apache.kafka.streams.processor.api.ProcessorContext;
@@ -41,6 +45,7 @@ import org.apache.kafka.streams.state.internals.InMemoryKeyValueStore;
 import org.apache.kafka.streams.state.internals.KeyValueStoreBuilder;
 import org.apache.kafka.streams.state.internals.RocksDBKeyValueBytesStoreSupplier;
 import org.apache.kafka.streams.state.internals.ValueAndTimestampSerde;
+import org.apache.kafka.streams.test.TestRecord;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -106,6 +111,35 @@ final class KafkaStreamsProgramTest {
     }
 
     @Test
+    void oneDroppedRecordInANewDriver_isSpreadOverASampleWindow() {
+        builder.stream("in").groupByKey().count();
+        try (var driver = driver()) {
+            input(driver).pipeInput(null, "no key");
+
+            assertThat(driver.metrics().entrySet())
+                    .filteredOn(metric -> metric.getKey().name().equals("dropped-records-rate"))
+                    .map(metric -> (Double) metric.getValue().metricValue())
+                    .singleElement(DOUBLE)
+                    .isStrictlyBetween(0.0, 1.0 / 29);
+        }
+    }
+
+    @Test
+    void processValuesRemovesAHeader_theNextBranchKeepsIt() {
+        KStream<String, String> stream = builder.stream("in");
+        stream.processValues(RemoveHeader::new);
+        stream.to("out");
+        try (var driver = driver()) {
+            input(driver).pipeInput(new TestRecord<>("k", "v", new RecordHeaders().add("kept", null)));
+
+            assertThat(driver.createOutputTopic("out", new StringDeserializer(), new StringDeserializer())
+                            .readRecord()
+                            .headers())
+                    .hasSize(1);
+        }
+    }
+
+    @Test
     void oldOffsetReset_isAnEnum() {
         var policies = EnumSet.allOf(Topology.AutoOffsetReset.class);
         builder.stream("in", Consumed.with(Topology.AutoOffsetReset.LATEST));
@@ -150,6 +184,13 @@ final class KafkaStreamsProgramTest {
             input(driver).pipeInput("k", "v");
 
             assertThat(driver.getKeyValueStore("last").get("k")).isEqualTo("v");
+        }
+    }
+
+    private static final class RemoveHeader implements FixedKeyProcessor<String, String, Void> {
+        @Override
+        public void process(FixedKeyRecord<String, String> record) {
+            record.headers().remove("kept");
         }
     }
 

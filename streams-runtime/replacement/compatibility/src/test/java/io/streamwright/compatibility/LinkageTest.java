@@ -6,7 +6,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -64,16 +66,40 @@ final class LinkageTest {
 
     @Test
     void mergedPackages_haveNoTwoClassesOfOneName() throws IOException {
+        assertThat(originalClasses().map(name -> name.replaceFirst("/(runtime|testing)/(?=[A-Z])", "/")))
+                .isNotEmpty()
+                .doesNotHaveDuplicates();
+    }
+
+    @Test
+    void everyClassOfTheLibrary_isRelocated() throws IOException {
+        Set<String> relocated = new HashSet<>();
+        for (Path jar : Jars.REPLACEMENT) {
+            Linker.classNames(jar).forEach(name -> relocated.add(simpleName(name)));
+        }
+
+        assertThat(originalClasses()
+                        .map(LinkageTest::simpleName)
+                        .filter(name -> !relocated.contains(name))
+                        .map(name -> name.replaceFirst("\\$.*", ""))
+                        .distinct())
+                .as("the classes with another name, and the port command")
+                .containsExactlyInAnyOrder(
+                        "StreamsApp", "LegacyMockProcessorContext", "StoreTableConfig", "PortSources");
+    }
+
+    private static Stream<String> originalClasses() throws IOException {
         List<String> names = new ArrayList<>();
         for (Path jar : Jars.withDependencies(List.of())) {
             if (jar.getFileName().toString().matches("streams-(api|runtime)-.*jar")) {
                 names.addAll(Linker.classNames(jar));
             }
         }
+        return names.stream();
+    }
 
-        assertThat(names.stream().map(name -> name.replaceFirst("/(runtime|testing)/(?=[A-Z])", "/")))
-                .isNotEmpty()
-                .doesNotHaveDuplicates();
+    private static String simpleName(String name) {
+        return name.substring(name.lastIndexOf('/') + 1);
     }
 
     @Test
