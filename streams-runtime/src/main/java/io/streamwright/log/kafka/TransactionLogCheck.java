@@ -51,7 +51,8 @@ final class TransactionLogCheck {
             if (exists()) {
                 return null;
             }
-            Collection<Node> brokers = KafkaFailures.await(admin.describeCluster().nodes());
+            Collection<Node> brokers =
+                    KafkaFailures.await(admin.describeCluster().nodes());
             var broker = new ConfigResource(
                     ConfigResource.Type.BROKER, brokers.iterator().next().idString());
             ConfigEntry replicas = KafkaFailures.await(

@@ -50,8 +50,8 @@ record Example(Path withKafkaStreams, Path withReplacement) {
 
     private static void maven(Path project, String pom) throws Exception {
         Files.writeString(project.resolve("pom.xml"), pom);
-        List<String> command = List.of(
-                "mvn", "-B", "package", "-Dmaven.test.skip", "-Dmaven.repo.local=" + Jars.path("repository"));
+        List<String> command =
+                List.of("mvn", "-B", "package", "-Dmaven.test.skip", "-Dmaven.repo.local=" + Jars.path("repository"));
         try (Child build = Child.start(project, "maven", command)) {
             build.awaitSuccess();
         }

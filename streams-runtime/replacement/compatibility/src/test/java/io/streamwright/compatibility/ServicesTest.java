@@ -164,7 +164,8 @@ final class ServicesTest {
     private void startBroker() throws IOException {
         int brokerPort = Child.freePort();
         String run = Example.EXAMPLES.resolve("run").toString();
-        Child broker = start("broker", List.of(run, "broker", "--port=" + brokerPort, "--data=" + directory + "/broker"));
+        Child broker =
+                start("broker", List.of(run, "broker", "--port=" + brokerPort, "--data=" + directory + "/broker"));
         broker.awaitThat(() -> assertThat(broker.log()).contains("is running at"));
         createTopics("127.0.0.1:" + brokerPort);
     }
@@ -227,7 +228,8 @@ final class ServicesTest {
     private void awaitScores(Child service, String path) {
         service.awaitThat(() -> {
             for (Map.Entry<String, Long> score : expected.entrySet()) {
-                assertThat(get(path + score.getKey())).isEqualTo(score.getValue().toString());
+                assertThat(get(path + score.getKey()))
+                        .isEqualTo(score.getValue().toString());
             }
             assertThat(Maps.transformValues(latest("scores"), Long::valueOf)).isEqualTo(expected);
         });
