@@ -14,20 +14,25 @@ public final class FixedKeyRecord<K extends @Nullable Object, V extends @Nullabl
 
     private Record<K, V> record;
 
-    /** Whether others hold {@link #record}, so that it must be copied before its headers are handed out. */
-    private boolean isShared;
+    /** Whether {@link #record} must be copied before its headers are handed out. */
+    private boolean needsCopy;
 
-    private FixedKeyRecord(Record<K, V> record, boolean isShared) {
+    private FixedKeyRecord(Record<K, V> record, boolean needsCopy) {
         this.record = record;
-        this.isShared = isShared;
+        this.needsCopy = needsCopy;
     }
 
     /**
-     * Wraps a record, sharing its headers. Intended for the engine and for tests. A fixed-key processor should derive
+     * Wraps a record, sharing its headers. Intended for tests. A fixed-key processor should derive
      * its output from its input with the {@code with...} methods; to change keys, use a {@link Processor}.
      */
     public static <K extends @Nullable Object, V extends @Nullable Object> FixedKeyRecord<K, V> of(
             Record<K, V> record) {
+        return new FixedKeyRecord<>(record, false);
+    }
+
+    /** Wraps a record, whose headers are copied when they are first asked for. */
+    static <K extends @Nullable Object, V extends @Nullable Object> FixedKeyRecord<K, V> copyOf(Record<K, V> record) {
         return new FixedKeyRecord<>(record, true);
     }
 
@@ -46,11 +51,11 @@ public final class FixedKeyRecord<K extends @Nullable Object, V extends @Nullabl
         return record.timestamp();
     }
 
-    /** Returns the headers, which are mutable. Changes do not reach the record that this one was created from. */
+    /** Returns the headers, which are mutable. */
     public Headers headers() {
-        if (isShared) {
+        if (needsCopy) {
             record = toRecord();
-            isShared = false;
+            needsCopy = false;
         }
         return record.headers();
     }

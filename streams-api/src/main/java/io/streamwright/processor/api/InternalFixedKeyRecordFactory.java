@@ -3,16 +3,16 @@ package io.streamwright.processor.api;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates fixed-key records by calling {@link FixedKeyRecord#of}. It exists so that tests written for Kafka Streams,
- * which has a factory of this name, still compile.
+ * Creates the input of fixed-key processors, for the engine and for tests written for Kafka Streams, which has a factory
+ * of this name.
  */
 public final class InternalFixedKeyRecordFactory {
 
     private InternalFixedKeyRecordFactory() {}
 
-    /** Returns a record with the same key, value, timestamp and headers. */
+    /** Returns a record with the same key, value and timestamp, and its own copy of the headers. */
     public static <KIn extends @Nullable Object, VIn extends @Nullable Object> FixedKeyRecord<KIn, VIn> create(
             Record<KIn, VIn> record) {
-        return FixedKeyRecord.of(record);
+        return FixedKeyRecord.copyOf(record);
     }
 }

@@ -2,7 +2,7 @@ package io.streamwright.task.graph;
 
 import io.streamwright.processor.api.EmitOnCommit;
 import io.streamwright.processor.api.FixedKeyProcessor;
-import io.streamwright.processor.api.FixedKeyRecord;
+import io.streamwright.processor.api.InternalFixedKeyRecordFactory;
 import io.streamwright.processor.api.Processor;
 import io.streamwright.processor.api.Record;
 import io.streamwright.task.fault.RecordFaults;
@@ -192,9 +192,9 @@ final class ProcessorStep extends GraphNode {
         }
 
         @Override
-        @SuppressWarnings("NullAway") // the bounds of of() are nullable, which is not seen in its class file
+        @SuppressWarnings("NullAway") // the bounds of create() are nullable, which is not seen in its class file
         public void process(Record<@Nullable Object, @Nullable Object> record) {
-            processor.process(FixedKeyRecord.of(record));
+            processor.process(InternalFixedKeyRecordFactory.create(record));
         }
 
         @Override
