@@ -1,9 +1,10 @@
 package io.streamwright.task.input;
 
 import com.google.common.base.Suppliers;
+import com.google.common.util.concurrent.Futures;
 import io.streamwright.log.LogClient;
 import java.util.OptionalInt;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
@@ -14,11 +15,11 @@ import java.util.function.Supplier;
  * <p>Thread-safe. The log is asked once, in the background, when the first task that depends on time opens.
  */
 public final class MetadataLimit {
-    private final Supplier<CompletableFuture<OptionalInt>> ofLog;
+    private final Supplier<Future<OptionalInt>> ofLog;
 
     public MetadataLimit(LogClient log) {
-        this.ofLog = Suppliers.memoize(
-                () -> CompletableFuture.supplyAsync(log.topics()::maxOffsetMetadataLength, log.blockingCalls()));
+        this.ofLog =
+                Suppliers.memoize(() -> Futures.submit(log.topics()::maxOffsetMetadataLength, log.blockingCalls()));
     }
 
     /** Returns a live view of the number of characters for a task with the given table. */
@@ -26,10 +27,16 @@ public final class MetadataLimit {
         if (table.size() == 0) {
             return () -> CommittedTime.SAFE_LENGTH;
         }
-        CompletableFuture<OptionalInt> answer = ofLog.get();
+        Future<OptionalInt> answer = ofLog.get();
         return () -> {
-            int length = Math.min(CommittedTime.USUAL_LENGTH, answer.getNow(OptionalInt.empty()).orElse(0));
-            return CommittedTime.fitsByName(table, length) ? Math.max(length, CommittedTime.SAFE_LENGTH) : CommittedTime.SAFE_LENGTH;
+            int length = answer.isDone()
+                    ? Math.min(
+                            CommittedTime.USUAL_LENGTH,
+                            Futures.getUnchecked(answer).orElse(0))
+                    : 0;
+            return CommittedTime.fitsByName(table, length)
+                    ? Math.max(length, CommittedTime.SAFE_LENGTH)
+                    : CommittedTime.SAFE_LENGTH;
         };
     }
 }
