@@ -3,7 +3,9 @@ package io.streamwright.dsl;
 import static java.util.Objects.requireNonNull;
 
 import io.streamwright.KeyValue;
+import io.streamwright.dsl.operator.DelayOperator;
 import io.streamwright.dsl.operator.SourceTable;
+import io.streamwright.dsl.operator.async.Caller;
 import io.streamwright.dsl.operator.global.JoinStreamGlobalTable;
 import io.streamwright.dsl.operator.join.GracePeriod;
 import io.streamwright.dsl.operator.join.JoinType;
@@ -36,7 +38,12 @@ import io.streamwright.dsl.settings.PrintedSettings;
 import io.streamwright.dsl.settings.ProducedSettings;
 import io.streamwright.dsl.settings.RepartitionedSettings;
 import io.streamwright.dsl.settings.SerdePair;
+import io.streamwright.kstream.Async;
+import io.streamwright.kstream.AsyncMapper;
+import io.streamwright.kstream.BatchMapper;
+import io.streamwright.kstream.BlockingMapper;
 import io.streamwright.kstream.BranchedKStream;
+import io.streamwright.kstream.Delayed;
 import io.streamwright.kstream.ForeachAction;
 import io.streamwright.kstream.GlobalKTable;
 import io.streamwright.kstream.Grouped;
@@ -205,6 +212,35 @@ record PlannedStream<K extends @Nullable Object, V extends @Nullable Object>(
         StreamStep step = recorder.add(id ->
                 new StreamStep(id, node, parents, Effect.MERGES, new StepWork.FreeKey(PassRecords.all()), List.of()));
         return after(step, new SerdePair<>(null, null), rekeyed || other.rekeyed);
+    }
+
+    @Override
+    public <VOut extends @Nullable Object> KStream<K, VOut> mapValuesAsync(
+            AsyncMapper.WithCall<? super K, ? super V, ? extends VOut> mapper, Async<K, V> async) {
+        return new PlannedCalls<>(this, async).ofEachRecord(Caller.of(requireNonNull(mapper, "mapper cannot be null")));
+    }
+
+    @Override
+    public <VOut extends @Nullable Object> KStream<K, VOut> mapValuesBlocking(
+            BlockingMapper.WithCall<? super K, ? super V, ? extends VOut> mapper, Async<K, V> async) {
+        return new PlannedCalls<>(this, async)
+                .ofEachRecord(Caller.ofBlocking(requireNonNull(mapper, "mapper cannot be null")));
+    }
+
+    @Override
+    public <VOut extends @Nullable Object> KStream<K, VOut> mapValuesInBatches(
+            int maxSize, Duration maxWait, BatchMapper<K, V, ? extends VOut> mapper, Async<K, V> async) {
+        Caller<K, V> caller = Caller.ofBatches(requireNonNull(mapper, "mapper cannot be null"));
+        return new PlannedCalls<>(this, async).ofBatches(caller, maxSize, maxWait);
+    }
+
+    @Override
+    public KStream<K, V> delay(Delayed<K, V> delayed) {
+        String node = recorder.nodeName(
+                requireNonNull(delayed, "delayed cannot be null").name(), "KSTREAM-DELAY-");
+        String store = delayed.name() != null ? node + "-timers" : recorder.generated(node + "-timers");
+        SerdePair<K, V> known = new SerdePair<>(delayed.keySerde(), delayed.valueSerde()).or(serdes);
+        return after(step(node, Effect.OPAQUE, new DelayOperator<>(store, known, delayed)), known, rekeyed);
     }
 
     @Override

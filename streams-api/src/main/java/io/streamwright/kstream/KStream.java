@@ -9,6 +9,8 @@ import io.streamwright.processor.api.ProcessorSupplier;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.WindowStore;
 import java.time.Duration;
+import java.util.List;
+import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
@@ -247,6 +249,103 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
             Named named,
             Materialized<I, byte[], WindowStore<Bytes, byte[]>> materialized) {
         throw new UnsupportedOperationException(getClass().getName() + " does not implement distinct");
+    }
+
+    /**
+     * Replaces each value by the result of an asynchronous call, while the task goes on with other keys and with its
+     * commits. This is a Streamwright extension.
+     *
+     * <p>Each record has exactly one result, with its key, timestamp and headers. Its call is made at least once. Calls and
+     * results of one serialized key keep their order; other keys, and null keys, overtake each other. A timeout or a
+     * retriable error repeats the call. Any other exception goes to the processing exception handler.
+     */
+    default <VOut extends @Nullable Object> KStream<K, VOut> mapValuesAsync(
+            AsyncMapper<? super K, ? super V, ? extends VOut> mapper, Async<K, V> async) {
+        requireNonNull(mapper, "mapper cannot be null");
+        AsyncMapper.WithCall<K, V, VOut> withCall = (key, value, call) -> mapper.apply(key, value);
+        return mapValuesAsync(withCall, async);
+    }
+
+    /** As {@link #mapValuesAsync(AsyncMapper, Async)}, for a function that needs an idempotency key. */
+    default <VOut extends @Nullable Object> KStream<K, VOut> mapValuesAsync(
+            AsyncMapper.WithCall<? super K, ? super V, ? extends VOut> mapper, Async<K, V> async) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement mapValuesAsync");
+    }
+
+    /** As {@link #mapValuesAsync(AsyncMapper, Async)}, for a call with any number of results. Null counts as none. */
+    default <VOut extends @Nullable Object> KStream<K, VOut> flatMapValuesAsync(
+            AsyncMapper<? super K, ? super V, ? extends Iterable<? extends VOut>> mapper, Async<K, V> async) {
+        requireNonNull(mapper, "mapper cannot be null");
+        AsyncMapper.WithCall<K, V, Iterable<? extends VOut>> withCall = (key, value, call) -> mapper.apply(key, value);
+        return flatMapValuesAsync(withCall, async);
+    }
+
+    /** As {@link #flatMapValuesAsync(AsyncMapper, Async)}, for a function that needs an idempotency key. */
+    default <VOut extends @Nullable Object> KStream<K, VOut> flatMapValuesAsync(
+            AsyncMapper.WithCall<? super K, ? super V, ? extends Iterable<? extends VOut>> mapper, Async<K, V> async) {
+        KStream<K, Iterable<? extends VOut>> results = mapValuesAsync(mapper, async);
+        ValueMapper<Iterable<? extends VOut>, Iterable<? extends VOut>> each = all -> all == null ? List.of() : all;
+        return async.name() == null
+                ? results.flatMapValues(each)
+                : results.flatMapValues(each, Named.as(async.name() + "-results"));
+    }
+
+    /**
+     * As {@link #mapValuesAsync(AsyncMapper, Async)}, for a function that blocks. Each call has a thread of its own, a
+     * virtual one from Java 21 on.
+     */
+    default <VOut extends @Nullable Object> KStream<K, VOut> mapValuesBlocking(
+            BlockingMapper<? super K, ? super V, ? extends VOut> mapper, Async<K, V> async) {
+        requireNonNull(mapper, "mapper cannot be null");
+        BlockingMapper.WithCall<K, V, VOut> withCall = (key, value, call) -> mapper.apply(key, value);
+        return mapValuesBlocking(withCall, async);
+    }
+
+    /** As {@link #mapValuesBlocking(BlockingMapper, Async)}, for a function that needs an idempotency key. */
+    default <VOut extends @Nullable Object> KStream<K, VOut> mapValuesBlocking(
+            BlockingMapper.WithCall<? super K, ? super V, ? extends VOut> mapper, Async<K, V> async) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement mapValuesBlocking");
+    }
+
+    /**
+     * As {@link #mapValuesAsync(AsyncMapper, Async)}, with one call for several records of a task. The concurrency and the
+     * rate count calls. A batch that fails with an error that is not retriable is halved until the record that causes it is
+     * alone.
+     *
+     * @param maxSize the most records in a batch
+     * @param maxWait how long a record waits for its batch to fill
+     */
+    default <VOut extends @Nullable Object> KStream<K, VOut> mapValuesInBatches(
+            int maxSize, Duration maxWait, BatchMapper<K, V, ? extends VOut> mapper, Async<K, V> async) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement mapValuesInBatches");
+    }
+
+    /**
+     * Forwards each record later, with its key, value and headers. The records wait in a store, and those of one key that
+     * are due together keep their order. This is a Streamwright extension.
+     */
+    default KStream<K, V> delay(Delayed<K, V> delayed) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement delay");
+    }
+
+    /**
+     * Returns the records for whose key {@code answers} has no record from their timestamp up to {@code within} later. Each
+     * is emitted when stream time has passed that period. Records without a value are dropped. The streams must be
+     * co-partitioned, as for a join. This is a Streamwright extension.
+     *
+     * @param joined the serdes and names of the stores. Only the existence of an answer is stored, so its serde is ignored.
+     */
+    default KStream<K, V> unanswered(KStream<K, ?> answers, Duration within, StreamJoined<K, V, Boolean> joined) {
+        ValueMapper<@Nullable Object, Boolean> exists = answer -> true;
+        ValueJoiner<V, @Nullable Boolean, List<V>> ifAlone =
+                (value, answer) -> answer == null ? List.of(value) : List.of();
+        ValueMapper<List<V>, List<V>> each = alone -> alone;
+        return leftJoin(
+                        answers.mapValues(exists),
+                        ifAlone,
+                        JoinWindows.ofTimeDifferenceWithNoGrace(within).before(Duration.ZERO),
+                        joined.withOtherValueSerde(Serdes.Boolean()))
+                .flatMapValues(each);
     }
 
     /** Splits the stream into branches. */

@@ -105,6 +105,9 @@ public interface OperatorNotes extends ProcessingContext, OriginContext, CacheAc
      */
     boolean afterForward(List<String> ancestors, Record<?, ?> record);
 
+    /** Returns the services for work that this processor does between input records. */
+    OperatorWork.Host host();
+
     /**
      * Returns the task's store with the given name, even if it is not connected to this processor. The topology
      * description therefore need not list the store for this processor.

@@ -30,6 +30,11 @@ public record ProcessorNode(String name, List<String> parents, Work work, Set<St
          * timestamps its output can have.
          */
         boolean isBuiltIn();
+
+        /** Returns whether it is a DSL operator that forwards its records later; see {@link DelaysRecords}. */
+        default boolean delaysRecords() {
+            return false;
+        }
     }
 
     /**
@@ -38,7 +43,8 @@ public record ProcessorNode(String name, List<String> parents, Work work, Set<St
      * @param supplier returns a new processor at each call
      * @param isBuiltIn whether the processor is a DSL operator rather than user code
      */
-    public record FreeKey(Supplier<? extends Processor<?, ?, ?, ?>> supplier, boolean isBuiltIn) implements Work {}
+    public record FreeKey(Supplier<? extends Processor<?, ?, ?, ?>> supplier, boolean isBuiltIn, boolean delaysRecords)
+            implements Work {}
 
     /**
      * The supplier of a {@code FixedKeyProcessor}, which cannot change record keys.

@@ -38,4 +38,11 @@ public record SubTopology(
                 .toList();
         return new SubTopology(id, kept, stores, callSites, TableJoins.NONE);
     }
+
+    /** Returns whether it has an operator that forwards its records later; see {@link DelaysRecords}. */
+    public boolean delaysRecords() {
+        return nodes.stream()
+                .anyMatch(node -> node instanceof ProcessorNode processor
+                        && processor.work().delaysRecords());
+    }
 }

@@ -206,7 +206,11 @@ public final class TopologyGraph {
         checkPlace(name, parents);
         ProcessorSupplier<?, ?, ?, ?> wrapped = returned(name, wrapper.wrapProcessorSupplier(name, supplier));
         checkSupplier(name, wrapped);
-        addProcessor(name, new ProcessorNode.FreeKey(wrapped, isBuiltIn(supplier)), wrapped, parents);
+        addProcessor(
+                name,
+                new ProcessorNode.FreeKey(wrapped, isBuiltIn(supplier), supplier instanceof DelaysRecords),
+                wrapped,
+                parents);
     }
 
     /**
@@ -286,7 +290,8 @@ public final class TopologyGraph {
             StoreBuilder<?> builder, SourceNode source, String processor, ProcessorSupplier<?, ?, ?, ?> supplier) {
         builder.withLoggingDisabled();
         add(source);
-        add(new ProcessorNode(processor, List.of(source.name()), new ProcessorNode.FreeKey(supplier, false), Set.of()));
+        add(new ProcessorNode(
+                processor, List.of(source.name()), new ProcessorNode.FreeKey(supplier, false, false), Set.of()));
         stores.put(builder.name(), builder);
         noteCaller(storeCallSites, builder.name());
         storesOf.put(processor, new HashSet<>(Set.of(builder.name())));

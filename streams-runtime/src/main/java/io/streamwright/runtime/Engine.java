@@ -10,9 +10,11 @@ import io.streamwright.runtime.topics.RepartitionPurge;
 import io.streamwright.runtime.topics.TopicSetup;
 import io.streamwright.store.Restorer;
 import io.streamwright.task.GlobalTask;
+import io.streamwright.task.InstanceServices;
 import io.streamwright.task.StandbyTask;
 import io.streamwright.task.Task;
 import io.streamwright.task.TaskDefinition;
+import io.streamwright.task.graph.SharedWork;
 import io.streamwright.task.input.MetadataLimit;
 import io.streamwright.task.input.TaskInput;
 import io.streamwright.task.time.TimeSettings;
@@ -42,7 +44,7 @@ final class Engine {
     private final TaskWriters writers;
     private final int initialTasks;
     private final UpstreamMonitor upstream;
-    private final MetadataLimit metadataLimit;
+    private final InstanceServices forTasks;
     private final RepartitionPurge purge;
     private final Optional<GlobalLoop> globalLoop;
 
@@ -82,7 +84,7 @@ final class Engine {
                 services.clock(),
                 membership::requestRound,
                 sampler);
-        this.metadataLimit = new MetadataLimit(log);
+        this.forTasks = new InstanceServices(upstream, new MetadataLimit(log), new SharedWork(sampler != null));
         this.purge = new RepartitionPurge(
                 log.topics(),
                 log.blockingCalls(),
@@ -149,8 +151,7 @@ final class Engine {
                 settings.task().sharedBy(initialTasks),
                 input,
                 resources,
-                upstream,
-                metadataLimit,
+                forTasks,
                 events,
                 topics.outputLookup());
     }

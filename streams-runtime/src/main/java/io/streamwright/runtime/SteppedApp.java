@@ -125,12 +125,12 @@ public final class SteppedApp {
 
     /** Like {@link #start()}, for a caller that advances the clock while watermarks wait {@code idleMs} for idle tasks. */
     void start(long idleMs) {
-        start(partitioned -> settings.task().time().forDriver(partitioned, idleMs), null);
+        start(reorders -> settings.task().time().forDriver(reorders, idleMs), null);
     }
 
     /** Like {@link #start()}, with the configured watermarks and idle time. Time advances as soon as they allow it. */
     public void startAsInProduction() {
-        start(partitioned -> settings.task().time().withoutPacing(), null);
+        start(reorders -> settings.task().time().withoutPacing(), null);
     }
 
     /**
@@ -138,10 +138,10 @@ public final class SteppedApp {
      * {@code background}, which must run them outside {@link #step}.
      */
     void start(Executor background) {
-        start(partitioned -> settings.task().time(), background);
+        start(reorders -> settings.task().time(), background);
     }
 
-    private void start(Function<Boolean, TimeSettings> timeIfPartitioned, @Nullable Executor background) {
+    private void start(Function<Boolean, TimeSettings> timeIfReordered, @Nullable Executor background) {
         if (running != null) {
             throw new IllegalStateException("application " + settings.applicationId() + " runs already");
         }
@@ -162,9 +162,10 @@ public final class SteppedApp {
                     new LocalTasks(),
                     new RestoreReports(clock));
             var definitions = new TaskDefinitions(services, log);
-            boolean partitioned =
-                    layout.tasks().stream().anyMatch(task -> task.id().partition() > 0);
-            TimeSettings time = timeIfPartitioned.apply(partitioned);
+            boolean reorders = layout.tasks().stream()
+                    .anyMatch(task ->
+                            task.id().partition() > 0 || task.subTopology().delaysRecords());
+            TimeSettings time = timeIfReordered.apply(reorders);
             var writers =
                     new TaskWriters(services, definitions, log, membership, layout.tasks(), Optional.empty(), cleanup);
             var engine = new Engine(

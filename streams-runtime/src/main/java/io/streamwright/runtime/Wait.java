@@ -47,7 +47,11 @@ public record Wait(Kind kind, String sentence) {
         /** The task has failed or is closed. */
         STOPPED,
         /** Stream records wait for the rows of a table that they are joined with. */
-        TABLE
+        TABLE,
+        /** An asynchronous operator waits for a slow or failing call, or has reached its limits. */
+        CALL,
+        /** All input is processed, and a processor has a timer. */
+        TIMER
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.streamwright.task;
 
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
+import com.google.common.primitives.Longs;
 import io.streamwright.errors.StreamsException;
 import io.streamwright.log.FetchedRecords;
 import io.streamwright.metrics.MetricGroup;
@@ -16,7 +17,9 @@ import io.streamwright.store.committed.KeyBytes;
 import io.streamwright.store.view.Catchup;
 import io.streamwright.task.fault.PoisonSearch;
 import io.streamwright.task.fault.RecordFaults;
+import io.streamwright.task.graph.BackgroundWork;
 import io.streamwright.task.graph.GraphNode;
+import io.streamwright.task.graph.OperatorWait;
 import io.streamwright.task.graph.ProcessorGraph;
 import io.streamwright.task.graph.StoreFeed;
 import io.streamwright.task.graph.TaskContext;
@@ -24,7 +27,6 @@ import io.streamwright.task.input.CommittedTime;
 import io.streamwright.task.input.InputQueue;
 import io.streamwright.task.input.InputQueues;
 import io.streamwright.task.input.InputRecord;
-import io.streamwright.task.input.MetadataLimit;
 import io.streamwright.task.input.SavedTimes;
 import io.streamwright.task.input.TableGate;
 import io.streamwright.task.input.TableWait;
@@ -33,7 +35,6 @@ import io.streamwright.task.rollback.RollbackRegistry;
 import io.streamwright.task.time.EventTime;
 import io.streamwright.task.time.OperatorClocks;
 import io.streamwright.task.time.TimeStatus;
-import io.streamwright.task.time.UpstreamMonitor;
 import io.streamwright.transaction.LogCallFailedException;
 import io.streamwright.transaction.TaskWriter;
 import io.streamwright.transaction.TransactionParticipant;
@@ -82,6 +83,7 @@ final class RecordPipeline implements TransactionParticipant {
     private final ProcessorGraph graph;
     private final TaskInputs inputs;
     private final InputQueues queues;
+    private final BackgroundWork work;
     private final TableGate tables;
     private final EventTime time;
     private final UnaryOperator<String> labels;
@@ -112,11 +114,11 @@ final class RecordPipeline implements TransactionParticipant {
             ProcessorGraph graph,
             RecordFaults faults,
             TaskInputs inputs,
-            UpstreamMonitor upstream,
-            MetadataLimit metadataLimit,
+            InstanceServices instance,
             TaskWriter writer) {
         this.context = context;
         this.graph = graph;
+        this.work = context.work();
         this.writerBuffers = writer.buffersOutput();
         RollbackRegistry rollback = context.rollback();
         this.faults = rollback.register(faults);
@@ -138,8 +140,8 @@ final class RecordPipeline implements TransactionParticipant {
                         queue -> Objects.requireNonNull(definition.inputs().get(queue.partition()))),
                 context.time(),
                 context.clocks(),
-                upstream);
-        this.maxMetadataLength = metadataLimit.forTask(time.table());
+                instance.upstream());
+        this.maxMetadataLength = instance.metadataLimit().forTask(time.table());
         this.labels = definition.subTopology()::label;
         this.emissions =
                 new EmissionBudget(settings.transactionTimeoutMs(), context.environment()::monotonicMs, size, limits);
@@ -228,18 +230,30 @@ final class RecordPipeline implements TransactionParticipant {
         return tables.waiting();
     }
 
+    Optional<OperatorWait> operatorWait() {
+        return work.waiting(labels);
+    }
+
     TransactionLimits limits() {
         return limits;
     }
 
     /** Returns whether {@link #process} has anything to do. */
     boolean hasWork(long nowMs) {
-        time.poll(nowMs, context.punctuations().hasStreamTimeSchedule() || tables.isWaiting());
+        time.poll(
+                nowMs,
+                context.punctuations().hasStreamTimeSchedule()
+                        || tables.isWaiting()
+                        || work.dueEventTimeMs() != Long.MAX_VALUE);
         tables.poll();
         return commitsStart
                 || hasInitWrites
                 || time.hasWork(nowMs)
-                || (!context.clocks().isPaused() && inputs.mayProcess(nowMs) && tables.mayProcess())
+                || work.untilDueMs() == 0
+                || (!context.clocks().isPaused()
+                        && work.takesInput()
+                        && inputs.mayProcess(nowMs)
+                        && tables.mayProcess())
                 || untilPunctuationMs() == 0;
     }
 
@@ -303,27 +317,32 @@ final class RecordPipeline implements TransactionParticipant {
         int checkedQueues = -1;
         int untilClock = clockStride;
         for (int count = 0; count < BATCH_RECORDS; count++) {
-            // Nothing is fetched during a turn, so the decision holds until a queue runs empty.
-            int nonEmptyQueues = queues.nonEmptyCount();
-            if (nonEmptyQueues != checkedQueues && !inputs.mayProcess(nowMs)) {
-                return false;
-            }
-            checkedQueues = nonEmptyQueues;
-            InputQueue queue = tables.next();
-            if (queue == null) {
-                return false;
-            }
-            if (tables.takeLoaded()) {
-                flush(graph::flushCaches);
-                return false;
-            }
-            if (prefetches && !queue.hasLookedAhead()) {
-                prefetch(queue.lookAhead(BATCH_RECORDS));
-            }
-            processNext(queue);
-            records++;
-            if (nonEmptyQueues < allQueues) {
-                enforcedRecords++;
+            if (work.isEmpty() || !runStep()) {
+                // Nothing is fetched during a turn, so the decision holds until a queue runs empty.
+                int nonEmptyQueues = queues.nonEmptyCount();
+                if (!work.takesInput() || (nonEmptyQueues != checkedQueues && !inputs.mayProcess(nowMs))) {
+                    return false;
+                }
+                checkedQueues = nonEmptyQueues;
+                InputQueue queue = tables.next();
+                if (queue == null) {
+                    return false;
+                }
+                if (tables.takeLoaded()) {
+                    flush(graph::flushCaches);
+                    return false;
+                }
+                if (!work.isEmpty() && makesTimerDue(queue)) {
+                    continue;
+                }
+                if (prefetches && !queue.hasLookedAhead()) {
+                    prefetch(queue.lookAhead(BATCH_RECORDS));
+                }
+                processNext(queue);
+                records++;
+                if (nonEmptyQueues < allQueues) {
+                    enforcedRecords++;
+                }
             }
             if (limits.isCacheFull()) {
                 flush(graph::flushCaches);
@@ -340,6 +359,29 @@ final class RecordPipeline implements TransactionParticipant {
             }
         }
         return true;
+    }
+
+    /** Forwards the result of a call or fires a timer, and returns whether there was one. */
+    private boolean runStep() {
+        emissions.renew();
+        if (!work.step(context, faults, search)) {
+            return false;
+        }
+        size.taken();
+        faults.check();
+        search.stepEnded();
+        clearInterrupt();
+        return true;
+    }
+
+    /** Returns whether a timer must fire before the queue's next record. */
+    private boolean makesTimerDue(InputQueue queue) {
+        long dueMs = work.dueEventTimeMs();
+        if (dueMs == Long.MAX_VALUE || dueMs >= queue.nextTimestamp()) {
+            return false;
+        }
+        time.approach(queue.nextTimestamp());
+        return work.untilDueMs() == 0;
     }
 
     private void prefetch(List<byte[]> keys) {
@@ -407,11 +449,14 @@ final class RecordPipeline implements TransactionParticipant {
     }
 
     /**
-     * Returns the milliseconds until the next wall-clock punctuation or check of upstream tasks' event time, which are
-     * due even without input; {@link Long#MAX_VALUE} if there is neither.
+     * Returns the milliseconds until the next wall-clock punctuation, timer, step of a call or check of upstream tasks' event time, which are
+     * due even without input; {@link Long#MAX_VALUE} if there is none.
      */
     long untilTimerMs() {
-        return Math.min(untilPunctuationMs(), time.needsReadings() ? EventTime.POLL_INTERVAL_MS : Long.MAX_VALUE);
+        return Longs.min(
+                untilPunctuationMs(),
+                work.untilDueMs(),
+                time.needsReadings() ? EventTime.POLL_INTERVAL_MS : Long.MAX_VALUE);
     }
 
     private void punctuate(GraphNode node, Punctuator punctuator, long time) {
@@ -446,6 +491,7 @@ final class RecordPipeline implements TransactionParticipant {
     @Override
     public void emitPending() {
         flush(() -> time.advance(graph::emitPending, this::punctuateInPass, context.punctuations()::isStreamTimeDue));
+        work.beforeCommit(context);
         size.commitStarted();
         context.heldOutput().release(faults::send);
     }
@@ -495,7 +541,8 @@ final class RecordPipeline implements TransactionParticipant {
                     context.environment().taskId(),
                     metadata.length());
         }
-        return CommittedTime.compact(queue.partitionTime(), closings, time.save(queue, true), time.table(), dueTimes, maxLength)
+        return CommittedTime.compact(
+                        queue.partitionTime(), closings, time.save(queue, true), time.table(), dueTimes, maxLength)
                 .encode();
     }
 

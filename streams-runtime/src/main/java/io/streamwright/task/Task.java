@@ -16,20 +16,20 @@ import io.streamwright.task.TaskActivity.Stage;
 import io.streamwright.task.TaskPhase.Event;
 import io.streamwright.task.fault.RecordFault;
 import io.streamwright.task.fault.RecordFaults;
+import io.streamwright.task.graph.OperatorWait;
 import io.streamwright.task.graph.ProcessorGraph;
 import io.streamwright.task.graph.TaskContext;
 import io.streamwright.task.graph.TaskEnvironment;
 import io.streamwright.task.graph.TaskWatch;
+import io.streamwright.task.input.CatchUp;
 import io.streamwright.task.input.InputQueue;
 import io.streamwright.task.input.InputQueues;
-import io.streamwright.task.input.MetadataLimit;
 import io.streamwright.task.input.StartOffsets;
 import io.streamwright.task.input.TaskInput;
 import io.streamwright.task.input.TaskInputs;
 import io.streamwright.task.output.Output;
 import io.streamwright.task.output.TransactionOutput;
 import io.streamwright.task.time.TimeStatus;
-import io.streamwright.task.time.UpstreamMonitor;
 import io.streamwright.transaction.LogCallFailedException;
 import io.streamwright.transaction.TaskTransaction;
 import io.streamwright.transaction.TransactionCounters;
@@ -102,6 +102,7 @@ public final class Task {
     /** Cached, because computing it after every turn would be too slow. */
     private TimeStatus time = TimeStatus.NONE;
 
+    private Optional<OperatorWait> operatorWait = Optional.empty();
     private TransactionCounters countersAtTime = TransactionCounters.NONE;
     private long timeDueMs = Long.MIN_VALUE;
     private long lastStepMs;
@@ -128,7 +129,6 @@ public final class Task {
      * Creates a task and opens its stores. The first calls of {@code step} initialize its transactional producer.
      *
      * @param input the stream thread's consumer, with the task's partitions assigned
-     * @param upstream reports how far in event time upstream tasks have written the repartition topics
      * @param events hands the results of asynchronous calls, such as commits, to the task's stream thread; called by
      *     threads of the log client
      * @param partitionCount returns a live view of the partition count of an output topic, which it may create
@@ -139,8 +139,7 @@ public final class Task {
             TaskSettings settings,
             TaskInput input,
             TransactionResources resources,
-            UpstreamMonitor upstream,
-            MetadataLimit metadataLimit,
+            InstanceServices instance,
             Consumer<TransactionEvent> events,
             Function<String, IntSupplier> partitionCount) {
         this.id = environment.taskId();
@@ -179,7 +178,10 @@ public final class Task {
                     input,
                     settings.maxBufferedRecords());
             this.pipeline = new RecordPipeline(
-                    definition, settings, context, graph, faults, inputs, upstream, metadataLimit, resources.writer());
+                    definition, settings, context, graph, faults, inputs, instance, resources.writer());
+            CatchUp catchUp = context.rollback().register(new CatchUp(inputs, environment.clock()));
+            context.work()
+                    .connect(instance.work(), action -> events.accept(nowMs -> action.run()), catchUp::hasReached);
             this.transaction = new TaskTransaction(resources, context.stores(), pipeline, events);
         } catch (Throwable e) {
             context.stores().close();
@@ -573,6 +575,11 @@ public final class Task {
         return started && phase == TaskPhase.RUNNING;
     }
 
+    /** Returns whether a call has completed, or a timer is due. */
+    public boolean hasDueWork() {
+        return isRunning() && context.work().untilDueMs() == 0;
+    }
+
     /** Returns whether a commit is in flight. */
     public boolean isCommitting() {
         return transaction.isCommitting();
@@ -644,6 +651,7 @@ public final class Task {
                         queues.size(),
                         queues.awaited(),
                         pipeline.tableWait(),
+                        processing ? operatorWait : Optional.empty(),
                         pace.lastRecordMs(),
                         pace.slowRecordMs()));
     }
@@ -651,6 +659,7 @@ public final class Task {
     private TimeStatus time() {
         if (lastStepMs >= timeDueMs || !transaction.counters().equals(countersAtTime)) {
             time = pipeline.timeStatus();
+            operatorWait = pipeline.operatorWait();
             countersAtTime = transaction.counters();
             timeDueMs = lastStepMs + TIME_STATUS_INTERVAL_MS;
         }

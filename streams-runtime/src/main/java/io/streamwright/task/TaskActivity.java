@@ -1,5 +1,6 @@
 package io.streamwright.task;
 
+import io.streamwright.task.graph.OperatorWait;
 import io.streamwright.task.input.TableWait;
 import java.util.List;
 import java.util.Optional;
@@ -14,6 +15,7 @@ import org.apache.kafka.common.TopicPartition;
  * @param queued the number of records that are fetched but not processed
  * @param awaitedInputs the empty partitions that keep the queued records from being processed
  * @param tableWait the table for which the earliest queued record waits, if any
+ * @param operatorWait the call or timer that an operator waits for, if any
  * @param lastRecordMs when a record was last processed; {@link Long#MIN_VALUE} before the first
  * @param slowRecordMs the average time for a record, if records have recently been slow throughout; otherwise 0
  */
@@ -25,12 +27,13 @@ public record TaskActivity(
         int queued,
         List<TopicPartition> awaitedInputs,
         Optional<TableWait> tableWait,
+        Optional<OperatorWait> operatorWait,
         long lastRecordMs,
         long slowRecordMs) {
 
     /** The activity of the global stores, which have neither transactions nor input queues. */
-    static final TaskActivity NONE =
-            new TaskActivity(Stage.READY, true, 0, Long.MIN_VALUE, 0, List.of(), Optional.empty(), Long.MIN_VALUE, 0);
+    static final TaskActivity NONE = new TaskActivity(
+            Stage.READY, true, 0, Long.MIN_VALUE, 0, List.of(), Optional.empty(), Optional.empty(), Long.MIN_VALUE, 0);
 
     public TaskActivity {
         awaitedInputs = List.copyOf(awaitedInputs);

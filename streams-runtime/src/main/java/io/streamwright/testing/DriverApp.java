@@ -48,6 +48,7 @@ final class DriverApp implements AutoCloseable {
     private boolean manualCommits;
     private boolean crashed;
     private boolean injectsFaults;
+    private boolean running;
 
     /** Whether the last run ended with a failure of user code, rather than of the log. */
     private boolean userCodeFailed;
@@ -264,6 +265,13 @@ final class DriverApp implements AutoCloseable {
         settle();
     }
 
+    /** Forwards the results of the asynchronous calls that the test has completed since the last run. */
+    void takeCompletedCalls() {
+        if (!running && app.tasks().stream().anyMatch(Task::hasDueWork)) {
+            run();
+        }
+    }
+
     /** Drops the records on which tasks have failed. With manual commits or injected faults they are retried instead. */
     void skipFailedRecords() {
         if (manualCommits || injectsFaults || !userCodeFailed) {
@@ -289,6 +297,15 @@ final class DriverApp implements AutoCloseable {
 
     /** Runs the application until it is idle, and returns whether it had any work. */
     private boolean run() {
+        running = true;
+        try {
+            return runUntilIdle();
+        } finally {
+            running = false;
+        }
+    }
+
+    private boolean runUntilIdle() {
         boolean worked = false;
         userCodeFailed = false;
         log.step();

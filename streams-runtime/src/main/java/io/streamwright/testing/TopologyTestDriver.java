@@ -206,6 +206,7 @@ public class TopologyTestDriver implements Closeable {
     }
 
     <K, V> TestRecord<K, V> read(String topic, Deserializer<K> keyDeserializer, Deserializer<V> valueDeserializer) {
+        app.takeCompletedCalls();
         Deque<ProducerRecord<byte[], byte[]>> queue = log.produced(topic);
         if (queue == null) {
             throw new NoSuchElementException("Uninitialized topic: " + topic);
@@ -220,6 +221,7 @@ public class TopologyTestDriver implements Closeable {
     }
 
     long queueSize(String topic) {
+        app.takeCompletedCalls();
         Deque<ProducerRecord<byte[], byte[]>> queue = log.produced(topic);
         return queue == null ? 0 : queue.size();
     }

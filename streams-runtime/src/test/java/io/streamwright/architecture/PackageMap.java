@@ -44,7 +44,8 @@ final class PackageMap {
             store.rocksdb : PUBLIC topology loop lock rocksdb metrics log store
             transaction   : PUBLIC topology loop metrics log store
             task          : PUBLIC topology loop metrics log store transaction task.input task.output task.fault task.time task.rollback task.graph
-            task.graph    : PUBLIC topology loop metrics log store transaction task.input task.output task.fault task.time task.rollback
+            task.timer    : PUBLIC topology
+            task.graph    : PUBLIC topology loop metrics log store transaction task.input task.output task.fault task.time task.rollback task.timer
             task.rollback :
             task.input    : PUBLIC topology loop log task.rollback
             task.time     : PUBLIC topology loop log assign task.input

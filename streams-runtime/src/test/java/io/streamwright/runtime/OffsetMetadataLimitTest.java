@@ -67,18 +67,24 @@ class OffsetMetadataLimitTest {
             Orders orders = Orders.create(harness, 1);
             orders.write(0, 200);
             var builder = new StreamsBuilder();
-            KGroupedStream<String, String> grouped = builder.<String, String>stream(orders.in()).groupByKey();
+            KGroupedStream<String, String> grouped =
+                    builder.<String, String>stream(orders.in()).groupByKey();
             for (int store = 0; store < 30; store++) {
                 grouped.windowedBy(TimeWindows.ofSizeWithNoGrace(Orders.HOUR))
                         .emitStrategy(EmitStrategy.onWindowClose())
                         .count();
             }
 
-            harness.runToEnd(builder.build(), "dsl.store.suppliers.class", BuiltInDslStoreSuppliers.InMemoryDslStoreSuppliers.class.getName());
+            harness.runToEnd(
+                    builder.build(),
+                    "dsl.store.suppliers.class",
+                    BuiltInDslStoreSuppliers.InMemoryDslStoreSuppliers.class.getName());
 
             assertThat(harness.log().topics().lastCommittedOffsets("app").values())
                     .singleElement()
-                    .satisfies(offset -> assertThat(CommittedTime.decode(offset.metadata()).closings()).hasSize(30));
+                    .satisfies(offset -> assertThat(
+                                    CommittedTime.decode(offset.metadata()).closings())
+                            .hasSize(30));
         }
     }
 
@@ -125,7 +131,8 @@ class OffsetMetadataLimitTest {
     }
 
     private static ManualCommitApp start(AppHarness harness, Topology topology, long idleMs) {
-        return new ManualCommitApp(topology, harness.settings("dsl.store.suppliers.class", AppHarness.IN_MEMORY), harness.log(), idleMs);
+        return new ManualCommitApp(
+                topology, harness.settings("dsl.store.suppliers.class", AppHarness.IN_MEMORY), harness.log(), idleMs);
     }
 
     private static void commit(AppHarness harness, ManualCommitApp app) {

@@ -282,7 +282,8 @@ final class WatermarkFailuresTest {
             harness.createTopic(out, 1);
             writeMinutes(harness, in, 0, 7);
 
-            harness.runToEnd(builder.build(), "watermark.idle.ms", "0", "dsl.store.suppliers.class", AppHarness.IN_MEMORY);
+            harness.runToEnd(
+                    builder.build(), "watermark.idle.ms", "0", "dsl.store.suppliers.class", AppHarness.IN_MEMORY);
 
             assertThat(keysOf(harness, out)).hasSize(6 * branches);
         }

@@ -260,7 +260,10 @@ class WatermarkIdleTest {
 
     private ManualCommitApp start(StreamsBuilder builder) {
         return new ManualCommitApp(
-                builder.build(), harness.settings("dsl.store.suppliers.class", AppHarness.IN_MEMORY), harness.log(), IDLE_MS);
+                builder.build(),
+                harness.settings("dsl.store.suppliers.class", AppHarness.IN_MEMORY),
+                harness.log(),
+                IDLE_MS);
     }
 
     /** Returns the time of the manual clock at which the condition held. */

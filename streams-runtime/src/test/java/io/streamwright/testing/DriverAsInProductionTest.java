@@ -107,7 +107,10 @@ class DriverAsInProductionTest {
         count(in.groupByKey()
                 .windowedBy(windows)
                 .count()
-                .outerJoin(rare.groupByKey().windowedBy(windows).count(), (all, few) -> 1L, Materialized.with(null, Serdes.Long()))
+                .outerJoin(
+                        rare.groupByKey().windowedBy(windows).count(),
+                        (all, few) -> 1L,
+                        Materialized.with(null, Serdes.Long()))
                 .suppress(Suppressed.untilWindowCloses(Suppressed.BufferConfig.unbounded()))
                 .toStream((window, one) -> window.key())
                 .mapValues(one -> "final"));

@@ -7,12 +7,15 @@ import io.streamwright.processor.Punctuator;
 import io.streamwright.processor.StateStore;
 import io.streamwright.processor.TaskId;
 import io.streamwright.processor.TransactionId;
+import io.streamwright.state.TimerStore;
 import java.io.File;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.apache.kafka.common.serialization.Serde;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Gives a processor access to its task's metadata, stores, punctuations and commits.
@@ -104,4 +107,18 @@ public interface ProcessingContext {
 
     /** Returns the highest timestamp that the task has processed, in milliseconds since the epoch; -1 before the first record. */
     long currentStreamTimeMs();
+
+    /**
+     * Opens the processor's timers. Call it once, in {@code init}. This is a Streamwright extension.
+     *
+     * @param store must be connected to this processor, and to no other
+     * @param onTimer called on the task's thread for each timer that is due, which is then no longer set. It may use stores,
+     *     forward records and set timers. An exception goes to the processing exception handler.
+     * @throws UnsupportedOperationException if the context belongs to no task, like a mock context
+     */
+    default <K extends @Nullable Object, P extends @Nullable Object> Timers<K, P> timers(
+            TimerStore<K, P> store, Consumer<Timer<K, P>> onTimer) {
+        throw new UnsupportedOperationException(
+                getClass().getName() + " has no timers; test the processor with TopologyTestDriver");
+    }
 }

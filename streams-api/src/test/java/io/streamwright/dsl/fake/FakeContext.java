@@ -15,6 +15,7 @@ import io.streamwright.processor.api.RecordMetadata;
 import io.streamwright.topology.DropReason;
 import io.streamwright.topology.OperatorClock;
 import io.streamwright.topology.OperatorNotes;
+import io.streamwright.topology.OperatorWork;
 import java.io.File;
 import java.time.Duration;
 import java.time.Instant;
@@ -48,6 +49,11 @@ public final class FakeContext<K, V> implements ProcessorContext<K, V>, FixedKey
     public FakeContext<K, V> config(String name, Object value) {
         configs.put(name, value);
         return this;
+    }
+
+    @Override
+    public OperatorWork.Host host() {
+        throw new UnsupportedOperationException("calls and timers need a task");
     }
 
     public FakeContext<K, V> store(StateStore store) {

@@ -291,7 +291,9 @@ record KafkaTopics(
 
     @Override
     public OptionalInt maxOffsetMetadataLength() {
-        return settings.read(BrokerSettings.MAX_OFFSET_METADATA).stream().mapToInt(Ints::saturatedCast).findAny();
+        return settings.read(BrokerSettings.MAX_OFFSET_METADATA).stream()
+                .mapToInt(Ints::saturatedCast)
+                .findAny();
     }
 
     @Override

@@ -134,6 +134,7 @@ final class Diagnosis {
                 .or(() -> transaction(id, status.activity()))
                 .or(() -> failedRead(task.thread()))
                 .or(this::paused)
+                .or(() -> operator(status.activity(), Kind.CALL))
                 .or(() -> table(status.activity(), inputs))
                 .or(() -> queuedRecords(task, status.activity(), inputs))
                 .or(() -> status.time().failure().map(Diagnosis::unreadableProgress))
@@ -143,6 +144,7 @@ final class Diagnosis {
                 .or(() -> status.time().pending().map(pending -> streamTime(pending, inputs)))
                 .or(() -> keepingUp(status.activity()))
                 .or(() -> localUpstream(id, inputs))
+                .or(() -> operator(status.activity(), Kind.TIMER))
                 .orElseGet(() -> input(inputs));
     }
 
@@ -287,6 +289,12 @@ final class Diagnosis {
     }
 
     // ---- the task has records
+
+    private static Optional<Wait> operator(TaskActivity activity, Kind kind) {
+        return activity.operatorWait()
+                .filter(wait -> wait.isCall() == (kind == Kind.CALL))
+                .map(wait -> new Wait(kind, "Operator " + wait.operator() + " " + wait.description() + "."));
+    }
 
     private Optional<Wait> table(TaskActivity activity, List<Input> inputs) {
         return activity.tableWait()

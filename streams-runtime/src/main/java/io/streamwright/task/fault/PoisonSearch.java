@@ -4,6 +4,10 @@ import io.streamwright.errors.StreamsException;
 import io.streamwright.log.BatchRejectedException;
 import io.streamwright.processor.TaskId;
 import io.streamwright.task.rollback.TransactionalState;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,6 +48,17 @@ public final class PoisonSearch implements TransactionalState {
     private long limit = UNLIMITED;
     private @Nullable Exception poisonError;
 
+    /** Identifies what was taken last if it was the result of a call or a timer; null if it was an input record. */
+    private @Nullable Object lastStep;
+
+    private boolean isInStep;
+
+    /** The steps that have aborted a transaction while they ran. Others commit before such a step comes again. */
+    private final Set<Object> suspectSteps = new HashSet<>();
+
+    /** Steps come in no fixed order, so their verdicts wait until they come again. */
+    private final Map<Object, Exception> poisonSteps = new HashMap<>();
+
     public PoisonSearch(TaskId task) {
         this.task = task;
     }
@@ -51,6 +66,21 @@ public final class PoisonSearch implements TransactionalState {
     /** Counts a record of the open transaction. */
     public void taken() {
         taken++;
+        lastStep = null;
+    }
+
+    /** Counts the result of a call or a timer, and returns the error that marks it as poison; null if it can run. */
+    public @Nullable Exception takeStep(Object id) {
+        taken++;
+        lastStep = id;
+        isInStep = true;
+        return poisonSteps.remove(id);
+    }
+
+    /** Notes that the step has run without aborting the transaction. */
+    public void stepEnded() {
+        isInStep = false;
+        suspectSteps.remove(lastStep);
     }
 
     /** Returns whether the transaction has reached the record limit set to isolate a poison record, and must commit. */
@@ -72,6 +102,9 @@ public final class PoisonSearch implements TransactionalState {
      * @return whether the next attempt will be smaller, or will not process the isolated record
      */
     public boolean refused(Throwable cause) {
+        if (isInStep && lastStep != null) {
+            return !suspectSteps.add(lastStep) && poisonSteps.put(lastStep, asException(cause)) == null;
+        }
         abortsInARow++;
         boolean isSearching = suspects > 0;
         if (taken == 0 || (!isSearching && abortsInARow <= ABORTS_BEFORE_SEARCH)) {
@@ -84,7 +117,11 @@ public final class PoisonSearch implements TransactionalState {
             boolean wasAloneBefore = isSearching && limit == 1 && suspects == 1;
             suspects = 1;
             limit = 1;
-            poisonError = cause instanceof Exception exception ? exception : new StreamsException(cause);
+            if (lastStep == null) {
+                poisonError = asException(cause);
+            } else {
+                poisonSteps.put(lastStep, asException(cause));
+            }
             LOG.warn(
                     "task {} aborts because of a single record, which goes to the processing handler: {}", task, cause);
             return !wasAloneBefore;
@@ -93,6 +130,10 @@ public final class PoisonSearch implements TransactionalState {
         suspects = taken;
         limit = taken / 2;
         return true;
+    }
+
+    private static Exception asException(Throwable cause) {
+        return cause instanceof Exception exception ? exception : new StreamsException(cause);
     }
 
     /**
@@ -125,6 +166,7 @@ public final class PoisonSearch implements TransactionalState {
     /** Resets the record count after a rollback. */
     @Override
     public void rewound() {
+        isInStep = false;
         taken = 0;
     }
 }

@@ -3,6 +3,7 @@ package io.streamwright.task.fault;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.streamwright.errors.DeserializationExceptionHandler;
+import io.streamwright.errors.ErrorCategory;
 import io.streamwright.errors.ProcessingExceptionHandler;
 import io.streamwright.errors.ProcessorStateException;
 import io.streamwright.errors.ProductionExceptionHandler;
@@ -142,7 +143,7 @@ public final class RecordFaults implements TransactionalState {
             throw call;
         }
         Optional<RuntimeException> categorized = Causes.of(error, RuntimeException.class)
-                .filter(cause -> hasOwnCategory(at, cause))
+                .filter(cause -> ownCategory(at, cause).isPresent())
                 .findFirst();
         if (categorized.isPresent()) {
             throw LogCallFailedException.fromUserCode(categorized.get());
@@ -176,13 +177,19 @@ public final class RecordFaults implements TransactionalState {
         }
     }
 
-    private boolean hasOwnCategory(FaultContext at, RuntimeException error) {
+    /**
+     * Returns the category that the application has given to an error, if any.
+     *
+     * @throws RecordFault if its classifier throws
+     */
+    public Optional<ErrorCategory> ownCategory(FaultContext at, Throwable error) {
         try {
-            return handlers.classifier().ownCategory(error).isPresent();
+            return handlers.classifier().ownCategory(error);
         } catch (Throwable failure) {
             String classifier = "transaction.error.classifier "
                     + handlers.classifier().getClass().getName();
-            throw handlerThrew(FaultKind.PROCESSING, classifier, at, error, failure);
+            Exception cause = error instanceof Exception exception ? exception : new StreamsException(error);
+            throw handlerThrew(FaultKind.PROCESSING, classifier, at, cause, failure);
         }
     }
 

@@ -34,7 +34,7 @@ public final class Cursor implements CurrentRecord {
     private Frame frame = new Frame();
 
     /** Moves to a record that is about to be deserialized. */
-    public void enterRecord(TopicPartition partition, LogRecord raw) {
+    public void enterRecord(@Nullable TopicPartition partition, LogRecord raw) {
         if (++frame.records > RECORDS_PER_FRAME) {
             GraphNode node = frame.node;
             frame = new Frame();
@@ -49,7 +49,7 @@ public final class Cursor implements CurrentRecord {
     }
 
     /** Moves to a record that is about to be processed, with its extracted timestamp. */
-    public void enterRecord(TopicPartition partition, LogRecord raw, long timestamp) {
+    public void enterRecord(@Nullable TopicPartition partition, LogRecord raw, long timestamp) {
         enterRecord(partition, raw);
         frame.inputTimestamp = timestamp;
         frame.timestamp = timestamp;

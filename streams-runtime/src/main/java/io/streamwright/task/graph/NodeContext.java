@@ -12,8 +12,12 @@ import io.streamwright.processor.api.FixedKeyRecord;
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.Record;
 import io.streamwright.processor.api.RecordMetadata;
+import io.streamwright.processor.api.Timer;
+import io.streamwright.processor.api.Timers;
+import io.streamwright.state.TimerStore;
 import io.streamwright.store.EmissionKeeper;
 import io.streamwright.task.fault.RecordFaults;
+import io.streamwright.task.timer.StoredTimers;
 import io.streamwright.topology.CacheAccounting;
 import io.streamwright.topology.DropReason;
 import io.streamwright.topology.OperatorClock;
@@ -51,6 +55,8 @@ final class NodeContext
     private final Map<String, GraphNode> earlierNodes;
     private final int position;
 
+    private final WorkHost host;
+
     private long forwarded;
     private boolean hasCache;
     private Consumer<int[]> cachePrefetch = hashes -> {};
@@ -68,6 +74,7 @@ final class NodeContext
         this.faults = faults;
         this.stores = stores;
         this.earlierNodes = earlierNodes;
+        this.host = new WorkHost(task, node, faults);
         this.position = earlierNodes.size();
     }
 
@@ -105,6 +112,22 @@ final class NodeContext
 
     void cancelSchedules() {
         task.punctuations().cancelAll(node);
+        host.close();
+    }
+
+    @Override
+    public WorkHost host() {
+        return host;
+    }
+
+    @Override
+    public <K extends @Nullable Object, P extends @Nullable Object> Timers<K, P> timers(
+            TimerStore<K, P> store, Consumer<Timer<K, P>> onTimer) {
+        checkThread();
+        requireTask("timer");
+        var timers = new StoredTimers<>(this, store, host, Objects.requireNonNull(onTimer, "onTimer cannot be null"));
+        host.run(timers);
+        return timers;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.streamwright.task.graph;
 
+import io.streamwright.metrics.MetricGroup;
 import io.streamwright.processor.api.EmitOnCommit;
 import io.streamwright.processor.api.FixedKeyProcessor;
 import io.streamwright.processor.api.InternalFixedKeyRecordFactory;
@@ -45,6 +46,14 @@ final class ProcessorStep extends GraphNode {
     /** Returns the number of calls of {@code forward}. Other threads may see a slightly older number. */
     long forwarded() {
         return context.forwarded();
+    }
+
+    @Override
+    void publishMetrics(MetricGroup node) {
+        super.publishMetrics(node);
+        if (definition.work().delaysRecords()) {
+            node.value("pending-calls", "The number of records that wait for a call", context.host()::pendingCalls);
+        }
     }
 
     @Override

@@ -35,6 +35,7 @@ public final class TaskContext implements TransactionalState {
     private final TaskEnvironment environment;
     private final RollbackRegistry rollback = new RollbackRegistry();
     private final Cursor cursor = new Cursor();
+    private final BackgroundWork work = new BackgroundWork();
     private final TaskStores stores;
     private final OperatorClocks clocks;
     private final Drops drops;
@@ -89,6 +90,10 @@ public final class TaskContext implements TransactionalState {
 
     public Cursor cursor() {
         return cursor;
+    }
+
+    public BackgroundWork work() {
+        return work;
     }
 
     public TaskTime time() {

@@ -58,7 +58,12 @@ public record CommittedTime(long partitionTime, Map<String, Long> closings, Save
      * @param dueTimes those of punctuations
      */
     public static CommittedTime compact(
-            long partitionTime, Map<String, Long> closings, SavedTimes saved, TimeTable table, SavedTimes dueTimes, int maxLength) {
+            long partitionTime,
+            Map<String, Long> closings,
+            SavedTimes saved,
+            TimeTable table,
+            SavedTimes dueTimes,
+            int maxLength) {
         SavedTimes cells = table.extract(saved);
         int optionalBytes = roomBytes(maxLength) - saved.sizeBytes() - MIN_TABLE_BYTES;
         Map<String, Long> kept = sizeBytes(closings) <= optionalBytes ? closings : Map.of();

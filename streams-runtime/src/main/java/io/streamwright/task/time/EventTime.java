@@ -239,6 +239,11 @@ public final class EventTime implements TableGate.Upstream {
         taskTime.advance(Math.min(timestamp, streamTimeLimitMs));
     }
 
+    /** Advances the task's stream time to just before the next record, so that the timers up to there fire first. */
+    public void approach(long timestamp) {
+        taskTime.advance(Math.min(timestamp - 1, streamTimeLimitMs));
+    }
+
     /** Returns whether the last commit made a punctuation due that has not run yet, and clears that flag. */
     public boolean takeOwedPunctuation() {
         boolean owed = punctuationOwed;
@@ -308,7 +313,11 @@ public final class EventTime implements TableGate.Upstream {
 
     /** Returns whether, as of {@link #progressVersion}, nothing is due and time cannot advance without new records. */
     public boolean isSettled() {
-        return !clocks.isPaused() && !punctuationOwed && next == Advance.NONE && inputs.areSettled(needs().awaited);
+        return !clocks.isPaused()
+                && !clocks.isBusy()
+                && !punctuationOwed
+                && next == Advance.NONE
+                && inputs.areSettled(needs().awaited);
     }
 
     /** Returns the version of the last progress that this task has seen; {@link Long#MAX_VALUE} if its time needs none. */

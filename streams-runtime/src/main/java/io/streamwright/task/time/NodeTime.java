@@ -4,6 +4,7 @@ import static io.streamwright.task.time.Watermark.UNKNOWN;
 
 import io.streamwright.task.input.SavedTimes;
 import io.streamwright.topology.OperatorClock;
+import io.streamwright.topology.OperatorWork;
 import io.streamwright.topology.ProcessorNode;
 import io.streamwright.topology.TopologyNode;
 import java.util.List;
@@ -33,6 +34,7 @@ public final class NodeTime {
     private List<NodeTime> storeWriters = List.of();
 
     private @Nullable SharedClock clock;
+    private @Nullable OperatorWork work;
     private boolean hasWatermark;
     private boolean waits;
     private boolean storeWaits;
@@ -43,6 +45,9 @@ public final class NodeTime {
 
     private long newestMs = UNKNOWN;
     private long newestForwardedMs = UNKNOWN;
+    /** The time of the watermark before the node at its last turn. */
+    private long passedMs = UNKNOWN;
+
     private long shiftMs;
     private long storeLimitMs = UNKNOWN;
 
@@ -115,10 +120,34 @@ public final class NodeTime {
         return task.streamTimeMs(this, taskTimeMs);
     }
 
+    /** Returns the time up to which the node has received its records; unlimited unless it waits. */
+    public long receivedUpToMs() {
+        task.link();
+        return waits ? passedMs : Long.MAX_VALUE;
+    }
+
+    void waitFor(@Nullable OperatorWork newWork) {
+        work = newWork;
+    }
+
+    boolean isBusy() {
+        return work != null && work.isBusy();
+    }
+
+    /** Returns whether a pass would bring the node to the time of its next timer. */
+    boolean wouldFireTimer() {
+        return waits
+                && work != null
+                && input != null
+                && passedMs < work.dueEventTimeMs()
+                && work.dueEventTimeMs() <= input.timeMs();
+    }
+
     /** Takes the node's turn in a pass, if one is running: advances its time, and lets it emit what is due. */
     public void advance() {
         if (task.startTurn(this)) {
             readParents();
+            passedMs = Math.max(passedMs, input == null ? UNKNOWN : input.timeMs());
             // Only at its last node have the parents of all the clock's nodes had their turn.
             if (clock != null && clock.lastUser().equals(this)) {
                 clock.advance();
@@ -147,11 +176,12 @@ public final class NodeTime {
         if (input == null || parents.isEmpty()) {
             return input;
         }
+        Watermark held = work == null ? input : input.heldAt(work.earliestPendingMs(), work.isBusy());
         if (builtIn) {
-            return clock == null ? input.withParent(UNKNOWN) : clock.behind(input);
+            return clock == null ? held.withParent(UNKNOWN) : clock.behind(held);
         }
         boolean hasShift = newestForwardedMs != UNKNOWN || shiftMs != 0;
-        return input.behindProcessor(
+        return held.behindProcessor(
                 hasShift ? shiftMs : task.shared(TimeFlow.shiftKey(name), 0), hasStores, punctuates);
     }
 
@@ -201,13 +231,15 @@ public final class NodeTime {
     void link(boolean isWatermarkedSource, boolean waitsForHeldResults) {
         hasWatermark = isWatermarkedSource || parents.stream().anyMatch(NodeTime::hasWatermark);
         waits = hasWatermark
-                || parents.stream().anyMatch(parent -> parent.waits || (waitsForHeldResults && parent.holdsResults()));
+                || parents.stream()
+                        .anyMatch(parent ->
+                                parent.waits || parent.work != null || (waitsForHeldResults && parent.holdsResults()));
     }
 
-    /** Decides whether the node's stores wait, and returns whether they or its clock do. Call it after all links. */
+    /** Decides whether the node's stores wait, and returns whether they, its clock or its timers do. Call it after all links. */
     boolean linkStores() {
         storeWaits = storeUsers.stream().anyMatch(user -> user.waits);
-        return storeWaits || (clock != null && clockWaits());
+        return storeWaits || (clock != null && clockWaits()) || (work != null && waits);
     }
 
     boolean hasWatermark() {
@@ -221,6 +253,9 @@ public final class NodeTime {
     // ---- committed state
 
     void save(SavedTimes saved) {
+        if (waits && work != null && work.dueEventTimeMs() <= passedMs) {
+            saved.put("passed/" + name, passedMs); // its due timers must fire after a restart too
+        }
         if (shiftMs != 0) {
             saved.put(TimeFlow.shiftKey(name), shiftMs);
         }
@@ -233,5 +268,6 @@ public final class NodeTime {
         newestForwardedMs = UNKNOWN;
         shiftMs = builtIn ? 0 : saved.get(TimeFlow.shiftKey(name), 0);
         storeLimitMs = UNKNOWN;
+        passedMs = saved.get("passed/" + name);
     }
 }

@@ -2,6 +2,7 @@ package io.streamwright.task.time;
 
 import io.streamwright.task.input.SavedTimes;
 import io.streamwright.topology.OperatorClock;
+import io.streamwright.topology.OperatorWork;
 import io.streamwright.topology.SubTopology;
 import io.streamwright.topology.TopologyNode;
 import java.util.Comparator;
@@ -30,12 +31,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OperatorClocks {
     private static final String PAUSED = "paused";
+    private static final String BUSY = "busy";
     private static final String TIMES_OMITTED = "clocks-omitted";
 
     private final Map<String, NodeTime> nodes = new LinkedHashMap<>();
     private final Map<String, SharedClock> clocks = new HashMap<>();
     private final Set<String> waitingNodes = new HashSet<>();
 
+    private List<NodeTime> working = List.of();
     private BooleanSupplier budget = () -> true;
     private Set<String> watermarkedSources = Set.of();
     private boolean waitsForHeldResults;
@@ -77,6 +80,24 @@ public final class OperatorClocks {
     /** Sets the check before each result that time has made due. If it returns false, the pass pauses. */
     public void limitEmissions(BooleanSupplier takesResult) {
         budget = takesResult;
+    }
+
+    /** Makes the nodes behind a processor wait for its calls or timers; null once it is closed. */
+    public void waitFor(NodeTime node, @Nullable OperatorWork work) {
+        node.waitFor(work);
+        working = nodes.values().stream()
+                .filter(other -> other.equals(node) ? work != null : working.contains(other))
+                .toList();
+        linked = false;
+    }
+
+    /** Returns whether a call is pending or a timer is due. */
+    boolean isBusy() {
+        return !working.isEmpty() && working.stream().anyMatch(NodeTime::isBusy);
+    }
+
+    static boolean isBusy(SavedTimes saved) {
+        return saved.get(BUSY) != SavedTimes.NONE;
     }
 
     public NodeTime node(String name) {
@@ -142,7 +163,8 @@ public final class OperatorClocks {
     }
 
     boolean canAdvance() {
-        return clocks.values().stream().anyMatch(clock -> clock.nextMs() > clock.timeMs());
+        return clocks.values().stream().anyMatch(clock -> clock.nextMs() > clock.timeMs())
+                || working.stream().anyMatch(NodeTime::wouldFireTimer);
     }
 
     /** Returns whether the next pass may make a held result due. */
@@ -233,6 +255,9 @@ public final class OperatorClocks {
     void save(SavedTimes saved, boolean withTimes, boolean withShifts) {
         if (isPaused()) {
             saved.put(PAUSED, 1);
+        }
+        if (isBusy()) {
+            saved.put(BUSY, 1);
         }
         if (!withTimes) {
             markTimesOmitted(saved);

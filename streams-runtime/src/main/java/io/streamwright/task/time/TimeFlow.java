@@ -29,7 +29,7 @@ import java.util.stream.Collectors;
  * @param storeUsers by node, the nodes that share a timed store with it, itself included
  * @param storeWriters by node, the first user of each of its timed stores, unless that is the node itself
  * @param sinks by repartition topic, the nodes that write it
- * @param usesTime whether there is a timed store, a stream that waits for a repartitioned table, or a user's processor
+ * @param usesTime whether there is a timed store, a stream that waits for a repartitioned table, a call, a delay or a user's processor
  * @param buffersInMemory whether a timed store is in memory, and so fills the heap while time waits
  * @param table the names of the times that a task saves for each of its nodes and outputs
  */
@@ -79,7 +79,10 @@ record TimeFlow(
         List<TimeTable.Column> columns = new ArrayList<>(WriterProgress.columns(sinks.keySet()));
         columns.add(TimeTable.Column.of(users.keySet(), TimeFlow::newestKey, TimeTable.Rounding.DOWN));
         columns.add(TimeTable.Column.of(processors, TimeFlow::shiftKey, TimeTable.Rounding.DOWN));
-        boolean usesTime = !users.isEmpty() || subTopology.tableJoins().waitsForUpstream() || !processors.isEmpty();
+        boolean usesTime = subTopology.delaysRecords()
+                || !users.isEmpty()
+                || subTopology.tableJoins().waitsForUpstream()
+                || !processors.isEmpty();
         return new TimeFlow(sources, users, writers, sinks, processors, usesTime, inMemory, new TimeTable(columns));
     }
 

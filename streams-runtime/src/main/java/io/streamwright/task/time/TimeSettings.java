@@ -35,12 +35,12 @@ public record TimeSettings(
     }
 
     /**
-     * Returns these settings adapted to {@code TopologyTestDriver}. With one partition, watermarks are disabled unless
+     * Returns these settings adapted to {@code TopologyTestDriver}. With one partition and no asynchronous operator or delay, watermarks are disabled unless
      * idle sources follow the wall clock, so that output has the same order as in the test driver of Kafka Streams.
      */
-    public TimeSettings forDriver(boolean hasSeveralPartitions, long newIdleMs) {
+    public TimeSettings forDriver(boolean reordersRecords, long newIdleMs) {
         return new TimeSettings(
-                watermarks && (hasSeveralPartitions || advancesWhenIdle()),
+                watermarks && (reordersRecords || advancesWhenIdle()),
                 newIdleMs,
                 idleAdvanceMs,
                 maxAheadMs,

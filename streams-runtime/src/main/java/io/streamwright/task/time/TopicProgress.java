@@ -82,8 +82,9 @@ record TopicProgress(
                 .map(TopicProgress::complete)
                 .min(Comparator.comparingLong(Reading::number))
                 .orElse(now);
-        boolean hasAll = now.hasConsumed(topic.inputs(), now);
-        boolean hasPending = now.hasConsumed(topic.inputs(), pending);
+        boolean isBusy = writers.stream().anyMatch(writer -> OperatorClocks.isBusy(now.saved(writer.spec.inputs())));
+        boolean hasAll = !isBusy && now.hasConsumed(topic.inputs(), now);
+        boolean hasPending = !isBusy && now.hasConsumed(topic.inputs(), pending);
         boolean startsOver = hasAll || hasPending || !pending.covers(topic.inputs());
         Reading newComplete = hasAll ? sourcesComplete : hasPending ? nextComplete : complete;
 
@@ -194,7 +195,7 @@ record TopicProgress(
                     && !OperatorClocks.isPaused(saved)
                     && now.covers(inputs)
                     && now.hasConsumed(inputs, earlier);
-            boolean idle = isSilent;
+            boolean idle = isSilent && !OperatorClocks.isBusy(saved);
             long idleAt = 0;
             for (TopicPartition input : inputs) {
                 TopicProgress topic = upstream.get(input.topic());

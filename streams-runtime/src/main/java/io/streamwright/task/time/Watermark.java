@@ -55,6 +55,12 @@ record Watermark(long timeMs, long floorMs, long parentMs, long leadMs, long sha
         return Math.max(UNKNOWN, Math.min(timeMs, Longs.max(floorMs, parentMs, newestMs - leadMs, sharedMs)));
     }
 
+    /** Returns the watermark behind a node that holds records from a time on. While it is busy, it is not idle. */
+    Watermark heldAt(long earliestMs, boolean isBusy) {
+        return new Watermark(
+                Math.min(timeMs, earliestMs), floorMs, parentMs, leadMs, sharedLeadMs, delayMs, idle && !isBusy);
+    }
+
     Watermark withParent(long newParentMs) {
         return new Watermark(timeMs, floorMs, newParentMs, leadMs, sharedLeadMs, delayMs, idle);
     }

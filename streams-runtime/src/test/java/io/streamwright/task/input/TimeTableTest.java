@@ -109,7 +109,8 @@ class TimeTableTest {
         var saved = new SavedTimes();
         saved.put("other", 7);
         values.forEach(saved::put);
-        return CommittedTime.compact(NOW_MS, closings, saved, table, dueTimes, CommittedTime.SAFE_LENGTH).encode();
+        return CommittedTime.compact(NOW_MS, closings, saved, table, dueTimes, CommittedTime.SAFE_LENGTH)
+                .encode();
     }
 
     private static SavedTimes read(TimeTable table, String metadata) {

@@ -1,0 +1,112 @@
+package io.streamwright.dsl.operator;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.io.ByteArrayDataOutput;
+import com.google.common.io.ByteStreams;
+import com.google.common.math.LongMath;
+import io.streamwright.dsl.settings.SerdePair;
+import io.streamwright.kstream.Delayed;
+import io.streamwright.processor.PunctuationType;
+import io.streamwright.processor.api.ContextualProcessor;
+import io.streamwright.processor.api.Processor;
+import io.streamwright.processor.api.ProcessorContext;
+import io.streamwright.processor.api.ProcessorSupplier;
+import io.streamwright.processor.api.Record;
+import io.streamwright.processor.api.Timer;
+import io.streamwright.processor.api.Timers;
+import io.streamwright.state.StoreBuilder;
+import io.streamwright.state.TimerStore;
+import io.streamwright.topology.DelaysRecords;
+import java.nio.ByteBuffer;
+import java.util.HexFormat;
+import java.util.Set;
+import org.apache.kafka.common.header.Headers;
+import org.apache.kafka.common.header.internals.RecordHeaders;
+import org.apache.kafka.common.serialization.Serde;
+import org.apache.kafka.common.serialization.Serdes;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Supplies the processors of {@code KStream.delay}, which keep each record as a timer of its key. The payload has the
+ * timestamp (8), then the value and the headers as {@link RowBytes}.
+ */
+public record DelayOperator<K extends @Nullable Object, V extends @Nullable Object>(
+        String store, SerdePair<K, V> serdes, Delayed<K, V> delay)
+        implements ProcessorSupplier<K, V, K, V>, DelaysRecords {
+
+    private TimerStore<K, byte[]> timerStore() {
+        return new TimerStore<>(store, serdes.key(), Serdes.ByteArray());
+    }
+
+    @Override
+    public Set<StoreBuilder<?>> stores() {
+        return Set.of(timerStore().builder());
+    }
+
+    @Override
+    public Processor<K, V, K, V> get() {
+        return new Delay();
+    }
+
+    private final class Delay extends ContextualProcessor<K, V, K, V> {
+        private @Nullable Timers<K, byte[]> timers;
+        private @Nullable Serde<V> values;
+        private String topic = "";
+
+        /** Names the timers. Those that are due together fire in the order of their names, so it starts at the clock. */
+        private long sequence;
+
+        @Override
+        @SuppressWarnings("unchecked") // the default serde has no static type
+        public void init(ProcessorContext<K, V> context) {
+            super.init(context);
+            timers = context.timers(timerStore(), this::release);
+            values = serdes.value() != null ? serdes.value() : (Serde<V>) context.valueSerde();
+            topic = context.applicationId() + "-" + store + "-changelog";
+            sequence = context.currentSystemTimeMs() << 20;
+        }
+
+        @Override
+        public void process(Record<K, V> record) {
+            Headers headers = new RecordHeaders(record.headerArray());
+            ByteArrayDataOutput payload = ByteStreams.newDataOutput();
+            payload.writeLong(record.timestamp());
+            RowBytes.write(
+                    payload,
+                    record.value() == null
+                            ? null
+                            : requireNonNull(values).serializer().serialize(topic, headers, record.value()));
+            RowBytes.write(payload, headers.toArray());
+
+            Timers<K, byte[]> all = requireNonNull(timers);
+            String name;
+            do {
+                name = HexFormat.of().toHexDigits(sequence++);
+            } while (all.get(record.key(), name).isPresent());
+            long delayMs = delay.duration().toMillis();
+            if (delay.type() == PunctuationType.STREAM_TIME) {
+                all.setInEventTime(
+                        record.key(), name, LongMath.saturatedAdd(record.timestamp(), delayMs), payload.toByteArray());
+            } else {
+                all.setInWallClockTime(
+                        record.key(), name, context().currentSystemTimeMs() + delayMs, payload.toByteArray());
+            }
+        }
+
+        @SuppressWarnings("NullAway") // the value is null only if the record's was
+        private void release(Timer<K, byte[]> timer) {
+            ByteBuffer payload = ByteBuffer.wrap(timer.payload());
+            long timestamp = Math.max(
+                    payload.getLong(),
+                    timer.type() == PunctuationType.STREAM_TIME
+                            ? timer.dueMs()
+                            : context().currentStreamTimeMs());
+            byte[] bytes = RowBytes.readBytes(payload);
+            Headers headers = new RecordHeaders(RowBytes.readHeaders(payload));
+            V value =
+                    bytes == null ? null : requireNonNull(values).deserializer().deserialize(topic, headers, bytes);
+            context().forward(new Record<>(timer.key(), value, timestamp, headers));
+        }
+    }
+}

@@ -1,0 +1,305 @@
+package io.streamwright.dsl.operator.async;
+
+import com.google.common.base.Ascii;
+import com.google.common.base.Throwables;
+import com.google.common.primitives.Longs;
+import io.streamwright.dsl.operator.async.PendingRecords.Entry;
+import io.streamwright.errors.ErrorCategory;
+import io.streamwright.errors.StreamsException;
+import io.streamwright.kstream.Async;
+import io.streamwright.kstream.AsyncCall;
+import io.streamwright.processor.api.ProcessorContext;
+import io.streamwright.processor.api.Record;
+import io.streamwright.topology.OperatorNotes;
+import io.streamwright.topology.OperatorWork;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.header.internals.RecordHeaders;
+import org.apache.kafka.common.utils.Bytes;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes the first pending record of each key through its attempts: ready, in a call, in backoff and ready again, finished.
+ * Its result is forwarded in the transaction that removes it, and only then does the next record of its key become ready.
+ *
+ * <p>Confined to the task's thread.
+ */
+final class CallScheduler<K extends @Nullable Object, V extends @Nullable Object> implements OperatorWork {
+    private static final Logger LOG = LoggerFactory.getLogger(CallScheduler.class);
+    private static final long NOTICEABLE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long WARNING_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    /** Input pauses when this fraction of the pending records allowed is in backoff, to spare a service that is down. */
+    private static final int MAX_PENDING_PER_RETRY = 10;
+
+    private final CallOperator<K, V> operator;
+    private final Async<K, V> options;
+    private final ProcessorContext<K, Object> context;
+    private final Host host;
+    private final RecordCodec<K, V> codec;
+    private final PendingRecords pending;
+    private final CallLimits limits;
+    private final CallLimits.Account account;
+    private final RunningCalls running;
+
+    private final Deque<Entry> ready = new ArrayDeque<>();
+    private final Queue<Entry> inBackoff =
+            new PriorityQueue<>((one, other) -> Long.signum(one.readyNanos - other.readyNanos));
+    private final Deque<Entry> finished = new ArrayDeque<>();
+
+    private long nextWarningNanos;
+
+    CallScheduler(CallOperator<K, V> operator, ProcessorContext<K, Object> context) {
+        this.operator = operator;
+        this.options = operator.options();
+        this.context = context;
+        this.host = OperatorNotes.of(context).host();
+        this.codec = new RecordCodec<>(
+                context,
+                operator.store(),
+                operator.serdes().key(),
+                operator.serdes().value());
+        this.pending = new PendingRecords(context.getStateStore(operator.store()));
+        long nowNanos = host.nanoTime();
+        pending.load(nowNanos).forEach(first -> becomeReady(first, nowNanos));
+        this.limits =
+                host.shared(CallLimits.class, () -> new CallLimits(options.concurrency(), options.rate(), nowNanos));
+        this.account = limits.open(host::wake);
+        this.running = new RunningCalls(limits, host::wake, options.timeout());
+        this.nextWarningNanos = nowNanos;
+    }
+
+    void add(Record<K, V> record) {
+        long nowNanos = host.nanoTime();
+        becomeReady(pending.add(codec.write(record, host.input(), pending.nextSequence()), nowNanos), nowNanos);
+        startCalls(nowNanos);
+    }
+
+    private void becomeReady(@Nullable Entry entry, long nowNanos) {
+        if (entry != null) {
+            entry.readyNanos = nowNanos;
+            ready.add(entry);
+        }
+    }
+
+    @Override
+    public boolean takesInput() {
+        int maxPending = limits.share(options.maxPending());
+        return pending.size() < maxPending
+                && ready.size() / operator.batchSize() < limits.share(options.concurrency())
+                && inBackoff.size() <= maxPending / MAX_PENDING_PER_RETRY;
+    }
+
+    @Override
+    public long untilDueMs() {
+        if (pending.size() == 0) {
+            return NEVER;
+        }
+        long nowNanos = host.nanoTime();
+        long nanos = Longs.min(
+                finished.isEmpty() ? running.untilEndNanos(nowNanos) : 0,
+                inBackoff.isEmpty() ? NEVER : inBackoff.element().readyNanos - nowNanos,
+                Math.max(untilBatchNanos(nowNanos), account.untilStartNanos(nowNanos)));
+        return nanos == NEVER ? NEVER : nanos <= 0 ? 0 : TimeUnit.NANOSECONDS.toMillis(nanos - 1) + 1;
+    }
+
+    /** Returns when the next batch is full, can grow no more, or has waited long enough. */
+    private long untilBatchNanos(long nowNanos) {
+        Entry first = ready.peek();
+        if (first == null) {
+            return NEVER;
+        }
+        boolean isComplete = ready.size() >= Math.min(first.maxBatch, operator.batchSize()) || !takesInput();
+        return isComplete ? 0 : first.readyNanos + operator.batchWait().toNanos() - nowNanos;
+    }
+
+    @Override
+    public @Nullable Step poll() {
+        long nowNanos = host.nanoTime();
+        for (var call = running.poll(nowNanos); call != null; call = running.poll(nowNanos)) {
+            ended(call, nowNanos);
+        }
+        while (!inBackoff.isEmpty() && inBackoff.element().readyNanos - nowNanos <= 0) {
+            ready.add(inBackoff.remove());
+        }
+        startCalls(nowNanos);
+        Entry next = finished.poll();
+        return next == null ? null : finish(next, nowNanos);
+    }
+
+    private void startCalls(long nowNanos) {
+        while (untilBatchNanos(nowNanos) <= 0) {
+            if (!account.tryStart(Math.max(1, ready.size() / operator.batchSize()), nowNanos)) {
+                return;
+            }
+            List<Entry> batch = new ArrayList<>();
+            int size = operator.batchSize();
+            while (!ready.isEmpty() && batch.size() < Math.min(size, ready.element().maxBatch)) {
+                size = Math.min(size, ready.element().maxBatch);
+                ready.element().attempts++;
+                batch.add(ready.remove());
+            }
+            start(batch, nowNanos);
+        }
+        account.giveUp();
+    }
+
+    private void start(List<Entry> batch, long nowNanos) {
+        List<PendingRow> rows;
+        try {
+            rows = batch.stream().map(pending::read).toList();
+        } catch (RuntimeException e) { // a failure of the store fails the task, not the call
+            limits.release();
+            throw e;
+        }
+        running.start(batch, nowNanos, outcome -> {
+            List<AsyncCall<K, V>> calls = IntStream.range(0, rows.size())
+                    .mapToObj(index -> codec.call(rows.get(index), batch.get(index).attempts))
+                    .toList();
+            return operator.caller().start(calls, host.blockingCalls(), outcome);
+        });
+    }
+
+    private void ended(RunningCalls.Ended call, long nowNanos) {
+        List<Entry> records = call.call().records;
+        Throwable failure = call.failure();
+        boolean repeats = failure != null && isRetriable(failure);
+        for (int index = 0; index < records.size(); index++) {
+            Entry entry = records.get(index);
+            entry.failure = failure;
+            if (failure == null) {
+                entry.result = call.results().get(index);
+                finished.add(entry);
+            } else if (repeats && entry.attempts < options.maxAttempts()) {
+                retry(entry, failure, nowNanos);
+            } else if (!repeats && records.size() > 1) {
+                entry.maxBatch = records.size() / 2; // until the record that causes it is alone
+                becomeReady(entry, nowNanos);
+            } else {
+                finished.add(entry);
+            }
+        }
+    }
+
+    /** A call is no part of the transaction, so repeating it is all that an abort could achieve. */
+    private boolean isRetriable(Throwable failure) {
+        return ownCategory(failure)
+                .map(category -> category.compareTo(ErrorCategory.ABORTABLE) <= 0)
+                .orElseGet(() -> Transient.isIn(failure));
+    }
+
+    private Optional<ErrorCategory> ownCategory(Throwable failure) {
+        return Throwables.getCausalChain(failure).stream()
+                .flatMap(cause -> host.ownCategory(cause).stream())
+                .findFirst();
+    }
+
+    private void retry(Entry entry, Throwable failure, long nowNanos) {
+        long backoffNanos = options.backoff(entry.attempts).toNanos();
+        // Up to a fifth less, so that the calls that failed together are not repeated together.
+        entry.readyNanos = nowNanos + backoffNanos - backoffNanos / 80 * (entry.sequence % 17);
+        inBackoff.add(entry);
+        if (nowNanos - nextWarningNanos >= 0) {
+            nextWarningNanos = nowNanos + WARNING_INTERVAL_NANOS;
+            LOG.warn(
+                    "task {} repeats a call of operator {} after attempt {}; pending={} (logged once a minute): {}",
+                    context.taskId(),
+                    operator.name(),
+                    entry.attempts,
+                    pending.size(),
+                    failure.toString());
+        }
+    }
+
+    private Step finish(Entry entry, long nowNanos) {
+        PendingRow row = pending.read(entry);
+        becomeReady(pending.remove(entry), nowNanos);
+        Throwable failure = entry.failure;
+        Runnable action = () -> forward(row, entry.result);
+        if (failure == null) {
+            return new Step(entry.sequence, row.timestamp(), row.input(), null, action, null);
+        }
+        Throwables.throwIfInstanceOf(failure, Error.class);
+        Exception error = failure instanceof Exception exception ? exception : new StreamsException(failure);
+        Optional<ErrorCategory> category = ownCategory(failure).filter(any -> !isRetriable(failure));
+        if (category.isPresent()) {
+            Runnable escalation = () -> {
+                throw category.get()
+                        .exception("a call of operator " + operator.name() + " has failed: " + error, error);
+            };
+            return new Step(entry.sequence, row.timestamp(), row.input(), null, escalation, null);
+        }
+        return new Step(entry.sequence, row.timestamp(), row.input(), readable(row, error), action, error);
+    }
+
+    @SuppressWarnings("NullAway") // the graph is untyped, and a result may be null
+    private void forward(PendingRow row, @Nullable Object result) {
+        context.forward(new Record<>(codec.key(row), result, row.timestamp(), new RecordHeaders(row.headers())));
+    }
+
+    /** Returns the record for the exception handler; null if it cannot be deserialized, which is added to the error. */
+    private @Nullable Record<K, V> readable(PendingRow row, Exception error) {
+        try {
+            return new Record<>(codec.key(row), codec.value(row), row.timestamp(), new RecordHeaders(row.headers()));
+        } catch (RuntimeException e) {
+            if (!e.equals(error)) {
+                error.addSuppressed(e);
+            }
+            return null;
+        }
+    }
+
+    @Override
+    public boolean isBusy() {
+        return pending.size() > 0;
+    }
+
+    @Override
+    public long earliestPendingMs() {
+        return pending.earliestTimestamp();
+    }
+
+    @Override
+    public void beforeCommit() {
+        pending.storeAll();
+    }
+
+    @Override
+    public int pendingCalls() {
+        return pending.size();
+    }
+
+    @Override
+    public Optional<String> describeWait() {
+        long nowNanos = host.nanoTime();
+        return pending.oldest()
+                .filter(oldest -> nowNanos - oldest.sinceNanos >= NOTICEABLE_NANOS || !takesInput())
+                .map(oldest -> "has " + pending.size() + " pending " + (pending.size() == 1 ? "call" : "calls")
+                        + (takesInput() ? "" : " and takes no more input") + "; key " + keyOf(oldest) + " has waited "
+                        + TimeUnit.NANOSECONDS.toMillis(nowNanos - oldest.sinceNanos) + " ms"
+                        + (oldest.failure == null ? "" : ", and its last attempt ended with " + oldest.failure));
+    }
+
+    private String keyOf(Entry entry) {
+        PendingRow row = pending.read(entry);
+        try {
+            return Ascii.truncate(String.valueOf(codec.key(row)), 200, "...");
+        } catch (RuntimeException e) {
+            return Bytes.wrap(row.key()) + " (" + e + ")";
+        }
+    }
+
+    void close() {
+        account.close();
+        running.close();
+    }
+}

@@ -1,0 +1,178 @@
+package io.streamwright.dsl.operator.async;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.collect.TreeMultiset;
+import io.streamwright.state.KeyValueIterator;
+import io.streamwright.state.KeyValueStore;
+import io.streamwright.topology.OperatorWork;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.common.utils.Bytes;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The records of one task that wait for a result, chained by key in the order of their arrival.
+ *
+ * <p>A record becomes a row of the store only if it is still pending at a commit, and is then kept on the heap without its
+ * content. Rows are numbered, and a number is used again once its row is deleted, so neither the store nor its compacted
+ * changelog collects tombstones.
+ *
+ * <p>Confined to the task's thread.
+ */
+final class PendingRecords {
+    /** Beyond this, records are stored before the commit, where they count towards the size of the transaction. */
+    private static final long MAX_UNSTORED_BYTES = 1 << 20;
+
+    private final KeyValueStore<Integer, byte[]> store;
+    private final Set<Entry> all = new LinkedHashSet<>();
+    private final Set<Entry> unstored = new LinkedHashSet<>();
+    private final Map<Bytes, Entry> lastOfKey = new HashMap<>();
+    private final TreeMultiset<Long> timestamps = TreeMultiset.create();
+    private final BitSet usedNumbers = new BitSet();
+
+    private long nextSequence;
+    private long unstoredBytes;
+
+    PendingRecords(KeyValueStore<Integer, byte[]> store) {
+        this.store = store;
+    }
+
+    /** Reads the stored records, and returns the first of each key. */
+    List<Entry> load(long nowNanos) {
+        List<Entry> stored = new ArrayList<>();
+        try (KeyValueIterator<Integer, byte[]> rows = store.all()) {
+            rows.forEachRemaining(row -> {
+                var entry = new Entry(PendingRow.decode(row.value), nowNanos);
+                entry.number = row.key;
+                usedNumbers.set(row.key);
+                stored.add(entry);
+            });
+        }
+        stored.sort(Comparator.comparingLong(entry -> entry.sequence));
+        List<Entry> first = new ArrayList<>();
+        for (Entry entry : stored) {
+            if (link(entry)) {
+                first.add(entry);
+            }
+        }
+        return first;
+    }
+
+    long nextSequence() {
+        return nextSequence;
+    }
+
+    /** Adds a record, and returns it if it is the first of its key; otherwise null. */
+    @Nullable
+    Entry add(PendingRow row, long nowNanos) {
+        var entry = new Entry(row, nowNanos);
+        byte[] bytes = row.encode(); // also a copy, in case user code changes an array later
+        entry.bytes = bytes;
+        unstored.add(entry);
+        unstoredBytes += bytes.length;
+        if (unstoredBytes > MAX_UNSTORED_BYTES) {
+            storeAll();
+        }
+        return link(entry) ? entry : null;
+    }
+
+    private boolean link(Entry entry) {
+        nextSequence = entry.sequence + 1;
+        all.add(entry);
+        timestamps.add(entry.timestamp);
+        Entry before = entry.key == null ? null : lastOfKey.put(entry.key, entry);
+        if (before != null) {
+            before.next = entry;
+        }
+        return before == null;
+    }
+
+    PendingRow read(Entry entry) {
+        return PendingRow.decode(requireNonNull(entry.bytes != null ? entry.bytes : store.get(entry.number)));
+    }
+
+    /** Removes the first record of a key, and returns the next one of that key; null if there is none. */
+    @Nullable
+    Entry remove(Entry entry) {
+        all.remove(entry);
+        timestamps.remove(entry.timestamp);
+        if (entry.bytes != null) {
+            unstored.remove(entry);
+            unstoredBytes -= entry.bytes.length;
+        } else {
+            store.put(entry.number, null);
+            usedNumbers.clear(entry.number);
+        }
+        if (entry.next == null && entry.key != null) {
+            lastOfKey.remove(entry.key);
+        }
+        return entry.next;
+    }
+
+    void storeAll() {
+        for (Entry entry : unstored) {
+            entry.number = usedNumbers.nextClearBit(0);
+            usedNumbers.set(entry.number);
+            store.put(entry.number, entry.bytes);
+            entry.bytes = null;
+        }
+        unstored.clear();
+        unstoredBytes = 0;
+    }
+
+    int size() {
+        return all.size();
+    }
+
+    /** Returns the record that has waited longest, which is the first of its key. */
+    Optional<Entry> oldest() {
+        return all.stream().findFirst();
+    }
+
+    long earliestTimestamp() {
+        return timestamps.isEmpty()
+                ? OperatorWork.NEVER
+                : timestamps.elementSet().first();
+    }
+
+    /** A pending record, with the state of its attempts. */
+    static final class Entry {
+        final long sequence;
+        final long sinceNanos;
+
+        int attempts;
+        /** When the record became ready for a call, or will after its backoff. */
+        long readyNanos;
+        /** The largest batch that it may be part of. */
+        int maxBatch = Integer.MAX_VALUE;
+
+        @Nullable
+        Object result;
+
+        @Nullable
+        Throwable failure;
+
+        private final long timestamp;
+        private final @Nullable Bytes key;
+        /** Null once it is stored under its number. */
+        private byte @Nullable [] bytes;
+
+        private int number;
+        private @Nullable Entry next;
+
+        private Entry(PendingRow row, long nowNanos) {
+            this.sequence = row.sequence();
+            this.timestamp = row.timestamp();
+            this.key = row.key() == null ? null : Bytes.wrap(row.key().clone());
+            this.sinceNanos = nowNanos;
+        }
+    }
+}

@@ -1,0 +1,26 @@
+package io.streamwright.kstream;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One attempt to get the result for a record. The key and value are copies that belong to this attempt.
+ *
+ * @param <K> the key
+ * @param <V> the value
+ */
+public interface AsyncCall<K extends @Nullable Object, V extends @Nullable Object> {
+    /** Returns the record's key. */
+    K key();
+
+    /** Returns the record's value. */
+    V value();
+
+    /**
+     * Returns 32 hexadecimal digits with which a service can recognize a repeated call. They are the same in each attempt,
+     * also after an abort, a restart or a hand-over, as long as the operators upstream produce the same record again.
+     */
+    String idempotencyKey();
+
+    /** Returns the number of this attempt, from 1. It starts over when the task returns to its last commit. */
+    int attempt();
+}

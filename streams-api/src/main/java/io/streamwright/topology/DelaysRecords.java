@@ -1,0 +1,4 @@
+package io.streamwright.topology;
+
+/** Marks the supplier of a DSL operator that forwards its records later, so that event time must wait for them. */
+public interface DelaysRecords {}

@@ -1,0 +1,92 @@
+package io.streamwright.topology;
+
+import io.streamwright.errors.ErrorCategory;
+import io.streamwright.processor.api.Record;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Work that a processor does between input records, such as forwarding the results of calls or firing timers. It lasts
+ * until the processor is closed. Used only on the task's worker thread.
+ */
+public interface OperatorWork {
+    /** The answer of {@link #untilDueMs} and {@link #earliestPendingMs} if there is nothing. */
+    long NEVER = Long.MAX_VALUE;
+
+    /** Returns in how many milliseconds {@link #poll} must be called. It must be cheap, and must change no store. */
+    long untilDueMs();
+
+    /** Does what is due within the task's transaction, and returns the next step to run; null if there is none now. */
+    @Nullable
+    Step poll();
+
+    /** Returns whether results are outstanding that need no further input. Event time then waits even for idle sources. */
+    boolean isBusy();
+
+    /** Returns a lower bound for the timestamps of the records that are held. Event time behind the processor stops there. */
+    long earliestPendingMs();
+
+    /** Returns the event time at which work becomes due. */
+    default long dueEventTimeMs() {
+        return NEVER;
+    }
+
+    /** Returns whether the task may process another input record. */
+    default boolean takesInput() {
+        return true;
+    }
+
+    /** Writes to the stores what must survive the commit that is starting. */
+    default void beforeCommit() {}
+
+    /** Returns the number of records that wait for a call. Other threads may call this, and see an older number. */
+    default int pendingCalls() {
+        return 0;
+    }
+
+    /** Describes what the work waits for, as the end of a sentence that starts with the operator's name. */
+    Optional<String> describeWait();
+
+    /**
+     * A unit of work that the task treats like an input record.
+     *
+     * @param id tells the step from others of the processor, also after a rollback
+     * @param input what exception handlers and dead letters see; null if there is none
+     * @param record the record for the processing exception handler; null if there is none
+     * @param failure if not null, goes to the processing exception handler whatever its category, in place of the action
+     */
+    record Step(
+            Object id,
+            long timestamp,
+            @Nullable RawInput input,
+            @Nullable Record<?, ?> record,
+            Runnable action,
+            @Nullable Exception failure) {}
+
+    /** The services that a task gives to the work of one processor. */
+    interface Host {
+        /** Registers the work. Call it in the processor's {@code init}. */
+        void run(OperatorWork work);
+
+        /** Makes the task call {@link OperatorWork#untilDueMs} soon. Thread-safe. */
+        void wake();
+
+        /** Returns monotonic time. */
+        long nanoTime();
+
+        /** Returns the input record that the task is processing; null if the current record has none of its own. */
+        @Nullable
+        RawInput input();
+
+        /** Returns the category that the application has given to an exception, if any. */
+        Optional<ErrorCategory> ownCategory(Throwable error);
+
+        /** Returns the object that this processor shares with its counterparts in the other tasks of the instance. */
+        <T> T shared(Class<T> type, Supplier<T> factory);
+
+        /** Returns the executor for blocking user code. The test driver runs that on the calling thread. */
+        Executor blockingCalls();
+    }
+}

@@ -1,0 +1,20 @@
+package io.streamwright.topology;
+
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.header.Header;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A serialized record as a task has read it.
+ *
+ * @param partition null if the record was made by an operator, for example in a punctuation
+ * @param offset -1 if there is no partition
+ */
+@SuppressWarnings("ArrayRecordComponent") // never compared
+public record RawInput(
+        @Nullable TopicPartition partition,
+        long offset,
+        long timestamp,
+        byte @Nullable [] key,
+        byte @Nullable [] value,
+        Header[] headers) {}

@@ -1,0 +1,158 @@
+package io.streamwright.task.graph;
+
+import io.streamwright.log.LogRecord;
+import io.streamwright.task.fault.PoisonSearch;
+import io.streamwright.task.fault.RecordFaults;
+import io.streamwright.topology.OperatorWork;
+import io.streamwright.topology.RawInput;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.LongPredicate;
+import java.util.function.ToLongFunction;
+import java.util.function.UnaryOperator;
+
+/**
+ * Runs the {@link OperatorWork} of a task's processors, one step at a time and each like an input record.
+ *
+ * <p>Confined to the task's thread, except for {@link #wake}.
+ */
+public final class BackgroundWork {
+    private final List<Registered> all = new ArrayList<>();
+    private final AtomicBoolean isWaking = new AtomicBoolean();
+
+    private SharedWork shared = new SharedWork(false);
+    private Consumer<Runnable> worker = Runnable::run;
+    private LongPredicate hasCaughtUp = wallClockMs -> true;
+
+    /**
+     * Connects the work to its instance, before any processor is initialized.
+     *
+     * @param newWorker wakes the task's worker and runs an action on it; thread-safe
+     * @param newHasCaughtUp tells whether the input that existed at a wall-clock time is processed
+     */
+    public void connect(SharedWork newShared, Consumer<Runnable> newWorker, LongPredicate newHasCaughtUp) {
+        shared = newShared;
+        worker = newWorker;
+        hasCaughtUp = newHasCaughtUp;
+    }
+
+    SharedWork shared() {
+        return shared;
+    }
+
+    boolean hasCaughtUpWith(long wallClockMs) {
+        return hasCaughtUp.test(wallClockMs);
+    }
+
+    /** At most one message is on its way, because the worker's mailbox is bounded. */
+    void wake() {
+        if (isWaking.compareAndSet(false, true)) {
+            worker.accept(() -> isWaking.set(false));
+        }
+    }
+
+    void add(GraphNode node, OperatorWork work) {
+        if (all.stream().anyMatch(other -> other.node.equals(node))) {
+            throw new IllegalStateException("processor " + node.name() + " has opened its timers already;"
+                    + " open one store in init(), and tell its timers apart by their names");
+        }
+        all.add(0, new Registered(node, work)); // downstream first, which keeps little in flight
+    }
+
+    void remove(GraphNode node) {
+        all.removeIf(registered -> registered.node.equals(node));
+    }
+
+    public boolean isEmpty() {
+        return all.isEmpty();
+    }
+
+    /** Returns in how many milliseconds {@link #step} may have something to do; {@link Long#MAX_VALUE} if never. */
+    public long untilDueMs() {
+        return lowest(OperatorWork::untilDueMs);
+    }
+
+    /** Returns the earliest event time at which work becomes due; {@link Long#MAX_VALUE} if there is none. */
+    public long dueEventTimeMs() {
+        return lowest(OperatorWork::dueEventTimeMs);
+    }
+
+    public boolean takesInput() {
+        return lowest(work -> work.takesInput() ? 1 : 0) > 0;
+    }
+
+    private long lowest(ToLongFunction<OperatorWork> value) {
+        long lowest = Long.MAX_VALUE;
+        for (int index = 0; index < all.size(); index++) { // no iterator: every task calls this in each round
+            lowest = Math.min(lowest, value.applyAsLong(all.get(index).work));
+        }
+        return lowest;
+    }
+
+    /** Runs one step within the open transaction, and returns whether there was one. */
+    public boolean step(TaskContext task, RecordFaults faults, PoisonSearch search) {
+        Cursor cursor = task.cursor();
+        for (Registered registered : all) {
+            if (registered.work.untilDueMs() == 0) {
+                cursor.enterWithoutRecord(task.workTimeMs());
+                cursor.moveTo(registered.node);
+                OperatorWork.Step step = registered.work.poll();
+                if (step != null) {
+                    run(step, registered.node, task, faults, search);
+                }
+                cursor.moveTo(null);
+                if (step != null) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    private static void run(
+            OperatorWork.Step step, GraphNode node, TaskContext task, RecordFaults faults, PoisonSearch search) {
+        RawInput input = step.input();
+        if (input == null) {
+            task.cursor().enterWithoutRecord(step.timestamp());
+            task.cursor().moveTo(node);
+            node.time().received(step.timestamp());
+        } else {
+            var raw = new LogRecord(input.offset(), input.timestamp(), input.key(), input.value(), input.headers());
+            task.cursor().enterRecord(input.partition(), raw, step.timestamp());
+        }
+        Exception verdict = search.takeStep(List.of(node.name(), step.id()));
+        Exception failure = verdict != null ? verdict : step.failure();
+        if (failure != null) {
+            faults.askProcessingHandler(task.faultContext(node), step.record(), failure);
+            return;
+        }
+        try {
+            step.action().run();
+        } catch (Exception e) { // also checked ones, which other languages throw undeclared
+            faults.unprocessed(task.faultContext(node), step.record(), e);
+        }
+    }
+
+    /** Lets the operators store what is pending. They get no further record in this transaction. */
+    public void beforeCommit(TaskContext task) {
+        if (!all.isEmpty()) {
+            task.cursor().enterWithoutRecord(task.workTimeMs());
+            all.forEach(registered -> registered.work.beforeCommit());
+        }
+    }
+
+    /** Returns what an operator waits for: a call if there is one, otherwise a timer. */
+    public Optional<OperatorWait> waiting(UnaryOperator<String> labels) {
+        return all.stream()
+                .flatMap(one -> one.work.describeWait().stream()
+                        .map(text ->
+                                new OperatorWait(one.work.pendingCalls() > 0, labels.apply(one.node.name()), text)))
+                .max(Comparator.comparing(OperatorWait::isCall));
+    }
+
+    private record Registered(GraphNode node, OperatorWork work) {}
+}

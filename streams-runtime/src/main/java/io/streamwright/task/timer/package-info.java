@@ -1,0 +1,9 @@
+/**
+ * Internal: the timers of processors, as rows of a key-value store.
+ *
+ * <p>Runs on the thread of the worker that owns the task. May use the public packages and {@code topology}.
+ */
+@NullMarked
+package io.streamwright.task.timer;
+
+import org.jspecify.annotations.NullMarked;
