@@ -86,6 +86,16 @@ final class Draft {
         return adds;
     }
 
+    /** Returns whether an asynchronous call follows the node. */
+    boolean addsCall(String node) {
+        String name = node + "?";
+        boolean adds = has(Feature.CALLS) && choices.dice(name).oneIn(3) && choices.takes(name);
+        if (adds) {
+            note("  then a call that changes nothing");
+        }
+        return adds;
+    }
+
     /** Writes a node's records to the output, without the ticks. */
     void write(String node, KStream<?, Long> records) {
         records.filterNot(

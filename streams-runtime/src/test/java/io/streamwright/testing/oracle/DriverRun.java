@@ -64,7 +64,8 @@ final class DriverRun implements AutoCloseable {
         driver.commitByHand();
         generated.rows().forEach(row -> pipe(row.topic(), row.event()));
         driver.commit();
-        // Without watermarks, a task's own source would run its punctuations ahead of uncommitted repartitioned records.
+        // Without watermarks, a task's own source would run its punctuations ahead of uncommitted repartitioned
+        // records.
         int recordsPerCommit = mode == Mode.WITHOUT_WATERMARKS && choices.has(Feature.PUNCTUATIONS)
                 ? 1
                 : choices.dice("commits").pick(List.of(1, 4, 10, 50));

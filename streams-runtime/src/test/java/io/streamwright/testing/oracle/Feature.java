@@ -14,6 +14,8 @@ enum Feature {
     HELD_RESULTS_IN_ONE_TASK(2),
     /** Processors that forward each record unchanged. */
     PROCESSORS(3),
+    /** Asynchronous calls that return their input, some only at a later attempt. The driver's runs would not wait for those. */
+    CALLS(5),
     SHIFTED_TIMESTAMPS(4),
     /** Processors whose stream-time punctuations must never overtake a record that is on time. */
     PUNCTUATIONS(2),

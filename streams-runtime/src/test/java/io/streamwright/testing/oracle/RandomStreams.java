@@ -1,5 +1,6 @@
 package io.streamwright.testing.oracle;
 
+import io.streamwright.kstream.Async;
 import io.streamwright.kstream.JoinWindows;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.KTable;
@@ -12,13 +13,17 @@ import io.streamwright.processor.api.Record;
 import io.streamwright.testing.oracle.Batch.Event;
 import io.streamwright.testing.oracle.Batch.Join;
 import io.streamwright.testing.oracle.Lineage.Trait;
+import java.net.ConnectException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.kafka.common.serialization.Serdes;
 
 /** Adds random stream operators to a topology, each with the records that it must produce. */
 final class RandomStreams {
@@ -227,8 +232,21 @@ final class RandomStreams {
                 .suppress(Suppressed.untilWindowCloses(Suppressed.BufferConfig.unbounded()));
     }
 
+    private static KStream<String, Long> call(KStream<String, Long> stream) {
+        return stream.mapValuesAsync(
+                (key, value, call) -> !Workload.isTick(key) && call.attempt() <= Objects.hash(key, value) % 4
+                        ? CompletableFuture.<Long>failedFuture(new ConnectException())
+                        : CompletableFuture.completedFuture(value),
+                Async.with(Serdes.String(), Serdes.Long()).withBackoff(Duration.ofMillis(200), Duration.ofMillis(400)));
+    }
+
     void add(String operator, KStream<String, Long> stream, Stream<Event> expected, Lineage lineage, int shiftMs) {
         String name = draft.add(operator);
+        if (draft.addsCall(name)) {
+            // Like shifted records, results can be behind the stream time of their task.
+            nodes.add(new Node(name, call(stream), expected.toList(), lineage.with(Trait.SHIFTED), shiftMs));
+            return;
+        }
         nodes.add(
                 draft.addsProcessor(name)
                         ? new Node(

@@ -133,7 +133,9 @@ final class RandomTopology {
         if (dice.oneIn(10) && choices.takes("rocksdb")) { // opening RocksDB costs more than the rest of a trial
             settings.put("dsl.store.format", dice.pick(List.of("DEFAULT", "HEADERS")));
         } else {
-            settings.put(StreamsConfig.DSL_STORE_SUPPLIERS_CLASS_CONFIG, BuiltInDslStoreSuppliers.InMemoryDslStoreSuppliers.class);
+            settings.put(
+                    StreamsConfig.DSL_STORE_SUPPLIERS_CLASS_CONFIG,
+                    BuiltInDslStoreSuppliers.InMemoryDslStoreSuppliers.class);
         }
         draft.note(workload + " " + settings);
         settings.put(StreamsConfig.DEFAULT_KEY_SERDE_CLASS_CONFIG, Serdes.StringSerde.class);

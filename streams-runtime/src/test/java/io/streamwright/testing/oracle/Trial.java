@@ -85,6 +85,9 @@ final class Trial {
         if (emitted.isPresent() && choices.has(Feature.PROCESSORS) && choices.has(Feature.SAME_WITHOUT_PROCESSORS)) {
             compareWithoutProcessors(emitted.get());
         }
+        if (choices.has(Feature.CALLS)) {
+            return;
+        }
         if (choices.has(Feature.SAME_IN_DRIVER)) {
             checkDriver(DriverRun.Mode.AS_IN_PRODUCTION, emitted);
         }
