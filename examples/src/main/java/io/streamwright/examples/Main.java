@@ -8,6 +8,7 @@ import io.streamwright.examples.deadletters.DeadLettersJob;
 import io.streamwright.examples.flights.FlightsJob;
 import io.streamwright.examples.handlers.HandlersJob;
 import io.streamwright.examples.ledger.LedgerJob;
+import io.streamwright.examples.orders.OrdersJob;
 import io.streamwright.examples.quakes.QuakesJob;
 import io.streamwright.examples.reset.ResetJob;
 import io.streamwright.examples.wordcount.WordCountJob;
@@ -36,6 +37,7 @@ public final class Main {
                 new ChaosJob(console),
                 new HandlersJob(console),
                 new DeadLettersJob(console),
+                new OrdersJob(console),
                 new QuakesJob(console),
                 new FlightsJob(console),
                 new BrokerJob(console),

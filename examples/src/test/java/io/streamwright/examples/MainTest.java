@@ -33,6 +33,7 @@ final class MainTest {
                         "chaos         Kills",
                         "handlers      Injects",
                         "dead-letters  Sends",
+                        "orders        Calls",
                         "quakes        Aggregates",
                         "flights       Compares",
                         "broker        Runs",
