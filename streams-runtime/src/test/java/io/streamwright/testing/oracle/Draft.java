@@ -126,6 +126,7 @@ final class Draft {
         // Without watermarks, a path without a repartition overtakes one with it.
         needsWatermarks |= input.is(Trait.HELD) || (input.is(Trait.REKEYED) && input.is(Trait.MERGED));
         needsLiveSources |= input.is(Trait.HELD_AT_THE_SOURCE) && input.is(Trait.REKEYED);
+        needsLiveSources |= input.is(Trait.HELD_BESIDE_ANOTHER_TOPIC);
         needsIdleTime |= input.is(Trait.HELD) && input.topics().size() > 1;
     }
 

@@ -1,6 +1,7 @@
 package io.streamwright.testing.oracle;
 
 import com.google.common.collect.Sets;
+import java.util.HashSet;
 import java.util.Set;
 
 /** The source topics of a node, and what has happened to its records on any path from them. */
@@ -24,7 +25,9 @@ record Lineage(Set<String> topics, Set<Trait> traits) {
         /** Results were held, and no repartition has followed. */
         HELD_IN_THIS_TASK,
         /** Results were held before any repartition, so only records of their own source partition release them. */
-        HELD_AT_THE_SOURCE
+        HELD_AT_THE_SOURCE,
+        /** Held results have met the records of another topic, which can advance while their own topics are idle. */
+        HELD_BESIDE_ANOTHER_TOPIC
     }
 
     static Lineage ofSource(String topic) {
@@ -36,7 +39,15 @@ record Lineage(Set<String> topics, Set<Trait> traits) {
     }
 
     Lineage and(Lineage other) {
-        return new Lineage(Set.copyOf(Sets.union(topics, other.topics)), Set.copyOf(Sets.union(traits, other.traits)));
+        Set<Trait> all = new HashSet<>(Sets.union(traits, other.traits));
+        if (isHeldWithout(other) || other.isHeldWithout(this)) {
+            all.add(Trait.HELD_BESIDE_ANOTHER_TOPIC);
+        }
+        return new Lineage(Set.copyOf(Sets.union(topics, other.topics)), Set.copyOf(all));
+    }
+
+    private boolean isHeldWithout(Lineage other) {
+        return is(Trait.HELD) && !topics.isEmpty() && !topics.containsAll(other.topics);
     }
 
     Lineage with(Trait... added) {
