@@ -1,5 +1,6 @@
 package io.streamwright.runtime;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -8,6 +9,7 @@ import io.streamwright.DefaultKafkaClientSupplier;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
 import io.streamwright.kstream.Materialized;
+import io.streamwright.log.KeyPartitioner;
 import io.streamwright.log.Logs;
 import io.streamwright.log.kafka.KafkaBroker;
 import io.streamwright.state.Stores;
@@ -21,7 +23,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListOffsetsResult;
 import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
-import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.KafkaFutureImpl;
@@ -112,7 +113,8 @@ final class SilentLookupsOnKafkaTest extends RestoreFixture {
 
     private void writeTo(int partition) {
         String text = Integer.toString(partition);
-        harness.write(input, List.of(new ProducerRecord<>(input, partition, 0L, text, text)));
+        assertThat(KeyPartitioner.partition(text.getBytes(UTF_8), 2)).isEqualTo(partition);
+        harness.write(input, text, text);
     }
 
     private void awaitRecords(String topic, int count) {
