@@ -2,6 +2,8 @@ package io.streamwright.runtime;
 
 import io.streamwright.task.Task;
 import io.streamwright.transaction.committer.Gathering;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.LongSupplier;
 
@@ -16,10 +18,18 @@ import java.util.function.LongSupplier;
  *   <li>If the worker lags behind the log, a small transaction is due later, because caches then merge more updates.
  * </ul>
  *
+ * <p>The end of a window makes all tasks due at once, and one transaction for their results would hold up new records
+ * for seconds. So while some tasks have input, those without any join a few at a time, oldest first.
+ *
  * <p>Owner: the worker. Times are milliseconds of a monotonic clock.
  */
 final class GroupCommitSchedule implements CommitSchedule {
     private static final long NEVER = Long.MAX_VALUE;
+
+    private static final int MIN_TASKS_WITHOUT_INPUT = 16;
+
+    /** The most groups over which the tasks without input are spread. */
+    private static final int MAX_SPREAD = 32;
 
     private final Gathering.Attendee groups;
     private final LongSupplier clockMs;
@@ -46,12 +56,10 @@ final class GroupCommitSchedule implements CommitSchedule {
             }
         }
         boolean committed = false;
-        for (ScheduledTask scheduled : tasks) {
-            if (joinsGroup(scheduled.task(), nowMs)) {
-                scheduled.commit(nowMs);
-                committed = true;
-                lastStartMs = nowMs;
-            }
+        for (ScheduledTask scheduled : nextGroup(tasks, nowMs)) {
+            scheduled.commit(nowMs);
+            committed = true;
+            lastStartMs = nowMs;
         }
         groups.responded();
         nextDueMs = nowMs; // for the tasks that did not join
@@ -82,6 +90,23 @@ final class GroupCommitSchedule implements CommitSchedule {
         return load.lagging() && task.uncommittedBytes() < SMALL_TRANSACTION_BYTES
                 ? regularMs + Math.min((tasks - 1) * intervalMs, task.maxCommitDelayMs())
                 : regularMs;
+    }
+
+    private static List<ScheduledTask> nextGroup(List<ScheduledTask> tasks, long nowMs) {
+        List<ScheduledTask> group = new ArrayList<>();
+        List<ScheduledTask> withoutInput = new ArrayList<>();
+        for (ScheduledTask scheduled : tasks) {
+            if (joinsGroup(scheduled.task(), nowMs)) {
+                (scheduled.hasUncommittedInput() ? group : withoutInput).add(scheduled);
+            }
+        }
+        if (group.isEmpty()) {
+            return withoutInput;
+        }
+        withoutInput.sort(Comparator.comparingLong(scheduled -> scheduled.task().committableSinceMs()));
+        int limit = Math.max(MIN_TASKS_WITHOUT_INPUT, tasks.size() / MAX_SPREAD);
+        group.addAll(withoutInput.subList(0, Math.min(limit, withoutInput.size())));
+        return group;
     }
 
     private static boolean joinsGroup(Task task, long nowMs) {

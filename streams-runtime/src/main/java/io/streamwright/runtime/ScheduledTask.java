@@ -32,6 +32,7 @@ final class ScheduledTask {
     private @Nullable Map<TopicPartition, Long> offsetsAtLastFailure;
     private long overrunMs;
     private long commitStartedMs = Long.MIN_VALUE;
+    private long recordsAtCommit;
     private long reportDueMs = Long.MIN_VALUE;
     private boolean hasChanged;
     private boolean isReportedAsCommitting;
@@ -73,8 +74,14 @@ final class ScheduledTask {
 
     void commit(long nowMs) {
         commitStartedMs = nowMs;
+        recordsAtCommit = task.work().records();
         task.commit(nowMs);
         changed();
+    }
+
+    /** Returns whether the task has processed a record since its last scheduled commit. */
+    boolean hasUncommittedInput() {
+        return task.work().records() > recordsAtCommit;
     }
 
     /** Returns when the last scheduled commit started; {@link Long#MIN_VALUE} before the first. */

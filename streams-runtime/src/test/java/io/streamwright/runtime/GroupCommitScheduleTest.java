@@ -5,9 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.Topology;
 import io.streamwright.log.KeyPartitioner;
+import io.streamwright.processor.PunctuationType;
+import io.streamwright.processor.api.Processor;
+import io.streamwright.processor.api.ProcessorContext;
+import io.streamwright.processor.api.ProcessorSupplier;
+import io.streamwright.processor.api.Record;
 import io.streamwright.task.Task;
 import io.streamwright.transaction.committer.ManualGathering;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -16,6 +22,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The application's clock never reaches its commit interval, so only the schedule under test commits. */
 class GroupCommitScheduleTest {
@@ -35,9 +43,13 @@ class GroupCommitScheduleTest {
     void start(@TempDir Path directory) {
         harness = new AppHarness(directory);
         harness.createTopic("in", TASKS);
+        start(new Topology().addSource("source", "in"), "app");
+    }
+
+    private void start(Topology topology, String id) {
         app = new ManualCommitApp(
-                new Topology().addSource("source", "in"),
-                harness.settings("commit.interval.ms", Long.toString(LONG_INTERVAL_MS)),
+                topology,
+                harness.settings("application.id", id, "commit.interval.ms", Long.toString(LONG_INTERVAL_MS)),
                 harness.log());
         app.run();
         tasks = app.stepped().tasks().stream()
@@ -137,6 +149,34 @@ class GroupCommitScheduleTest {
 
         assertThat(reports).isEqualTo(3);
         assertThat(task.takeReportDue(251, 100)).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 17", "false, 40"})
+    void manyTasksWithoutInput_joinAFewAtATime_whileAnotherHasInput(boolean hasInput, int inFirstGroup) {
+        app.close();
+        harness.createTopic("wide", 40);
+        ProcessorSupplier<String, String, Void, Void> punctuating = () -> new Processor<>() {
+            @Override
+            public void init(ProcessorContext<Void, Void> context) {
+                context.schedule(Duration.ofMillis(1), PunctuationType.WALL_CLOCK_TIME, time -> {});
+            }
+
+            @Override
+            public void process(Record<String, String> record) {}
+        };
+        start(new Topology().addSource("source", "wide").addProcessor("punctuating", punctuating, "source"), "wide");
+        if (hasInput) {
+            harness.write("wide", "key", "value");
+        }
+        app.advance(1);
+        app.run();
+
+        nowMs = 2 * LONG_INTERVAL_MS;
+        schedule.commitDue(tasks);
+        assertThat(tasks).filteredOn(task -> task.commitStartedMs() == nowMs).hasSize(inFirstGroup);
+        schedule.commitDue(tasks);
+        assertThat(tasks).allMatch(task -> task.commitStartedMs() == nowMs);
     }
 
     @Test
