@@ -61,7 +61,7 @@ final class Suite {
     void run(Workload workload, List<Engine> engines) throws IOException, InterruptedException {
         Function<Engine, Input> input = engine -> workload.input(engine).scaled(scalePercent);
         switch (workload) {
-            case PASS_THROUGH, WORD_COUNT, SUM, JOIN, JSON, BEYOND_MEMORY, PARTITIONS_64 ->
+            case PASS_THROUGH, WORD_COUNT, SUM, JOIN, JSON, CALLS_200, CALLS_5, BEYOND_MEMORY, PARTITIONS_64 ->
                 throughput(workload, engines, input);
             case TENFOLD_INPUT -> tenfoldInput(engines, input);
             case LATENCY, LATENCY_64 -> {

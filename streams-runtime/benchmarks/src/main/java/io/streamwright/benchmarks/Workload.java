@@ -15,6 +15,8 @@ enum Workload {
     SUM,
     JOIN,
     JSON,
+    CALLS_200,
+    CALLS_5,
     BEYOND_MEMORY,
     PARTITIONS_64,
     TENFOLD_INPUT,
@@ -40,6 +42,8 @@ enum Workload {
                 new Input(Pipeline.SUM, (embedded ? 16 : 10) * MILLION, 64, MILLION);
             case JOIN -> new Input(Pipeline.JOIN, (embedded ? 12 : 8) * MILLION, 4, 0);
             case JSON -> new Input(Pipeline.JSON, 4 * MILLION, 4, 0);
+            case CALLS_200 -> new Input(Pipeline.SLOW_CALLS, 80_000, 1, 0);
+            case CALLS_5 -> new Input(Pipeline.FAST_CALLS, 400_000, 1, 0);
             case WATERMARKS -> new Input(Pipeline.JSON, MILLION / 2, 4, 0);
             case BEYOND_MEMORY -> new Input(Pipeline.WIDE_SUM, 4 * MILLION, 4, MILLION);
             case PARTITIONS -> throw new IllegalStateException("the input of the ledger depends on the options");
@@ -57,6 +61,7 @@ enum Workload {
                     case SUM -> EnumSet.allOf(Engine.class);
                     case JOIN -> Set.of(Engine.KS_DEFAULT, Engine.KS_TUNED, Engine.FLINK_HEAP, Engine.FLINK_ROCKSDB);
                     case JSON -> Set.of(Engine.KS_TUNED, Engine.FLINK_HEAP);
+                    case CALLS_200, CALLS_5 -> Set.of(Engine.FLINK_HEAP);
                     case BEYOND_MEMORY -> Set.of(Engine.KS_SAME_MEMORY, Engine.FLINK_ROCKSDB);
                     case PARTITIONS_64, LATENCY, LATENCY_64 -> Set.of(Engine.KS_TUNED);
                     case PARTITIONS -> Set.of(Engine.KS_DEFAULT);
@@ -74,6 +79,7 @@ enum Workload {
             case PASS_THROUGH -> true;
             case WORD_COUNT, SUM, JOIN, JSON, BEYOND_MEMORY, PARTITIONS_64, TENFOLD_INPUT ->
                 engine != Engine.PLAIN_CLIENTS;
+            case CALLS_200, CALLS_5 -> engine != Engine.PLAIN_CLIENTS && !engine.isKafkaStreams();
             case LATENCY, LATENCY_64 -> engine != Engine.PLAIN_CLIENTS && !engine.isFlink();
             case WATERMARKS, INSPECTOR -> engine == Engine.STREAMWRIGHT_KAFKA || engine.isEmbedded();
             case PARTITIONS, RECOVERY -> engine.isKafkaStreams() || engine == Engine.STREAMWRIGHT_KAFKA;

@@ -13,7 +13,7 @@ public record Input(Pipeline pipeline, int records, int partitions, int keys, in
 
     public Dataset dataset() {
         return switch (pipeline) {
-            case PASS_THROUGH -> new Payloads(records, partitions);
+            case PASS_THROUGH, SLOW_CALLS, FAST_CALLS -> new Payloads(records, partitions);
             case WORD_COUNT -> new Lines(records);
             case SUM, WIDE_SUM -> amounts();
             case JOIN -> new Events(records, partitions);

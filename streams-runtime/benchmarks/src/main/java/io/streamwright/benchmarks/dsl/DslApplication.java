@@ -53,7 +53,13 @@ public final class DslApplication {
             case JOIN -> join(builder, trial);
             case JSON -> json(builder, trial);
             case LEDGER -> ledger(builder, trial);
+            case SLOW_CALLS, FAST_CALLS ->
+                throw new IllegalArgumentException("calls need an operator that Kafka Streams lacks");
         }
+        return start(builder, trial, settings);
+    }
+
+    public static AutoCloseable start(StreamsBuilder builder, Trial trial, Properties settings) {
         StreamsApp app = new StreamsApp(builder.build(), settings);
         app.setUncaughtExceptionHandler(failure -> {
             if (trial.mode() != Trial.Mode.RECOVERY) {

@@ -9,6 +9,7 @@ import io.streamwright.benchmarks.data.Lines;
 import io.streamwright.benchmarks.data.Orders;
 import io.streamwright.benchmarks.data.Payloads;
 import io.streamwright.benchmarks.data.Probe;
+import io.streamwright.benchmarks.data.Service;
 import io.streamwright.benchmarks.trial.Engine;
 import io.streamwright.benchmarks.trial.EngineSettings;
 import io.streamwright.benchmarks.trial.Trial;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.apache.flink.api.common.eventtime.WatermarkStrategy;
 import org.apache.flink.api.common.typeinfo.PrimitiveArrayTypeInfo;
@@ -33,8 +35,11 @@ import org.apache.flink.connector.kafka.source.KafkaSource;
 import org.apache.flink.connector.kafka.source.reader.deserializer.KafkaRecordDeserializationSchema;
 import org.apache.flink.core.execution.JobClient;
 import org.apache.flink.core.execution.SavepointFormatType;
+import org.apache.flink.streaming.api.datastream.AsyncDataStream;
 import org.apache.flink.streaming.api.datastream.DataStream;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
+import org.apache.flink.streaming.api.functions.async.AsyncFunction;
+import org.apache.flink.streaming.api.functions.async.ResultFuture;
 import org.apache.flink.streaming.api.functions.co.ProcessJoinFunction;
 import org.apache.flink.util.Collector;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -85,6 +90,8 @@ public final class FlinkJob {
             case WIDE_SUM -> job.sum(job.input(STRING, LONG), STRING);
             case JOIN -> job.join();
             case JSON -> job.json();
+            case SLOW_CALLS, FAST_CALLS ->
+                job.calls(trial.input().pipeline().service().orElseThrow());
             case LEDGER -> throw new IllegalArgumentException("the ledger has no Flink job");
         }
         JobClient client = job.environment.executeAsync(trial.id());
@@ -104,6 +111,15 @@ public final class FlinkJob {
     private void passThrough() {
         write(
                 input(BYTES, BYTES)
+                        .map(record -> Tuple2.of(record.f0, Payloads.transform(record.f1)), pairOf(BYTES, BYTES)),
+                BYTES,
+                BYTES);
+    }
+
+    private void calls(Service service) {
+        write(
+                AsyncDataStream.orderedWait(
+                                input(BYTES, BYTES), new Call(service), 2, TimeUnit.MINUTES, service.concurrency())
                         .map(record -> Tuple2.of(record.f0, Payloads.transform(record.f1)), pairOf(BYTES, BYTES)),
                 BYTES,
                 BYTES);
@@ -224,6 +240,13 @@ public final class FlinkJob {
         @Override
         public TypeInformation<Tuple2<K, V>> getProducedType() {
             return pairOf(keys, values);
+        }
+    }
+
+    private record Call(Service service) implements AsyncFunction<Tuple2<byte[], byte[]>, Tuple2<byte[], byte[]>> {
+        @Override
+        public void asyncInvoke(Tuple2<byte[], byte[]> record, ResultFuture<Tuple2<byte[], byte[]>> result) {
+            var unused = service.call(record.copy()).thenAccept(response -> result.complete(List.of(response)));
         }
     }
 

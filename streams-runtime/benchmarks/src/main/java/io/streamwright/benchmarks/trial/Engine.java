@@ -1,5 +1,6 @@
 package io.streamwright.benchmarks.trial;
 
+import io.streamwright.benchmarks.calls.CallsApplication;
 import io.streamwright.benchmarks.dsl.DslApplication;
 import io.streamwright.benchmarks.flink.FlinkJob;
 import java.util.EnumSet;
@@ -34,7 +35,11 @@ public enum Engine {
     AutoCloseable start(Trial trial) throws Exception {
         return switch (this) {
             case STREAMWRIGHT_KAFKA, STREAMWRIGHT_EMBEDDED ->
-                DslApplication.start(trial, EngineSettings.streams(trial));
+                trial.input()
+                        .pipeline()
+                        .service()
+                        .map(service -> CallsApplication.start(trial, service, EngineSettings.streams(trial)))
+                        .orElseGet(() -> DslApplication.start(trial, EngineSettings.streams(trial)));
             case KS_DEFAULT, KS_TUNED, KS_TRANSACTIONAL, KS_SAME_MEMORY ->
                 io.streamwright.benchmarks.kafkastreams.DslApplication.start(trial, EngineSettings.streams(trial));
             case PLAIN_CLIENTS -> PlainClients.start(trial);
