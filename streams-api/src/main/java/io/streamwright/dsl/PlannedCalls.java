@@ -39,7 +39,8 @@ record PlannedCalls<K extends @Nullable Object, V extends @Nullable Object>(
         String node = recorder.nodeName(options.name(), PREFIX);
         String store = options.name() != null ? node + "-pending" : recorder.generated(node + "-pending");
         SerdePair<K, V> serdes = new SerdePair<>(options.keySerde(), options.valueSerde()).or(stream.serdes());
-        StepWork work = new StepWork.FreeKey(new CallOperator<>(node, store, serdes, options, caller, size, wait));
+        StepWork work = new StepWork.FreeKey(
+                new CallOperator<>(node, store, serdes.key(), serdes.value(), options, caller, size, wait));
         StreamStep step =
                 recorder.add(id -> new StreamStep(id, node, List.of(stream.origin()), Effect.OPAQUE, work, List.of()));
         return stream.after(step, new SerdePair<K, R>(serdes.key(), null), stream.rekeyed());

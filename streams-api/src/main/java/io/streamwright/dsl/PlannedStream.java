@@ -240,7 +240,10 @@ record PlannedStream<K extends @Nullable Object, V extends @Nullable Object>(
                 requireNonNull(delayed, "delayed cannot be null").name(), "KSTREAM-DELAY-");
         String store = delayed.name() != null ? node + "-timers" : recorder.generated(node + "-timers");
         SerdePair<K, V> known = new SerdePair<>(delayed.keySerde(), delayed.valueSerde()).or(serdes);
-        return after(step(node, Effect.OPAQUE, new DelayOperator<>(store, known, delayed)), known, rekeyed);
+        return after(
+                step(node, Effect.OPAQUE, new DelayOperator<>(store, delayed.withSerdes(known.key(), known.value()))),
+                known,
+                rekeyed);
     }
 
     @Override

@@ -29,7 +29,8 @@ final class ScoringService implements AutoCloseable {
     private final HttpServer server;
 
     ScoringService(Duration latency) throws IOException {
-        server = HttpServer.create(new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), 0), BACKLOG);
+        server = HttpServer.create(
+                new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), 0), BACKLOG);
         server.setExecutor(CompletableFuture.delayedExecutor(latency.toMillis(), TimeUnit.MILLISECONDS, responses));
         server.createContext("/", this::respond);
         server.start();

@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import com.google.common.io.ByteArrayDataOutput;
 import com.google.common.io.ByteStreams;
 import com.google.common.math.LongMath;
-import io.streamwright.dsl.settings.SerdePair;
 import io.streamwright.kstream.Delayed;
 import io.streamwright.processor.PunctuationType;
 import io.streamwright.processor.api.ContextualProcessor;
@@ -31,12 +30,11 @@ import org.jspecify.annotations.Nullable;
  * Supplies the processors of {@code KStream.delay}, which keep each record as a timer of its key. The payload has the
  * timestamp (8), then the value and the headers as {@link RowBytes}.
  */
-public record DelayOperator<K extends @Nullable Object, V extends @Nullable Object>(
-        String store, SerdePair<K, V> serdes, Delayed<K, V> delay)
+public record DelayOperator<K extends @Nullable Object, V extends @Nullable Object>(String store, Delayed<K, V> delay)
         implements ProcessorSupplier<K, V, K, V>, DelaysRecords {
 
     private TimerStore<K, byte[]> timerStore() {
-        return new TimerStore<>(store, serdes.key(), Serdes.ByteArray());
+        return new TimerStore<>(store, delay.keySerde(), Serdes.ByteArray());
     }
 
     @Override
@@ -62,7 +60,7 @@ public record DelayOperator<K extends @Nullable Object, V extends @Nullable Obje
         public void init(ProcessorContext<K, V> context) {
             super.init(context);
             timers = context.timers(timerStore(), this::release);
-            values = serdes.value() != null ? serdes.value() : (Serde<V>) context.valueSerde();
+            values = delay.valueSerde() != null ? delay.valueSerde() : (Serde<V>) context.valueSerde();
             topic = context.applicationId() + "-" + store + "-changelog";
             sequence = context.currentSystemTimeMs() << 20;
         }

@@ -2,7 +2,6 @@ package io.streamwright.dsl.operator.async;
 
 import static java.util.Objects.requireNonNull;
 
-import io.streamwright.dsl.settings.SerdePair;
 import io.streamwright.kstream.Async;
 import io.streamwright.processor.api.Processor;
 import io.streamwright.processor.api.ProcessorContext;
@@ -14,20 +13,23 @@ import io.streamwright.topology.DelaysRecords;
 import io.streamwright.topology.OperatorNotes;
 import java.time.Duration;
 import java.util.Set;
+import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Supplies the processors of an asynchronous operator.
  *
- * @param serdes those of its input; null for the configured defaults
+ * @param keySerde that of its input; null for the configured default
+ * @param valueSerde the same for values
  * @param batchSize the most records in one call
  * @param batchWait how long a record waits for its batch to fill
  */
 public record CallOperator<K extends @Nullable Object, V extends @Nullable Object>(
         String name,
         String store,
-        SerdePair<K, V> serdes,
+        @Nullable Serde<K> keySerde,
+        @Nullable Serde<V> valueSerde,
         Async<K, V> options,
         Caller<K, V> caller,
         int batchSize,

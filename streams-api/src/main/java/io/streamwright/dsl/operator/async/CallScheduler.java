@@ -63,11 +63,7 @@ final class CallScheduler<K extends @Nullable Object, V extends @Nullable Object
         this.options = operator.options();
         this.context = context;
         this.host = OperatorNotes.of(context).host();
-        this.codec = new RecordCodec<>(
-                context,
-                operator.store(),
-                operator.serdes().key(),
-                operator.serdes().value());
+        this.codec = new RecordCodec<>(context, operator.store(), operator.keySerde(), operator.valueSerde());
         this.pending = new PendingRecords(context.getStateStore(operator.store()));
         long nowNanos = host.nanoTime();
         pending.load(nowNanos).forEach(first -> becomeReady(first, nowNanos));
