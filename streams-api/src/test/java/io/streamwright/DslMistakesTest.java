@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.platform.commons.support.ReflectionSupport;
 
@@ -126,8 +127,11 @@ final class DslMistakesTest {
                 if (Modifier.isPublic(method.getModifiers())
                         && method.getParameterCount() > 0
                         && !Set.of("build", "settings", "blueprint").contains(method.getName())) {
-                    Throwable thrown = catchThrowable(() ->
-                            ReflectionSupport.invokeMethod(method, receiver, new Object[method.getParameterCount()]));
+                    Object[] arguments = Stream.of(method.getParameterTypes())
+                            .map(parameter -> parameter == int.class ? (Object) 1 : null)
+                            .toArray();
+                    Throwable thrown =
+                            catchThrowable(() -> ReflectionSupport.invokeMethod(method, receiver, arguments));
                     if (!(thrown instanceof NullPointerException)
                             || !thrown.toString().endsWith(" cannot be null")) {
                         unexplained.add(type.getSimpleName() + "." + method.getName() + ": " + thrown);

@@ -336,6 +336,9 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
      * @param joined the serdes and names of the stores. Only the existence of an answer is stored, so its serde is ignored.
      */
     default KStream<K, V> unanswered(KStream<K, ?> answers, Duration within, StreamJoined<K, V, Boolean> joined) {
+        requireNonNull(answers, "answers cannot be null");
+        requireNonNull(within, "within cannot be null");
+        requireNonNull(joined, "joined cannot be null");
         ValueMapper<@Nullable Object, Boolean> exists = answer -> true;
         ValueJoiner<V, @Nullable Boolean, List<V>> ifAlone =
                 (value, answer) -> answer == null ? List.of(value) : List.of();

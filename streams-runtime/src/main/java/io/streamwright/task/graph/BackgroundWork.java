@@ -147,6 +147,9 @@ public final class BackgroundWork {
 
     /** Returns what an operator waits for: a call if there is one, otherwise a timer. */
     public Optional<OperatorWait> waiting(UnaryOperator<String> labels) {
+        if (all.isEmpty()) {
+            return Optional.empty();
+        }
         return all.stream()
                 .flatMap(one -> one.work.describeWait().stream()
                         .map(text ->
