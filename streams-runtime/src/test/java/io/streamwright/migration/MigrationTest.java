@@ -221,7 +221,8 @@ final class MigrationTest {
                 write(app, "cities", customer, number == leg ? null : "city " + leg, nowMs + 1);
             }
             if (number % 3 == leg % 3) {
-                write(app, "payments", customer, "card " + leg, nowMs + 2_000);
+                // A later payment would make Kafka Streams emit the older purchase at once if it is fetched first.
+                write(app, "payments", customer, "card " + leg, nowMs);
             }
             write(app, "orders", "order-" + number, "customer-" + (number + leg) % 6, nowMs);
         }
