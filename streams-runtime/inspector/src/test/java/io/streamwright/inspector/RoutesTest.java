@@ -8,12 +8,15 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.WriterOptions;
+import io.streamwright.runtime.Wait;
 import io.streamwright.testing.LogCall;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.junit.jupiter.api.AfterEach;
@@ -52,6 +55,16 @@ final class RoutesTest {
             assertThat(tasks.at("/0/waitingFor/kind").asText()).isEqualTo("INPUT");
             assertThat(tasks.at("/0/waitingFor/sentence").asText()).isNotBlank();
         });
+    }
+
+    @Test
+    void page_hasALabelAndRankForEachKindOfWait() throws IOException {
+        try (InputStream script = getClass().getResourceAsStream("page/js/waits.js")) {
+            assertThat(new String(script.readAllBytes(), UTF_8))
+                    .contains(Stream.of(Wait.Kind.values())
+                            .map(kind -> "['" + kind + "', ")
+                            .toList());
+        }
     }
 
     @Test

@@ -9,6 +9,7 @@ const KINDS = new Map([
   ['BACKOFF', ['Retry', 'bad']],
   ['OPEN_TRANSACTION', ['Open transaction', 'warn']],
   ['PROCESSOR', ['Slow processor', 'warn']],
+  ['CALL', ['Slow call', 'warn']],
   ['TRANSACTION', ['Own transaction', 'warn']],
   ['THREAD', ['Busy thread', 'warn']],
   ['RESTORE', ['Restore', 'warn']],
@@ -20,6 +21,7 @@ const KINDS = new Map([
   ['TABLE', ['Joined table', 'info']],
   ['EMPTY_PARTITION', ['Empty partition', 'info']],
   ['STREAM_TIME', ['Stream time', 'info']],
+  ['TIMER', ['Timer', 'info']],
   ['NOTHING', ['Processing', 'good']],
   ['INPUT', ['New input', 'neutral']],
 ]);
