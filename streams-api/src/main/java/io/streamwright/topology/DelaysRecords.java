@@ -1,4 +1,12 @@
 package io.streamwright.topology;
 
 /** Marks the supplier of a DSL operator that forwards its records later, so that event time must wait for them. */
-public interface DelaysRecords {}
+public interface DelaysRecords {
+    /** What the records wait for. */
+    enum Cause {
+        CALL,
+        TIMER
+    }
+
+    Cause cause();
+}

@@ -3,6 +3,7 @@ package io.streamwright.topology;
 import io.streamwright.processor.api.FixedKeyProcessor;
 import io.streamwright.processor.api.Processor;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
@@ -31,9 +32,9 @@ public record ProcessorNode(String name, List<String> parents, Work work, Set<St
          */
         boolean isBuiltIn();
 
-        /** Returns whether it is a DSL operator that forwards its records later; see {@link DelaysRecords}. */
-        default boolean delaysRecords() {
-            return false;
+        /** Returns why it forwards its records later, if it is such a DSL operator. */
+        default Optional<DelaysRecords.Cause> delay() {
+            return Optional.empty();
         }
     }
 
@@ -43,7 +44,7 @@ public record ProcessorNode(String name, List<String> parents, Work work, Set<St
      * @param supplier returns a new processor at each call
      * @param isBuiltIn whether the processor is a DSL operator rather than user code
      */
-    public record FreeKey(Supplier<? extends Processor<?, ?, ?, ?>> supplier, boolean isBuiltIn, boolean delaysRecords)
+    public record FreeKey(Supplier<? extends Processor<?, ?, ?, ?>> supplier, boolean isBuiltIn, Optional<DelaysRecords.Cause> delay)
             implements Work {}
 
     /**

@@ -43,6 +43,6 @@ public record SubTopology(
     public boolean delaysRecords() {
         return nodes.stream()
                 .anyMatch(node -> node instanceof ProcessorNode processor
-                        && processor.work().delaysRecords());
+                        && processor.work().delay().isPresent());
     }
 }

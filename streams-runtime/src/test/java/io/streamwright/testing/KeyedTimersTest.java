@@ -23,6 +23,7 @@ import java.util.Properties;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
+import org.apache.kafka.common.MetricName;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.serialization.Serdes;
@@ -194,6 +195,7 @@ class KeyedTimersTest {
         driver.advanceWallClockTime(Duration.ofMinutes(1));
 
         assertThat(out.readValuesToList()).containsExactly("retry");
+        assertThat(driver.metrics().keySet()).extracting(MetricName::name).doesNotContain("pending-calls");
     }
 
     @Test

@@ -38,6 +38,11 @@ public record DelayOperator<K extends @Nullable Object, V extends @Nullable Obje
     }
 
     @Override
+    public Cause cause() {
+        return Cause.TIMER;
+    }
+
+    @Override
     public Set<StoreBuilder<?>> stores() {
         return Set.of(timerStore().builder());
     }

@@ -7,8 +7,10 @@ import io.streamwright.processor.api.InternalFixedKeyRecordFactory;
 import io.streamwright.processor.api.Processor;
 import io.streamwright.processor.api.Record;
 import io.streamwright.task.fault.RecordFaults;
+import io.streamwright.topology.DelaysRecords;
 import io.streamwright.topology.ProcessorNode;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -51,7 +53,7 @@ final class ProcessorStep extends GraphNode {
     @Override
     void publishMetrics(MetricGroup node) {
         super.publishMetrics(node);
-        if (definition.work().delaysRecords()) {
+        if (definition.work().delay().equals(Optional.of(DelaysRecords.Cause.CALL))) {
             node.value("pending-calls", "The number of records that wait for a call", context.host()::pendingCalls);
         }
     }

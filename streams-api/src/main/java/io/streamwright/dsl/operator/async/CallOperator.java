@@ -37,6 +37,11 @@ public record CallOperator<K extends @Nullable Object, V extends @Nullable Objec
         implements ProcessorSupplier<K, V, K, Object>, DelaysRecords {
 
     @Override
+    public Cause cause() {
+        return Cause.CALL;
+    }
+
+    @Override
     public Set<StoreBuilder<?>> stores() {
         return Set.of(Stores.keyValueStoreBuilder(
                 Stores.persistentKeyValueStore(store), Serdes.Integer(), Serdes.ByteArray()));
