@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
+import io.streamwright.log.Logs;
 import io.streamwright.processor.api.Processor;
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.Record;
 import io.streamwright.processor.api.Timers;
 import io.streamwright.state.TimerStore;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryMXBean;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Properties;
@@ -19,13 +22,10 @@ import org.apache.kafka.common.serialization.Serdes;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** Sets {@code -Dtimers} timers that are all due in one millisecond, and logs what each phase takes. */
+/** Sets {@code -Dtimers} timers that are all due in one millisecond, and prints what each phase takes in a long run. */
 @Tag("slow")
 final class ManyTimersTest {
-    private static final Logger LOG = LoggerFactory.getLogger(ManyTimersTest.class);
     private static final int PER_RECORD = 100;
     private static final int TIMERS = Integer.getInteger("timers", 20_000) / PER_RECORD * PER_RECORD;
     private static final TimerStore<Integer, Void> STORE = new TimerStore<>("timers", Serdes.Integer(), Serdes.Void());
@@ -40,7 +40,7 @@ final class ManyTimersTest {
         builder.addStateStore(STORE.builder());
         builder.<String, String>stream("in").process(() -> new Setter(fired), STORE.name());
         Topology topology = builder.build();
-        try (var harness = new AppHarness(directory)) {
+        try (var harness = new AppHarness(directory, Logs.installed(), "embedded:" + directory.resolve("log"))) {
             harness.createTopic("in", 1);
             harness.write(
                     "in",
@@ -72,12 +72,14 @@ final class ManyTimersTest {
                     .mapToLong(metric -> ((Number) metric.metricValue()).longValue())
                     .max()
                     .orElseThrow();
-            LOG.warn(
-                    "{} {} timers: {} ms, {} commits",
-                    phase,
-                    TIMERS,
-                    (System.nanoTime() - startNanos) / 1_000_000,
-                    commits);
+            if (System.getProperty("timers") != null) {
+                long elapsedMs = (System.nanoTime() - startNanos) / 1_000_000;
+                MemoryMXBean memory = ManagementFactory.getMemoryMXBean();
+                memory.gc();
+                System.out.printf(
+                        "%s %d timers: %d ms, %d commits, %d MB of live heap%n",
+                        phase, TIMERS, elapsedMs, commits, memory.getHeapMemoryUsage().getUsed() >> 20);
+            }
             return commits;
         }
     }

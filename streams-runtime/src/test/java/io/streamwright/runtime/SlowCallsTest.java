@@ -2,6 +2,7 @@ package io.streamwright.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.streamwright.StreamsBuilder;
 import io.streamwright.kstream.Async;
@@ -11,6 +12,7 @@ import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.TimeWindows;
 import io.streamwright.log.Logs;
 import io.streamwright.log.kafka.KafkaBroker;
+import io.streamwright.process.JavaProcess;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -20,9 +22,10 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringDeserializer;
@@ -32,9 +35,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Asynchronous operators in an application with threads, on both logs. */
+/** Asynchronous operators in an application with threads, on both logs. {@code -Dcalls.full=true} makes the cases larger. */
 @Tag("broker")
 final class SlowCallsTest {
+    private static final boolean IS_FULL = Boolean.getBoolean("calls.full");
+    private static final Pattern SLOW_KEY =
+            Pattern.compile("Operator score.* has 1 pending call; key slow has waited (\\d+) ms\\.");
+
     private final String id = "app-" + UUID.randomUUID();
     private final String in = id + "-in";
     private final String out = id + "-out";
@@ -70,16 +77,17 @@ final class SlowCallsTest {
                             new ProducerRecord<>(in, 0, startMs, "a", "first"),
                             new ProducerRecord<>(in, 1, startMs + 600_000, "b", "second")));
             Properties settings = harness.settings(
-                    "application.id", id, "producer.transaction.timeout.ms", "2000", "watermark.idle.ms", "100");
+                    "application.id", id, "producer.transaction.timeout.ms", IS_FULL ? "10000" : "2000", "watermark.idle.ms", "100");
             try (StreamsApp app = harness.app(builder.build(), settings)) {
                 app.start();
-                await().atMost(AppHarness.LONG)
-                        .until(
-                                () -> callWaits(app)
-                                        .anyMatch(
-                                                wait -> wait.matches(
-                                                        "Operator score.* has 1 pending call; key slow has waited ([3-9]|\\d\\d+)\\d{3} ms\\.")));
-                assertThat(harness.read(out)).hasSize(2);
+                int written = 0;
+                for (long waitedMs = 0; waitedMs < (IS_FULL ? 60_000 : 3_000); waitedMs += 1_000) {
+                    long nextMs = waitedMs + 1_000;
+                    await().atMost(AppHarness.LONG).until(() -> slowKeyWaitedMs(app) >= nextMs);
+                    harness.write(in, List.of(new ProducerRecord<>(in, 0, startMs + 600_000, "a", "second")));
+                    int results = 2 + ++written;
+                    await().atMost(AppHarness.LONG).until(() -> harness.read(out).size() == results);
+                }
                 assertThat(app.awaitCaughtUp(Duration.ofMillis(100))).isFalse();
 
                 slow.complete("first");
@@ -102,6 +110,8 @@ final class SlowCallsTest {
         builder.<String, String>stream(in)
                 .mapValuesBlocking(
                         (key, value) -> {
+                            assertThat(Thread.currentThread().toString())
+                                    .startsWith(Runtime.version().feature() >= 21 ? "VirtualThread" : "Thread");
                             most.accumulateAndGet(inFlight.incrementAndGet(), Math::max);
                             full.countDown();
                             full.await();
@@ -142,15 +152,50 @@ final class SlowCallsTest {
 
                 await().atMost(AppHarness.LONG).until(() -> harness.read(out).size() >= 400);
             }
-            assertThat(harness.read(out, new StringDeserializer()).stream()
-                            .collect(Collectors.groupingBy(
-                                    ConsumerRecord::key,
-                                    Collectors.mapping(result -> Integer.valueOf(result.value()), Collectors.toList())))
-                            .values())
-                    .hasSize(20)
-                    .allSatisfy(
-                            ofKey -> assertThat(ofKey).hasSize(20).isSorted().doesNotHaveDuplicates());
+            assertEachResultOnceInOrder(harness, 20, 400);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void processIsKilledWithCallsInFlight_eachResultComesOnceInOrder(boolean onKafka) throws Exception {
+        assumeTrue(IS_FULL || !onKafka);
+        String address = onKafka ? KafkaBroker.shared().address() : "embedded:" + directory.resolve("log");
+        int partitions = onKafka ? 128 : 2;
+        int kills = IS_FULL ? 5 : 1;
+        int keys = 500;
+        int records = kills * 4_000;
+        try (var harness = new AppHarness(directory, Logs.installed(), address)) {
+            harness.createTopic(in, partitions);
+            harness.createTopic(out, 1);
+            write(harness, partitions, keys, records);
+        }
+
+        for (int kill = 0; kill < kills; kill++) {
+            JavaProcess process =
+                    JavaProcess.start(directory.resolve("process"), KilledCalls.class, directory.toString(), address, id);
+            assertThat(process.killAfter(1)).containsExactly(KilledCalls.HAS_COMMITTED);
+        }
+
+        try (var harness = new AppHarness(directory, Logs.installed(), address)) {
+            assertThat(harness.read(out).size()).isStrictlyBetween(0, records);
+            try (StreamsApp app = KilledCalls.app(harness, id, (key, value) -> CompletableFuture.completedFuture(value))) {
+                app.start();
+                assertThat(app.awaitCaughtUp(AppHarness.LONG.multipliedBy(4))).isTrue();
+            }
+            assertEachResultOnceInOrder(harness, keys, records);
+        }
+    }
+
+    private void assertEachResultOnceInOrder(AppHarness harness, int keys, int records) {
+        assertThat(harness.read(out, new StringDeserializer()).stream()
+                        .collect(Collectors.groupingBy(
+                                ConsumerRecord::key,
+                                Collectors.mapping(result -> Integer.valueOf(result.value()), Collectors.toList())))
+                        .values())
+                .hasSize(keys)
+                .allSatisfy(ofKey ->
+                        assertThat(ofKey).hasSize(records / keys).isSorted().doesNotHaveDuplicates());
     }
 
     private StreamsApp instance(AppHarness harness, String name, AsyncMapper<String, String, String> mapper) {
@@ -177,11 +222,15 @@ final class SlowCallsTest {
                         .toList());
     }
 
-    private static Stream<String> callWaits(StreamsApp app) {
+    private static long slowKeyWaitedMs(StreamsApp app) {
         return app.status().tasks().stream()
                 .map(TaskReport::waitingFor)
                 .filter(wait -> wait.kind() == Wait.Kind.CALL)
-                .map(Wait::sentence);
+                .map(wait -> SLOW_KEY.matcher(wait.sentence()))
+                .filter(Matcher::matches)
+                .mapToLong(match -> Long.parseLong(match.group(1)))
+                .max()
+                .orElse(0);
     }
 
     private AppHarness harness(boolean onKafka, int partitions) {
