@@ -74,14 +74,14 @@ final class ScheduledTask {
 
     void commit(long nowMs) {
         commitStartedMs = nowMs;
-        recordsAtCommit = task.work().records();
+        recordsAtCommit = task.recordsAndResults();
         task.commit(nowMs);
         changed();
     }
 
-    /** Returns whether the task has processed a record since its last scheduled commit. */
+    /** Returns whether the task has processed a record or the result of a call since its last scheduled commit. */
     boolean hasUncommittedInput() {
-        return task.work().records() > recordsAtCommit;
+        return task.recordsAndResults() > recordsAtCommit;
     }
 
     /** Returns when the last scheduled commit started; {@link Long#MIN_VALUE} before the first. */

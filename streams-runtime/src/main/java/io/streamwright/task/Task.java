@@ -610,6 +610,11 @@ public final class Task {
         pipeline.publishMetrics(group);
     }
 
+    /** Returns how many input records and results of calls were processed, aborted ones included. */
+    public long recordsAndResults() {
+        return pipeline.records() + context.work().results();
+    }
+
     public TaskWork work() {
         return pipeline.work();
     }

@@ -3,7 +3,9 @@ package io.streamwright.runtime;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
+import io.streamwright.kstream.Async;
 import io.streamwright.log.KeyPartitioner;
 import io.streamwright.processor.PunctuationType;
 import io.streamwright.processor.api.Processor;
@@ -16,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.AfterEach;
@@ -177,6 +180,32 @@ class GroupCommitScheduleTest {
         assertThat(tasks).filteredOn(task -> task.commitStartedMs() == nowMs).hasSize(inFirstGroup);
         schedule.commitDue(tasks);
         assertThat(tasks).allMatch(task -> task.commitStartedMs() == nowMs);
+    }
+
+    @Test
+    void resultsOfCalls_joinTheNextGroup_likeInput() {
+        app.close();
+        harness.createTopic("wide", 40);
+        var response = new CompletableFuture<String>();
+        var builder = new StreamsBuilder();
+        builder.<String, String>stream("wide")
+                .mapValuesAsync((key, value) -> response, Async.<String, String>as("call").withConcurrency(10_000));
+        start(builder.build(), "wide");
+        harness.write(
+                "wide",
+                IntStream.range(0, 400)
+                        .mapToObj(number -> new ProducerRecord<>("wide", null, 0L, "key" + number, "value"))
+                        .toList());
+        app.run();
+        commitsAt(LONG_INTERVAL_MS);
+        app.sendCommits();
+        app.run();
+
+        response.complete("result");
+        harness.write("wide", "key", "value");
+        app.run();
+
+        assertThat(commitsAt(3 * LONG_INTERVAL_MS)).isEqualTo(40);
     }
 
     @Test

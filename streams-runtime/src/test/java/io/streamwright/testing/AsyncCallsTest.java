@@ -16,10 +16,13 @@ import io.streamwright.kstream.AsyncCall;
 import io.streamwright.kstream.EmitStrategy;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.TimeWindows;
+import io.streamwright.processor.api.ContextualProcessor;
+import io.streamwright.processor.api.Record;
 import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -30,6 +33,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -264,6 +268,69 @@ class AsyncCallsTest {
 
         assertThat(out.readValuesToList()).containsExactly("GOOD");
         assertThat(deadLetters().readValuesToList()).containsExactly("bad");
+    }
+
+    @Test
+    void resultAbortsItsTransactionAroundACommit_noLaterRecordIsBlamed() {
+        withDeadLetters();
+        var seenFirst = new AtomicInteger();
+        start(stream -> stream.mapValuesBlocking((key, value) -> value, OPTIONS)
+                .process(() -> new ContextualProcessor<String, String, String, String>() {
+                    @Override
+                    public void process(Record<String, String> record) {
+                        if (record.value().equals("bad")) {
+                            throw new AbortableTransactionException("refused", null);
+                        }
+                        context().forward(record);
+                        if (record.value().equals("first") && seenFirst.incrementAndGet() == 2) {
+                            context().commit();
+                        }
+                    }
+                }));
+        driver.commitByHand();
+
+        for (String value : List.of("first", "bad", "last")) {
+            in.pipeInput(value, value);
+            IntStream.range(0, 5).forEach(any -> driver.advanceWallClockTime(Duration.ofMillis(500)));
+        }
+        driver.commit();
+
+        assertThat(deadLetters().readValuesToList()).containsExactly("bad");
+        assertThat(out.readValuesToList()).containsExactly("first", "last");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 5})
+    void slowResultIsRefusedAtItsCommit_whileOthersCommit_onlyItsRecordBecomesADeadLetter(int inSameTransaction) {
+        withDeadLetters();
+        start(OPTIONS);
+        driver.commitByHand();
+        driver.faults()
+                .at(LogCall.COMMIT)
+                .withRecord(record -> Arrays.equals(record.value(), "BAD".getBytes(UTF_8)))
+                .always()
+                .fail(() -> new AbortableTransactionException("refused", null));
+        in.pipeInput("bad", "bad");
+        List<String> expected = new ArrayList<>();
+
+        for (int step = 0; step < 60; step++) {
+            boolean completesBad = step % 10 == 9;
+            for (int index = 0; index < (completesBad ? inSameTransaction : 3); index++) {
+                in.pipeInput("key" + expected.size(), "v" + expected.size());
+                expected.add("V" + expected.size());
+            }
+            driver.commit();
+            open().stream().map(Call::value).filter(value -> !value.equals("bad")).forEach(this::complete);
+            if (completesBad) {
+                complete("bad");
+            }
+            driver.commit();
+            driver.advanceWallClockTime(Duration.ofSeconds(1));
+        }
+        driver.commit();
+
+        assertThat(deadLetters().readValuesToList()).containsExactly("bad");
+        assertThat(out.readValuesToList()).containsExactlyInAnyOrderElementsOf(expected);
     }
 
     @Test

@@ -4,8 +4,10 @@ import io.streamwright.errors.StreamsException;
 import io.streamwright.log.BatchRejectedException;
 import io.streamwright.processor.TaskId;
 import io.streamwright.task.rollback.TransactionalState;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +17,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Finds a record that repeatedly aborts its transaction, by bisection. Each retry takes half as many records until one
  * is isolated. The other records are committed along the way.
+ *
+ * <p>Input and timers come again in the same order, so a count identifies the suspects. The result of a call comes again when
+ * its call ends, possibly many commits later. So those are tracked by their ids, and the search lasts until they are back.
  *
  * <p>Confined to the task's thread.
  */
@@ -28,6 +33,9 @@ public final class PoisonSearch implements TransactionalState {
      * production exception handler.
      */
     private static final int REJECTIONS_BEFORE_VERDICT = 8;
+
+    /** For how many commits a search waits for suspect results. A topology that is not deterministic may never repeat them. */
+    private static final int MAX_COMMITS_PER_SEARCH = 10_000;
 
     private static final long UNLIMITED = Long.MAX_VALUE;
     private static final Logger LOG = LoggerFactory.getLogger(PoisonSearch.class);
@@ -59,6 +67,15 @@ public final class PoisonSearch implements TransactionalState {
     /** Steps come in no fixed order, so their verdicts wait until they come again. */
     private final Map<Object, Exception> poisonSteps = new HashMap<>();
 
+    /** The results of calls in {@link #taken}, of which the first {@link #sealedResults} are committing. */
+    private final List<Object> results = new ArrayList<>();
+
+    /** The uncommitted results of calls that may have caused the last refusal. */
+    private final Set<Object> suspectResults = new HashSet<>();
+
+    private int sealedResults;
+    private int commitsSinceRefusal;
+
     public PoisonSearch(TaskId task) {
         this.task = task;
     }
@@ -70,7 +87,10 @@ public final class PoisonSearch implements TransactionalState {
     }
 
     /** Counts the result of a call or a timer, and returns the error that marks it as poison; null if it can run. */
-    public @Nullable Exception takeStep(Object id) {
+    public @Nullable Exception takeStep(Object id, boolean isResultOfCall) {
+        if (isResultOfCall) {
+            results.add(id);
+        }
         taken++;
         lastStep = id;
         isInStep = true;
@@ -106,6 +126,13 @@ public final class PoisonSearch implements TransactionalState {
             return !suspectSteps.add(lastStep) && poisonSteps.put(lastStep, asException(cause)) == null;
         }
         abortsInARow++;
+        commitsSinceRefusal = 0;
+        suspectResults.retainAll(new HashSet<>(results));
+        if (suspectResults.isEmpty()) {
+            suspectResults.addAll(results);
+        } else {
+            abortsInARow = Math.max(abortsInARow, ABORTS_BEFORE_SEARCH + 1);
+        }
         boolean isSearching = suspects > 0;
         if (taken == 0 || (!isSearching && abortsInARow <= ABORTS_BEFORE_SEARCH)) {
             return false;
@@ -121,6 +148,7 @@ public final class PoisonSearch implements TransactionalState {
                 poisonError = asException(cause);
             } else {
                 poisonSteps.put(lastStep, asException(cause));
+                suspectResults.clear();
             }
             LOG.warn(
                     "task {} aborts because of a single record, which goes to the processing handler: {}", task, cause);
@@ -148,16 +176,28 @@ public final class PoisonSearch implements TransactionalState {
     @Override
     public void sealed() {
         sealed = taken;
+        sealedResults = results.size();
     }
 
     /** Excludes the records that were just committed from the search, and resets the abort count. */
     @Override
     public void committed() {
+        List<Object> committed = results.subList(0, sealedResults);
+        if (!suspectResults.isEmpty()) {
+            committed.forEach(suspectResults::remove);
+            if (++commitsSinceRefusal >= MAX_COMMITS_PER_SEARCH) {
+                suspectResults.clear();
+            }
+        }
+        committed.clear();
+        sealedResults = 0;
         abortsInARow = 0;
-        rejectionsAlone = 0;
+        if (suspectResults.isEmpty()) {
+            rejectionsAlone = 0;
+        }
         poisonError = null;
         if (suspects > 0) {
-            suspects = Math.max(0, suspects - sealed);
+            suspects = Math.max(suspectResults.size(), suspects - sealed);
             limit = suspects == 0 ? UNLIMITED : Math.max(1, suspects / 2);
         }
         taken -= sealed;
@@ -168,5 +208,7 @@ public final class PoisonSearch implements TransactionalState {
     public void rewound() {
         isInStep = false;
         taken = 0;
+        results.clear();
+        sealedResults = 0;
     }
 }

@@ -27,6 +27,7 @@ public final class BackgroundWork {
     private SharedWork shared = new SharedWork(false);
     private Consumer<Runnable> worker = Runnable::run;
     private LongPredicate hasCaughtUp = wallClockMs -> true;
+    private long results;
 
     /**
      * Connects the work to its instance, before any processor is initialized.
@@ -65,6 +66,11 @@ public final class BackgroundWork {
 
     void remove(GraphNode node) {
         all.removeIf(registered -> registered.node.equals(node));
+    }
+
+    /** Returns how many steps have continued an input record, as the results of calls do. */
+    public long results() {
+        return results;
     }
 
     public boolean isEmpty() {
@@ -113,7 +119,7 @@ public final class BackgroundWork {
         return false;
     }
 
-    private static void run(
+    private void run(
             OperatorWork.Step step, GraphNode node, TaskContext task, RecordFaults faults, PoisonSearch search) {
         RawInput input = step.input();
         if (input == null) {
@@ -121,10 +127,11 @@ public final class BackgroundWork {
             task.cursor().moveTo(node);
             node.time().received(step.timestamp());
         } else {
+            results++;
             var raw = new LogRecord(input.offset(), input.timestamp(), input.key(), input.value(), input.headers());
             task.cursor().enterRecord(input.partition(), raw, step.timestamp());
         }
-        Exception verdict = search.takeStep(List.of(node.name(), step.id()));
+        Exception verdict = search.takeStep(List.of(node.name(), step.id()), input != null);
         Exception failure = verdict != null ? verdict : step.failure();
         if (failure != null) {
             faults.askProcessingHandler(task.faultContext(node), step.record(), failure);

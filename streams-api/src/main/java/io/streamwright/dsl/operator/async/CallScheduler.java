@@ -222,7 +222,7 @@ final class CallScheduler<K extends @Nullable Object, V extends @Nullable Object
         Throwable failure = entry.failure;
         Runnable action = () -> forward(row, entry.result);
         if (failure == null) {
-            return new Step(entry.sequence, row.timestamp(), row.input(), null, action, null);
+            return new Step(row.identity(), row.timestamp(), row.input(), null, action, null);
         }
         Throwables.throwIfInstanceOf(failure, Error.class);
         Exception error = failure instanceof Exception exception ? exception : new StreamsException(failure);
@@ -232,9 +232,9 @@ final class CallScheduler<K extends @Nullable Object, V extends @Nullable Object
                 throw category.get()
                         .exception("a call of operator " + operator.name() + " has failed: " + error, error);
             };
-            return new Step(entry.sequence, row.timestamp(), row.input(), null, escalation, null);
+            return new Step(row.identity(), row.timestamp(), row.input(), null, escalation, null);
         }
-        return new Step(entry.sequence, row.timestamp(), row.input(), readable(row, error), action, error);
+        return new Step(row.identity(), row.timestamp(), row.input(), readable(row, error), action, error);
     }
 
     @SuppressWarnings("NullAway") // the graph is untyped, and a result may be null

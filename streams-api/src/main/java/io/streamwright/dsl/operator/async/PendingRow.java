@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -93,6 +94,11 @@ record PendingRow(
                         RowBytes.readBytes(in),
                         RowBytes.readHeaders(in));
         return new PendingRow(sequence, ordinal, timestamp, key, value, headers, input);
+    }
+
+    /** Returns a value that is equal for this record after a rollback. The sequence is not, unless the row was committed. */
+    Object identity() {
+        return Arrays.asList(input.partition(), input.offset(), ordinal, timestamp, Bytes.wrap(key));
     }
 
     /** Returns a hash of the record and its place in the input. It leaves out what differs when the input is read again. */
