@@ -64,6 +64,7 @@ final class ManyTimersTest {
         Properties settings = harness.settings("statestore.uncommitted.max.bytes", "2000000");
         try (StreamsApp app = harness.app(topology, settings)) {
             long startNanos = System.nanoTime();
+            long startCpuMs = cpuMs();
             app.start();
             assertThat(app.awaitCaughtUp(AppHarness.LONG.plusMillis(TIMERS / 10)))
                     .isTrue();
@@ -74,14 +75,19 @@ final class ManyTimersTest {
                     .orElseThrow();
             if (System.getProperty("timers") != null) {
                 long elapsedMs = (System.nanoTime() - startNanos) / 1_000_000;
+                long cpuMs = cpuMs() - startCpuMs;
                 MemoryMXBean memory = ManagementFactory.getMemoryMXBean();
                 memory.gc();
                 System.out.printf(
-                        "%s %d timers: %d ms, %d commits, %d MB of live heap%n",
-                        phase, TIMERS, elapsedMs, commits, memory.getHeapMemoryUsage().getUsed() >> 20);
+                        "%s %d timers: %d ms, %d ms of CPU, %d commits, %d MB of live heap%n",
+                        phase, TIMERS, elapsedMs, cpuMs, commits, memory.getHeapMemoryUsage().getUsed() >> 20);
             }
             return commits;
         }
+    }
+
+    private static long cpuMs() {
+        return ProcessHandle.current().info().totalCpuDuration().orElseThrow().toMillis();
     }
 
     private static final class Setter implements Processor<String, String, Void, Void> {
