@@ -1,14 +1,22 @@
 package io.streamwright.json;
 
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.exc.InvalidDefinitionException;
+import com.fasterxml.jackson.databind.exc.MismatchedInputException;
+import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.google.common.primitives.Primitives;
+import io.streamwright.errors.UnusableSerdeException;
 import java.io.IOException;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.errors.SerializationException;
 import org.apache.kafka.common.serialization.Deserializer;
 import org.apache.kafka.common.serialization.Serde;
@@ -18,8 +26,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Serializes one type as UTF-8 JSON with Jackson 2. Null stays null, so tombstones are preserved. Thread-safe.
  *
- * <p>The default mapper ignores unknown properties, rejects trailing content, and registers the Jackson modules on the
- * class path. With {@code jackson-datatype-jsr310} it writes dates in ISO-8601.
+ * <p>Without a mapper of your own, it ignores unknown fields, rejects trailing content, and registers the Jackson modules
+ * on the class path. With {@code jackson-datatype-jsr310} it writes dates in ISO-8601. It rejects a value that would
+ * change on its way into a number or boolean: for a {@code long}, 12.0 and "12" are 12, and 12.99 and "" are errors.
+ *
+ * <p>Read input with {@link #strict}. The constructors accept absent and null fields, which become null, 0 or false, so
+ * that stored values stay readable when their class gains a field.
+ *
+ * <p>A type that Jackson cannot handle, for example for lack of a module, causes an {@link UnusableSerdeException}.
  *
  * <p>Keys are compared as bytes, so a key type should contain no unordered map or set. For {@code default.value.serde},
  * write a subclass whose constructor passes the type.
@@ -27,14 +41,18 @@ import org.jspecify.annotations.Nullable;
  * @param <T> the serialized type
  */
 public class JsonSerde<T> implements Serde<T> {
-    private static final ObjectMapper DEFAULT_MAPPER = new ObjectMapper()
-            .registerModules(ObjectMapper.findModules(JsonSerde.class.getClassLoader()))
-            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-            .disable(DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
-            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-            .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
-            .enable(SerializationFeature.WRITE_DATES_WITH_ZONE_ID);
+    private static final ObjectMapper DEFAULT_MAPPER = newMapper();
+    private static final ObjectMapper STRICT_MAPPER = newMapper()
+            .registerModule(new SimpleModule("required-fields").setDeserializerModifier(new RequiredFields()))
+            .enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)
+            .enable(
+                    DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES,
+                    DeserializationFeature.FAIL_ON_NUMBERS_FOR_ENUMS);
 
+    /** How Jackson reports a field that occurs twice in the JSON for a record: as an error in the definition of the class. */
+    private static final String REPEATED_FIELD = "No fallback setter";
+
+    private final boolean acceptsNull;
     private final Class<?> rawType;
     private final ObjectReader reader;
     private final ObjectWriter writer;
@@ -51,19 +69,45 @@ public class JsonSerde<T> implements Serde<T> {
 
     /** Creates a serde for a class, with a fully configured mapper. */
     public JsonSerde(Class<T> type, ObjectMapper mapper) {
-        this(mapper.constructType(type), mapper);
+        this(mapper.constructType(type), mapper, true);
     }
 
     /** Creates a serde for a generic type, with a fully configured mapper. */
     public JsonSerde(TypeReference<T> type, ObjectMapper mapper) {
-        this(mapper.constructType(type.getType()), mapper);
+        this(mapper.constructType(type.getType()), mapper, true);
     }
 
-    private JsonSerde(JavaType type, ObjectMapper mapper) {
+    private JsonSerde(JavaType type, ObjectMapper mapper, boolean acceptsNull) {
+        this.acceptsNull = acceptsNull;
         this.rawType = Primitives.wrap(type.getRawClass());
         this.reader = mapper.readerFor(type);
         // Elements need the declared type for their type ids. Elsewhere it would hide the properties of a subtype.
         this.writer = type.hasGenericTypes() && type.isContainerType() ? mapper.writerFor(type) : mapper.writer();
+    }
+
+    /**
+     * Creates a serde that reads only complete values. Each field, also of nested objects, must occur once and must not be
+     * null, unless it is an {@code Optional} or has a run-time annotation named {@code Nullable}. Enum constants and times
+     * must be strings, since a number has no unit. Unknown fields are ignored.
+     */
+    public static <T> JsonSerde<T> strict(Class<T> type) {
+        return new JsonSerde<>(STRICT_MAPPER.constructType(type), STRICT_MAPPER, false);
+    }
+
+    /** Like {@link #strict(Class)}, for a generic type. */
+    public static <T> JsonSerde<T> strict(TypeReference<T> type) {
+        return new JsonSerde<>(STRICT_MAPPER.constructType(type.getType()), STRICT_MAPPER, false);
+    }
+
+    private static ObjectMapper newMapper() {
+        return new ObjectMapper()
+                .registerModules(ObjectMapper.findModules(JsonSerde.class.getClassLoader()))
+                .registerModule(new SimpleModule("exact-values").setDeserializerModifier(new ExactValues()))
+                .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+                .disable(DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
+                .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+                .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
+                .enable(SerializationFeature.WRITE_DATES_WITH_ZONE_ID);
     }
 
     @Override
@@ -87,15 +131,36 @@ public class JsonSerde<T> implements Serde<T> {
 
     private @Nullable T deserialize(String topic, byte @Nullable [] json) {
         try {
-            return json == null ? null : reader.readValue(json);
+            T value = json == null ? null : reader.readValue(json);
+            if (value == null && json != null && !acceptsNull) {
+                throw MismatchedInputException.from(null, rawType, "the value is null");
+            }
+            return value;
         } catch (IOException e) {
             throw failure("deserialize", topic, e);
         }
     }
 
     private SerializationException failure(String verb, String topic, IOException cause) {
-        return new SerializationException(
-                "cannot " + verb + " " + rawType.getName() + " as JSON for topic " + topic + ": " + cause.getMessage(),
-                cause);
+        String message =
+                "cannot " + verb + " " + rawType.getName() + " as JSON for topic " + topic + ": " + reason(cause);
+        return cause instanceof InvalidDefinitionException && !message.contains(REPEATED_FIELD)
+                ? new UnusableSerdeException(message, cause)
+                : new SerializationException(message, cause);
+    }
+
+    /** Returns Jackson's message on one line, with the path of the field in place of its description of the source. */
+    private static String reason(IOException error) {
+        if (!(error instanceof JsonProcessingException json)) {
+            return String.valueOf(error.getMessage());
+        }
+        String reason = String.valueOf(json.getOriginalMessage()).replaceAll("\\[Source: [^;]*; ([^]]*)]", "$1");
+        if (!(error instanceof JsonMappingException mapping)
+                || mapping.getPath().isEmpty()) {
+            return reason;
+        }
+        return mapping.getPath().stream()
+                .map(step -> step.getFieldName() == null ? String.valueOf(step.getIndex()) : step.getFieldName())
+                .collect(Collectors.joining(".", "field ", ": " + reason));
     }
 }

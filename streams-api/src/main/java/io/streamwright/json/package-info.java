@@ -1,7 +1,7 @@
 /**
  * Public API: a JSON serde. Needs {@code com.fasterxml.jackson.core:jackson-databind}, an optional dependency.
  *
- * <p>Thread-safe. Uses no other package of this library.
+ * <p>Thread-safe. Uses only {@code errors}.
  */
 @NullMarked
 package io.streamwright.json;

@@ -3,15 +3,20 @@ package io.streamwright.json;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
+import io.streamwright.errors.UnusableSerdeException;
+import java.math.BigInteger;
+import java.time.Instant;
 import java.util.List;
 import org.apache.kafka.common.errors.SerializationException;
 import org.apache.kafka.common.serialization.Serde;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -24,6 +29,23 @@ final class JsonSerdeTest {
     interface Event {}
 
     record Paid(long cents) implements Event {}
+
+    record Sale(String item, long cents, @Nullable Order order) {}
+
+    record Dated(Instant at) {}
+
+    static final class Values {
+        public long l;
+        public Integer boxed;
+        public byte b;
+        public double d;
+        public float f;
+        public boolean yes;
+        public long[] array;
+        public List<Long> list;
+        public BigInteger big;
+        public byte[] bytes;
+    }
 
     private final Serde<Order> orders = new JsonSerde<>(Order.class);
 
@@ -61,6 +83,101 @@ final class JsonSerdeTest {
         assertThatThrownBy(() -> orders.deserializer().deserialize("orders", json.getBytes(UTF_8)))
                 .isInstanceOf(SerializationException.class)
                 .hasMessageContainingAll("Order", "topic orders");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "'l':12.99",
+                "'l':''",
+                "'l':' '",
+                "'l':'null'",
+                "'l':1e30",
+                "'l':'12.99'",
+                "'boxed':0.5",
+                "'boxed':''",
+                "'b':200",
+                "'d':1e400",
+                "'d':''",
+                "'d':9007199254740993",
+                "'f':1e50",
+                "'yes':2",
+                "'yes':''",
+                "'array':[1,2.5]",
+                "'array':['']",
+                "'list':[2.5]",
+                "'big':0.1"
+            })
+    void valueThatWouldChange_isRejected(String field) {
+        assertThatThrownBy(() -> read(new JsonSerde<>(Values.class), "{" + field + "}"))
+                .isExactlyInstanceOf(SerializationException.class)
+                .hasMessageContaining("field " + field.substring(1, field.indexOf("':")));
+    }
+
+    @Test
+    void otherSpellingOfTheSameValue_isAccepted() {
+        Values read = read(
+                new JsonSerde<>(Values.class),
+                "{'l':9007199254740993.0,'boxed':'12','d':3,'yes':1,'array':[1.2e1],'b':-3}");
+
+        assertThat(List.of(read.l, read.boxed, read.d, read.yes, read.array[0], read.b))
+                .containsExactly(9007199254740993L, 12, 3.0, true, 12L, (byte) -3);
+    }
+
+    @Test
+    void jsonThatTheLastReleaseWrote_isRead() {
+        Values read = read(
+                new JsonSerde<>(Values.class),
+                "{'l':-9223372036854775808,'boxed':null,'b':-128,'d':-0.0,'f':'NaN','yes':false,'array':[],"
+                        + "'list':[null,1],'big':100000000000000000000,'bytes':''}");
+
+        assertThat(List.of(read.l, read.b, read.d, read.f, read.list.size(), read.big, read.bytes.length))
+                .containsExactly(Long.MIN_VALUE, Byte.MIN_VALUE, -0.0, Float.NaN, 2, BigInteger.TEN.pow(20), 0);
+        assertThat(read(new JsonSerde<>(Sale.class), "{'item':'tea'}")).isEqualTo(new Sale("tea", 0, null));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{'error':'upstream timeout'}", "{'item':'tea','cnets':1}", "{'item':'tea','cents':null}",
+                "{'item':null,'cents':1}", "{'item':'tea','cents':1,'cents':2}", "{'item':'tea','cents':12.99}",
+                "{'item':'tea','cents':1,'order':{}}", "null"
+            })
+    void strictSerde_rejectsAnIncompleteValue(String json) {
+        assertThatThrownBy(() -> read(JsonSerde.strict(Sale.class), json))
+                .isExactlyInstanceOf(SerializationException.class);
+    }
+
+    @Test
+    void strictSerde_checksClassesAndSubtypesToo_andAllowsNullableFields() {
+        assertThat(read(JsonSerde.strict(Sale.class), "{'cents':'1','item':'','new':[{}]}"))
+                .isEqualTo(new Sale("", 1, null));
+        assertRoundTrip(JsonSerde.strict(new TypeReference<List<Event>>() {}), List.of(new Paid(5)));
+        assertThatThrownBy(() -> read(JsonSerde.strict(Event.class), "{'@type':'JsonSerdeTest$Paid'}"))
+                .hasMessageEndingWith("no value for cents");
+        assertThatThrownBy(() -> read(JsonSerde.strict(Values.class), "{'l':1}"))
+                .hasMessageContaining("boxed");
+        assertThatThrownBy(() -> read(JsonSerde.strict(Dated.class), "{'at':1767225600000}"))
+                .hasMessageContaining("unit is unknown");
+    }
+
+    @Test
+    void typeWithoutItsModule_isAFaultOfTheSerde_butARepeatedFieldIsNot() {
+        Serde<Dated> dates = new JsonSerde<>(Dated.class, new ObjectMapper());
+
+        assertThatThrownBy(() -> read(dates, "{'at':'2026-01-01T00:00:00Z'}"))
+                .isInstanceOf(UnusableSerdeException.class)
+                .hasMessageContaining("jackson-datatype-jsr310");
+        assertThatThrownBy(() -> dates.serializer().serialize("t", new Dated(Instant.EPOCH)))
+                .isInstanceOf(UnusableSerdeException.class);
+        assertThat(
+                        catchThrowable(() -> read(orders, "{'shopName':'a','shopName':'b'}"))
+                                instanceof UnusableSerdeException)
+                .isFalse();
+    }
+
+    private static <T> T read(Serde<T> serde, String json) {
+        return serde.deserializer().deserialize("t", json.replace('\'', '"').getBytes(UTF_8));
     }
 
     private static <T> void assertRoundTrip(Serde<T> serde, T value) {

@@ -29,7 +29,7 @@ final class PackageMap {
             errors        : PUBLIC
             topology      : PUBLIC
             placement     : PUBLIC
-            json          :
+            json          : errors
             porting       :
             dsl           : PUBLIC topology
 
@@ -50,7 +50,7 @@ final class PackageMap {
             task.input    : PUBLIC topology loop log task.rollback
             task.time     : PUBLIC topology loop log assign task.input
             task.output   : PUBLIC log transaction task.rollback
-            task.fault    : PUBLIC loop log transaction task.input task.output task.rollback
+            task.fault    : PUBLIC loop metrics log transaction task.input task.output task.rollback
             assign        : PUBLIC topology loop metrics log
             inspect       : PUBLIC topology loop metrics log store transaction task task.input task.fault assign
             runtime       : PUBLIC topology loop lock metrics log log.embedded log.kafka store store.rocksdb transaction task task.input task.fault assign inspect task.time task.graph

@@ -1,0 +1,134 @@
+package io.streamwright.json;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.util.JsonParserDelegate;
+import com.fasterxml.jackson.databind.BeanDescription;
+import com.fasterxml.jackson.databind.DeserializationConfig;
+import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
+import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
+import com.fasterxml.jackson.databind.exc.MismatchedInputException;
+import com.fasterxml.jackson.databind.type.ArrayType;
+import com.google.common.primitives.Primitives;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Rejects a value that Jackson would change to make it fit a number or boolean, such as 12.99 or an empty string for a
+ * {@code long}. Jackson's own switches would also reject 12.0 and "12", which lose nothing.
+ */
+final class ExactValues extends BeanDeserializerModifier {
+    private static final long serialVersionUID = 1L;
+    private static final Set<Class<?>> CHECKED = Set.of(
+            Byte.class,
+            Short.class,
+            Integer.class,
+            Long.class,
+            BigInteger.class,
+            AtomicInteger.class,
+            AtomicLong.class,
+            Float.class,
+            Double.class,
+            BigDecimal.class,
+            Boolean.class);
+
+    @Override
+    public JsonDeserializer<?> modifyDeserializer(
+            DeserializationConfig config, BeanDescription description, JsonDeserializer<?> standard) {
+        return checked(standard, description.getBeanClass(), false);
+    }
+
+    @Override
+    public JsonDeserializer<?> modifyArrayDeserializer(
+            DeserializationConfig config, ArrayType type, BeanDescription description, JsonDeserializer<?> standard) {
+        Class<?> element = type.getContentType().getRawClass();
+        return element.isPrimitive() ? checked(standard, element, true) : standard;
+    }
+
+    private static JsonDeserializer<?> checked(JsonDeserializer<?> standard, Class<?> type, boolean isArray) {
+        Class<?> boxed = Primitives.wrap(type);
+        return CHECKED.contains(boxed) ? new Checked(standard, boxed, isArray) : standard;
+    }
+
+    private static boolean fits(JsonParser value, Class<?> type) throws IOException {
+        if (value.hasToken(JsonToken.VALUE_STRING)) {
+            String text = value.getText().strip();
+            return !text.isEmpty() && !text.equals("null");
+        }
+        if (!value.hasToken(JsonToken.VALUE_NUMBER_INT) && !value.hasToken(JsonToken.VALUE_NUMBER_FLOAT)) {
+            return true; // Jackson rejects the other tokens
+        }
+        boolean isInteger = value.hasToken(JsonToken.VALUE_NUMBER_INT);
+        if (type == Boolean.class) {
+            return value.getText().equals("0") || value.getText().equals("1");
+        }
+        if (type == Double.class || type == Float.class) {
+            Number rounded = type == Float.class ? (Number) value.getFloatValue() : (Number) value.getDoubleValue();
+            return Double.isFinite(rounded.doubleValue()) && (!isInteger || keepsDigits(value.getText(), rounded));
+        }
+        boolean isWhole = isInteger
+                || type == BigDecimal.class
+                || value.getDecimalValue().stripTrailingZeros().scale() <= 0;
+        return isWhole && (type != Byte.class || value.getIntValue() <= Byte.MAX_VALUE);
+    }
+
+    /** Returns whether an integer is the exact value of a floating-point number, or the way that number is printed. */
+    private static boolean keepsDigits(String integer, Number rounded) {
+        BigDecimal written = new BigDecimal(integer);
+        return written.compareTo(new BigDecimal(rounded.doubleValue())) == 0
+                || written.compareTo(new BigDecimal(rounded.toString())) == 0;
+    }
+
+    private static final class Checked extends DelegatingDeserializer {
+        private static final long serialVersionUID = 1L;
+
+        private final Class<?> type;
+        private final boolean isArray;
+
+        Checked(JsonDeserializer<?> standard, Class<?> type, boolean isArray) {
+            super(standard);
+            this.type = type;
+            this.isArray = isArray;
+        }
+
+        @Override
+        protected JsonDeserializer<?> newDelegatingInstance(JsonDeserializer<?> standard) {
+            return new Checked(standard, type, isArray);
+        }
+
+        @Override
+        public @Nullable Object deserialize(JsonParser parser, DeserializationContext context) throws IOException {
+            if (!isArray) {
+                check(parser);
+                return super.deserialize(parser, context);
+            }
+            JsonParser elements = new JsonParserDelegate(parser) {
+                @Override
+                public @Nullable JsonToken nextToken() throws IOException {
+                    JsonToken token = super.nextToken();
+                    check(parser);
+                    return token;
+                }
+            };
+            return super.deserialize(elements, context);
+        }
+
+        private void check(JsonParser value) throws IOException {
+            if (!fits(value, type)) {
+                String shown = value.hasToken(JsonToken.VALUE_STRING) ? '"' + value.getText() + '"' : value.getText();
+                throw MismatchedInputException.from(
+                        value,
+                        type,
+                        shown + " is not a value of type "
+                                + Primitives.unwrap(type).getSimpleName());
+            }
+        }
+    }
+}
