@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.base.Preconditions;
 import io.streamwright.cli.input.CsvHeader;
+import io.streamwright.cli.input.Numbers;
 import io.streamwright.cli.input.Times;
 import java.util.List;
 import java.util.Locale;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
@@ -25,7 +25,6 @@ record Flight(long departureMs, int delayMinutes, String origin, String line) {
     private static final CsvHeader LAYOUT = CsvHeader.of("date", "delay_min", "distance_mi", "origin", "destination");
 
     private static final Pattern AIRPORT = Pattern.compile("[A-Z0-9]+");
-    private static final Pattern MINUTES = Pattern.compile("([+-]?\\d{1,9})([.,]00?)?");
 
     /**
      * Converts a row of a file to a line for the topic.
@@ -41,14 +40,10 @@ record Flight(long departureMs, int delayMinutes, String origin, String line) {
 
     static Flight parse(String line) {
         CsvHeader.Row row = LAYOUT.parseRow(line);
-        Matcher delay = MINUTES.matcher(row.require("delay_min"));
-        Preconditions.checkArgument(
-                delay.matches(), "column delay_min is not a whole number: '%s'", row.get("delay_min"));
-        return new Flight(
-                Times.parse(row.require("date")).toEpochMilli(),
-                Integer.parseInt(delay.group(1)),
-                row.require("origin"),
-                line);
+        long delay = Numbers.whole(row.require("delay_min"), Integer.MIN_VALUE, Integer.MAX_VALUE)
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "column delay_min is not a whole number: '" + row.get("delay_min") + "'"));
+        return new Flight(Times.parse(row.require("date")).toEpochMilli(), (int) delay, row.require("origin"), line);
     }
 
     /** Returns a serde that stores a flight as its CSV line. */

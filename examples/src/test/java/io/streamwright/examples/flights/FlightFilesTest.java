@@ -24,6 +24,7 @@ final class FlightFilesTest {
                 "date,delay_min,origin\n2001/01/13 14:56,32,PHX\n\n",
                 "\uFEFF\"date\",\"delay_min\",\"origin\"\r\n\"2001/01/13 14:56\",\"32\",\" PHX \"\r\n",
                 "date;delay_min;origin;\n2001-01-13T14:56:00;32,0;phx;\n;;;\n",
+                "date,delay_min,origin\n2001/01/13 14:56,3.2E+01,PHX",
                 "date\tdelay_min\torigin\n2001/1/13 14:56\t+32\tPHX",
                 "Date, Delay (min), Origin\n2001/01/13 14:56, 32, \"PHX\"\n",
                 "origin,note,delay_min,date\nPHX,\"late,\nagain\",32,2001/01/13 14:56\n",
@@ -44,6 +45,7 @@ final class FlightFilesTest {
                 "01/02/2001 14:56,1,PHX | year first",
                 "2001/02/30 14:56,1,PHX | is not a time",
                 "2001/01/13 14:56,1.000,PHX | delay_min is not a whole number",
+                "2001/01/13 14:56,3.25E+01,PHX | delay_min is not a whole number",
                 "2001/01/13 14:56,1, | origin is empty",
                 "2001/01/13 14:56,1,PHX. | not an airport code"
             })

@@ -7,6 +7,7 @@ import com.google.common.base.Preconditions;
 import com.google.common.base.Utf8;
 import com.google.common.primitives.Ints;
 import com.google.common.primitives.Longs;
+import io.streamwright.cli.input.Numbers;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.Locale;
@@ -35,14 +36,18 @@ enum DataType {
         try {
             return switch (this) {
                 case AUTO, STRING -> text.getBytes(UTF_8);
-                case LONG -> Longs.toByteArray(Long.parseLong(text.strip()));
-                case INT -> Ints.toByteArray(Integer.parseInt(text.strip()));
+                case LONG -> Longs.toByteArray(whole(text, Long.MIN_VALUE, Long.MAX_VALUE));
+                case INT -> Ints.toByteArray((int) whole(text, Integer.MIN_VALUE, Integer.MAX_VALUE));
                 case DOUBLE -> Longs.toByteArray(Double.doubleToLongBits(Double.parseDouble(text)));
                 case HEX -> HexFormat.of().parseHex(text.strip());
             };
         } catch (IllegalArgumentException invalid) {
             throw new IllegalArgumentException("'" + text + "' is not of type " + this, invalid);
         }
+    }
+
+    private static long whole(String text, long min, long max) {
+        return Numbers.whole(text, min, max).orElseThrow(NumberFormatException::new);
     }
 
     /** Returns a string or a number. Throws {@link IllegalArgumentException} if the bytes are not of this type. */

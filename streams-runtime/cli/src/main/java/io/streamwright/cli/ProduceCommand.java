@@ -11,7 +11,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
@@ -24,13 +26,14 @@ import picocli.CommandLine.Parameters;
 /** Writes a file or standard input to a topic. */
 @Command(
         name = "produce",
-        header = "Writes lines, JSON Lines or CSV to a topic.",
+        header = "Writes lines, JSON or CSV to a topic.",
         description = {
             "A file is checked before any of it is written. Standard input is committed whenever it pauses.",
             "Each commit is acknowledged on standard error."
         })
 final class ProduceCommand implements Callable<Integer> {
     private final StandardStreams streams;
+    private final Set<String> warnings = new HashSet<>();
 
     @Mixin
     TopicArgument topic = new TopicArgument();
@@ -97,7 +100,7 @@ final class ProduceCommand implements Callable<Integer> {
     private void validate(Path file) throws IOException {
         if (Files.isRegularFile(file)) {
             try (InputStream in = open(file)) {
-                parser.parse(file.toString(), in, record -> {
+                parser.parse(file.toString(), in, this::warn, record -> {
                     keyType.parse(record.key());
                     valueType.parse(record.value());
                 });
@@ -124,10 +127,18 @@ final class ProduceCommand implements Callable<Integer> {
             parser.parse(
                     name,
                     batcher.committingWhenIdle(in),
+                    this::warn,
                     record -> batcher.add(
                             keyType.parse(record.key()),
                             valueType.parse(record.value()),
                             record.timestampMs().orElseGet(System::currentTimeMillis)));
+        }
+    }
+
+    /** Prints a warning once, although a file is parsed twice. */
+    private void warn(String message) {
+        if (warnings.add(message)) {
+            streams.err().println("warning: " + message);
         }
     }
 

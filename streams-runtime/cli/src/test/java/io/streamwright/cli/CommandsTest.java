@@ -66,6 +66,11 @@ final class CommandsTest {
         return Stream.of(
                 Arguments.of("", "\uFEFFwörld\r\n\n@b ${c} %s", "wörld\n\n@b ${c} %s\n"),
                 Arguments.of("", "", ""),
+                Arguments.of("--format json", "[{\"k\":\"a\"},{\"k\":\"b\"}]", "{\"k\":\"a\"}\n{\"k\":\"b\"}\n"),
+                Arguments.of("--format json", "{\n \"n\": [1.10, 1e3]\n}\n[[1], 2]", "{\"n\":[1.10,1e3]}\n[1]\n2\n"),
+                Arguments.of(
+                        "--format csv --columns k,n --key k --value n", "\r\nann;12\r\nbob;13", "ann\t12\nbob\t13\n"),
+                Arguments.of("--value-type long", "3.2E+01\n32.0", "32\n32\n"),
                 Arguments.of("--format jsonl --value p", "{\"p\":100.0}", "100.0\n"),
                 Arguments.of("--format csv", "a;b, c\nx;1,5", "{\"a\":\"x\",\"b, c\":\"1,5\"}\n"),
                 Arguments.of("--format csv --value a", "a\n\" x\"", " x\n"),
@@ -93,7 +98,13 @@ final class CommandsTest {
                 Arguments.of("f.csv", "a,a\n1,2\n", "f.csv:1: the header has column a twice"),
                 Arguments.of("f.csv", "Report,\na,b\n", "f.csv:1: this looks like a title"),
                 Arguments.of("f.jsonl", "{}\n{} {}\n", "f.jsonl:2: expected one JSON value per line"),
-                Arguments.of("f.txt", "one\nwörld\n", "f.txt:2: the text is not valid UTF-8"));
+                Arguments.of(
+                        "f.txt",
+                        "one\nwörld\n",
+                        "f.txt:2: the text is not valid UTF-8; name its encoding, for example with --encoding"),
+                Arguments.of("f.json", "[\n{},\n{\"k\": \"wörld\"}]", "f.json:3: the text is not valid UTF-8"),
+                Arguments.of("f.json", "[\n{},\n{", "f.json:3: invalid JSON: Unexpected end-of-input"),
+                Arguments.of("f.jsonl", "[\n{}]", "use --format json"));
     }
 
     @ParameterizedTest
@@ -106,7 +117,7 @@ final class CommandsTest {
                 Files.writeString(directory.resolve(name), content, StandardCharsets.ISO_8859_1)
                         .toString());
 
-        assertThat(result.err).contains(message);
+        assertThat(result.err).contains(message).doesNotContain("REDACTED");
         assertThat(result.exitCode).isEqualTo(2);
         assertThat(succeed("consume t")).isEmpty();
     }
@@ -149,6 +160,51 @@ final class CommandsTest {
                 .isEqualTo(
                         "{\"partition\":0,\"offset\":0,\"timestamp\":2000,\"key\":null,\"value\":\"x\",\"headers\":[]}\n");
         assertThat(succeed("consume t --format jsonl")).contains("86400000");
+    }
+
+    @Test
+    void jsonFileWithAnIndentedArray_givesOneRecordForEachElement() throws IOException {
+        Path file =
+                Files.writeString(directory.resolve("f.json"), "[\n  {\n    \"k\": \"a\"\n  },\n  {\"k\": \"b\"}\n]\n");
+
+        succeed("produce t --key k", file.toString());
+
+        assertThat(succeed("consume t")).isEqualTo("a\t{\"k\":\"a\"}\nb\t{\"k\":\"b\"}\n");
+    }
+
+    @Test
+    void csvWithoutAHeader_getsOneWarningThatNamesTheOption() throws IOException {
+        String file = Files.writeString(directory.resolve("f.csv"), "ann,12\nbob,13\n")
+                .toString();
+
+        assertThat(run("produce t", "", file).err).containsOnlyOnce("--columns").contains("f.csv:1");
+        assertThat(run("produce t --key name", "", file).err).contains("the header lacks name", "--columns");
+        assertThat(run("produce t --format csv", "name,q1\nbob,13").err).doesNotContain("warning");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "1767225600, s",
+        "1767225600.0, s",
+        "1.7672256E+09, s",
+        "1767225600000000, us",
+        "1767225600000000000, ns",
+        "20260101, date",
+        "202601010000, date",
+        "20260101000000, date"
+    })
+    void timestampThatIsNotEvidentlyInMilliseconds_needsItsUnit(String time, String unit) {
+        String command = "produce t --format csv --timestamp at";
+
+        Result refused = run(command, "at\n" + time);
+        run(command + " --timestamp-unit " + unit, "at\n" + time);
+        run(command, "at\n1767225600000");
+
+        assertThat(refused.err).contains("standard input:2", "--timestamp-unit");
+        assertThat(refused.exitCode).isEqualTo(2);
+        assertThat(succeed("consume t --format jsonl").lines())
+                .hasSize(2)
+                .allMatch(line -> line.contains("\"timestamp\":1767225600000,"));
     }
 
     @Test

@@ -20,6 +20,7 @@ public final class CsvHeader {
     private static final List<Character> DELIMITERS = List.of('\t', ';', '|', ',');
 
     private static final Pattern IGNORED_IN_NAMES = Pattern.compile("[^\\p{L}\\p{N}]");
+    private static final Pattern DATA = Pattern.compile("[-+$€£]?\\d[-+\\d.,:/ TZeE%]*|(?i)true|false");
     private static final CSVFormat COMMA = format(',');
 
     private final CSVFormat format;
@@ -64,6 +65,16 @@ public final class CsvHeader {
 
     private static String simplify(String name) {
         return IGNORED_IN_NAMES.matcher(name).replaceAll("").toLowerCase(Locale.ROOT);
+    }
+
+    /** Returns the header for rows with the same delimiter and the given names. */
+    CsvHeader named(List<String> columns) {
+        return new CsvHeader(format, columns);
+    }
+
+    /** Returns whether a name is a number or a date, which suggests that the line is a row of data. */
+    boolean looksLikeData() {
+        return names.stream().anyMatch(DATA.asMatchPredicate());
     }
 
     CSVFormat format() {

@@ -31,24 +31,36 @@ public final class CsvInput {
     public static void read(
             TextInput text, List<String> required, Optional<Character> delimiter, Consumer<CsvHeader.Row> consumer)
             throws IOException {
-        Optional<CsvHeader> header = findHeader(text, required, delimiter);
-        if (header.isEmpty()) {
-            return;
+        Optional<CsvHeader> header = findHeader(text, required, delimiter, "");
+        if (header.isPresent()) {
+            readRows(text, header.get(), consumer);
         }
+    }
+
+    /** Returns the header for a file without one: the given names, and the delimiter of the next row. */
+    static CsvHeader headerOf(TextInput text, List<String> columns, Optional<Character> delimiter) throws IOException {
+        return CsvHeader.parse(text.peekLine(), delimiter)
+                .or(() -> CsvHeader.parse(String.join(",", columns), delimiter))
+                .orElseThrow(() -> text.error(BAD_QUOTES))
+                .named(columns);
+    }
+
+    /** Passes the remaining rows to the consumer. */
+    static void readRows(TextInput text, CsvHeader header, Consumer<CsvHeader.Row> consumer) throws IOException {
         long headerLine = text.lineNumber();
-        List<String> names = header.get().names();
+        List<String> names = header.names();
         for (String name : names) {
             if (!name.isEmpty() && names.indexOf(name) != names.lastIndexOf(name)) {
                 throw text.error("the header has column " + name + " twice");
             }
         }
-        try (CSVParser parser = header.get().format().parse(text.remaining())) {
+        try (CSVParser parser = header.format().parse(text.remaining())) {
             text.setLineNumber(headerLine + 1);
             for (CSVRecord record : parser) {
                 List<String> cells = record.toList();
                 cells.forEach(text::checkEncoding);
                 if (!isBlank(cells) && !(names.size() > 1 && cells.equals(names))) {
-                    consumer.accept(header.get().row(cells));
+                    consumer.accept(header.row(cells));
                 }
                 text.setLineNumber(headerLine + parser.getCurrentLineNumber() + 1);
             }
@@ -59,9 +71,13 @@ public final class CsvInput {
         }
     }
 
-    /** Returns empty if the input has no rows at all. */
-    private static Optional<CsvHeader> findHeader(TextInput text, List<String> required, Optional<Character> delimiter)
-            throws IOException {
+    /**
+     * Reads up to and including the header. Returns empty if the input has no rows at all.
+     *
+     * @param advice ends the message if no line has the required columns
+     */
+    static Optional<CsvHeader> findHeader(
+            TextInput text, List<String> required, Optional<Character> delimiter, String advice) throws IOException {
         UsageException closest = null;
         int fewestMissing = Integer.MAX_VALUE;
         int candidates = 0;
@@ -87,7 +103,7 @@ public final class CsvInput {
             if (missing.size() < fewestMissing) {
                 fewestMissing = missing.size();
                 closest = text.error("the header lacks " + String.join(", ", missing) + "; found "
-                        + Ascii.truncate(header.names().toString(), 200, "..."));
+                        + Ascii.truncate(header.names().toString(), 200, "...") + advice);
             }
         }
         if (closest != null) {

@@ -9,12 +9,12 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Preconditions;
-import com.google.common.primitives.Longs;
 import io.streamwright.cli.launch.Between;
 import io.streamwright.cli.launch.UsageException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.Charset;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -27,6 +27,7 @@ import picocli.CommandLine.Option;
 
 /** The options of {@code produce} that turn text into records. */
 public final class RecordParser {
+    private static final String NAME_COLUMNS = "; if the file has no header, name its columns with --columns";
     private static final ObjectMapper JSON = new ObjectMapper()
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS, DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
             .configure(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES, false);
@@ -34,7 +35,7 @@ public final class RecordParser {
     @Option(
             names = "--format",
             paramLabel = "FORMAT",
-            description = "lines, jsonl or csv (default: by file extension, otherwise lines).")
+            description = "lines, jsonl, json or csv (default: by file extension, otherwise lines).")
     Optional<Format> format = Optional.empty();
 
     @Option(names = "--key", paramLabel = "NAME", description = "The JSON field or CSV column that holds the key.")
@@ -51,6 +52,19 @@ public final class RecordParser {
             paramLabel = "NAME",
             description = "The field or column that holds the time, in epoch milliseconds or ISO 8601.")
     Optional<String> timestampField = Optional.empty();
+
+    @Option(
+            names = "--timestamp-unit",
+            paramLabel = "UNIT",
+            description = "For a time that is a number: s, ms, us or ns since the epoch, or date for 20260531.")
+    Optional<TimestampUnit> timestampUnit = Optional.empty();
+
+    @Option(
+            names = "--columns",
+            paramLabel = "NAME",
+            split = ",",
+            description = "For CSV without a header: the names of the columns.")
+    List<String> columns = new ArrayList<>();
 
     @Option(
             names = "--key-separator",
@@ -77,26 +91,29 @@ public final class RecordParser {
     /**
      * Passes each record of a stream to the consumer, as soon as it has been read.
      *
+     * @param warnings receives doubts about the input that do not stop the parsing
      * @throws UsageException with file and line, if the input is malformed or the consumer throws {@link IllegalArgumentException}
      */
-    public void parse(String name, InputStream in, Consumer<InputRecord> consumer) throws IOException {
+    public void parse(String name, InputStream in, Consumer<String> warnings, Consumer<InputRecord> consumer)
+            throws IOException {
         Format chosen = format.orElseGet(() -> Format.ofFile(name));
         checkOptions(chosen);
-        TextInput text = new TextInput(name, in, encoding);
+        TextInput text =
+                new TextInput(name, in, encoding, "; name its encoding, for example with --encoding windows-1252");
         while (text.lineNumber() < skipLines) {
             if (text.readLine() == null) {
                 return;
             }
         }
         if (chosen == Format.CSV) {
-            CsvInput.read(
-                    text,
-                    fields(),
-                    delimiter.map(given -> withTabs(given).charAt(0)),
-                    row -> consumer.accept(ofFields(row::cell, () -> toJson(row))));
+            readCsv(text, warnings, row -> consumer.accept(ofFields(row::cell, () -> toJson(row))));
             return;
         }
         try {
+            if (chosen == Format.JSON) {
+                JsonInput.read(text, value -> consumer.accept(ofJson(value)));
+                return;
+            }
             for (String line = text.readLine(); line != null; line = text.readLine()) {
                 if (chosen == Format.LINES && keySeparator.isEmpty()) {
                     consumer.accept(new InputRecord(null, line, OptionalLong.empty()));
@@ -109,10 +126,36 @@ public final class RecordParser {
         }
     }
 
+    private void readCsv(TextInput text, Consumer<String> warnings, Consumer<CsvHeader.Row> rows) throws IOException {
+        Optional<Character> given =
+                delimiter.map(character -> withTabs(character).charAt(0));
+        if (!columns.isEmpty()) {
+            CsvInput.readRows(text, CsvInput.headerOf(text, columns, given), rows);
+            return;
+        }
+        Optional<CsvHeader> header = CsvInput.findHeader(text, fields(), given, NAME_COLUMNS);
+        if (header.isPresent()) {
+            if (header.get().looksLikeData()) {
+                warnings.accept(text.atLine("this line is read as the header, but looks like data" + NAME_COLUMNS));
+            }
+            CsvInput.readRows(text, header.get(), rows);
+        }
+    }
+
     private void checkOptions(Format chosen) {
+        if (timestampUnit.isPresent() && timestampField.isEmpty()) {
+            throw new UsageException("--timestamp-unit needs --timestamp");
+        }
+        if (!columns.isEmpty() && chosen != Format.CSV) {
+            throw new UsageException("--columns needs --format csv");
+        }
+        List<String> unknown = CsvHeader.of(columns.toArray(String[]::new)).missing(fields());
+        if (!columns.isEmpty() && !unknown.isEmpty()) {
+            throw new UsageException("--columns lacks " + String.join(", ", unknown));
+        }
         if (chosen == Format.LINES && !fields().isEmpty()) {
             throw new UsageException(
-                    "--key, --value and --timestamp need --format jsonl or csv; for lines, use --key-separator");
+                    "--key, --value and --timestamp need --format jsonl, json or csv; for lines, use --key-separator");
         }
         if (chosen != Format.LINES && keySeparator.isPresent()) {
             throw new UsageException("--key-separator needs --format lines; for a field or column, use --key");
@@ -146,7 +189,9 @@ public final class RecordParser {
             return ofFields(name -> field(object, name), line::strip);
         } catch (JsonProcessingException invalid) {
             throw new IllegalArgumentException(
-                    "expected one JSON value per line: " + invalid.getOriginalMessage(), invalid);
+                    "expected one JSON value per line: " + JsonInput.reason(invalid)
+                            + "; for an array or indented JSON, use --format json",
+                    invalid);
         }
     }
 
@@ -176,13 +221,8 @@ public final class RecordParser {
                 keyField.isPresent() ? fields.get(keyField.get()) : null,
                 valueField.isPresent() ? fields.get(valueField.get()) : wholeRow.get(),
                 timestampField.stream()
-                        .mapToLong(name -> epochMs(String.valueOf(fields.get(name))))
+                        .mapToLong(name -> TimestampUnit.epochMs(String.valueOf(fields.get(name)), timestampUnit))
                         .findFirst());
-    }
-
-    private static long epochMs(String time) {
-        Long number = Longs.tryParse(time);
-        return number != null && number >= 0 ? number : Times.parse(time).toEpochMilli();
     }
 
     private interface Fields {
@@ -193,12 +233,14 @@ public final class RecordParser {
     enum Format {
         LINES,
         JSONL,
+        JSON,
         CSV;
 
         static Format ofFile(String name) {
             return switch (name.substring(name.lastIndexOf('.') + 1).toLowerCase(Locale.ROOT)) {
                 case "csv", "tsv" -> CSV;
-                case "jsonl", "ndjson", "json" -> JSONL;
+                case "jsonl", "ndjson" -> JSONL;
+                case "json" -> JSON;
                 default -> LINES;
             };
         }

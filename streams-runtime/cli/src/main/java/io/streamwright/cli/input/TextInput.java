@@ -21,15 +21,22 @@ public final class TextInput {
     /** Stands for invalid bytes. The decoder reads ahead, so an exception from it could not name their line. */
     private static final String INVALID = "\uFFFF";
 
+    private static final int MAX_PEEKED_CHARS = 1 << 16;
     private static final char BYTE_ORDER_MARK = '\uFEFF';
 
     private final String name;
     private final Charset charset;
+    private final String encodingAdvice;
     private final BufferedReader reader;
     private long lineNumber;
 
-    /** Starts reading a stream, which the caller closes. A UTF-16 byte order mark overrides UTF-8. */
-    public TextInput(String name, InputStream stream, Charset expected) throws IOException {
+    /**
+     * Starts reading a stream, which the caller closes. A UTF-16 byte order mark overrides UTF-8.
+     *
+     * @param encodingAdvice ends the message about invalid bytes
+     */
+    TextInput(String name, InputStream stream, Charset expected, String encodingAdvice) throws IOException {
+        this.encodingAdvice = encodingAdvice;
         PushbackInputStream in = new PushbackInputStream(stream);
         int first = in.read();
         if (first >= 0) {
@@ -56,7 +63,7 @@ public final class TextInput {
     public static TextInput detect(String name, byte[] content) throws IOException {
         boolean isUnicode = Utf8.isWellFormed(content) || startsUtf16(Byte.toUnsignedInt(content[0]));
         return new TextInput(
-                name, new ByteArrayInputStream(content), isUnicode ? UTF_8 : Charset.forName("windows-1252"));
+                name, new ByteArrayInputStream(content), isUnicode ? UTF_8 : Charset.forName("windows-1252"), "");
     }
 
     private static boolean startsUtf16(int firstByte) {
@@ -73,9 +80,28 @@ public final class TextInput {
         return line;
     }
 
+    /** Skips blank lines, and returns the next line without consuming it; empty at the end. */
+    String peekLine() throws IOException {
+        while (true) {
+            StringBuilder line = new StringBuilder();
+            reader.mark(MAX_PEEKED_CHARS + 2);
+            int next = reader.read();
+            for (;
+                    next >= 0 && next != '\n' && next != '\r' && line.length() < MAX_PEEKED_CHARS;
+                    next = reader.read()) {
+                line.append((char) next);
+            }
+            reader.reset();
+            if (next < 0 || !line.toString().isBlank()) {
+                return line.toString();
+            }
+            readLine();
+        }
+    }
+
     void checkEncoding(String text) {
         if (text.contains(INVALID)) {
-            throw error("the text is not valid " + charset);
+            throw error("the text is not valid " + charset + encodingAdvice);
         }
     }
 
@@ -95,6 +121,11 @@ public final class TextInput {
 
     /** Returns an error in the current line. */
     public UsageException error(String cause) {
-        return new UsageException(name + ":" + Math.max(1, lineNumber) + ": " + cause);
+        return new UsageException(atLine(cause));
+    }
+
+    /** Prefixes a message with the file and the current line. */
+    String atLine(String message) {
+        return name + ":" + Math.max(1, lineNumber) + ": " + message;
     }
 }
