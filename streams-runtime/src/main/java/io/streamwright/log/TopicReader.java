@@ -24,7 +24,7 @@ import org.apache.kafka.common.serialization.Deserializer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and deserializes the committed records of one topic from its beginning.
+ * Reads and deserializes the committed records of one topic, from its beginning or from {@linkplain #seek given offsets}.
  *
  * <p>Confined to the first thread that uses it.
  *
@@ -40,6 +40,9 @@ public final class TopicReader<K, V> implements AutoCloseable {
     private final Owner owner;
     private final List<TopicPartition> partitions = new ArrayList<>();
     private final LogReader reader;
+
+    /** The latest iteration of {@link #readAll}, which may hold records that it has fetched and not returned. */
+    private @Nullable Remaining iteration;
 
     private TopicReader(
             LogClient client,
@@ -110,8 +113,58 @@ public final class TopicReader<K, V> implements AutoCloseable {
 
     /** Moves to the last stable offset of every partition, skipping the records committed so far. */
     public void seekToEnd() {
-        owner.check();
+        endIteration();
         client.topics().stableOffsets(partitions).forEach(reader::seek);
+    }
+
+    /** Continues one partition at an offset, like {@link #seek(Map)}. */
+    public void seek(TopicPartition partition, long offset) {
+        seek(Map.of(partition, offset));
+    }
+
+    /**
+     * Continues at the given offsets, such as the {@link #positions} that an earlier reader saved. Other partitions keep
+     * their positions. If records from an offset on were deleted, the next read reports that.
+     *
+     * @throws IllegalArgumentException if the topic has no such partition, or an offset is negative or beyond the
+     *     partition's end; no position is changed then
+     */
+    public void seek(Map<TopicPartition, Long> offsets) {
+        endIteration();
+        assignAddedPartitions();
+        Map<TopicPartition, Long> ends = client.topics().endOffsets(partitions);
+        offsets.forEach((partition, offset) -> {
+            Long end = ends.get(partition);
+            if (end == null) {
+                throw new IllegalArgumentException("cannot seek in " + partition + ": the reader has " + partitions);
+            }
+            if (offset < 0 || offset > end) {
+                throw new IllegalArgumentException(
+                        "cannot seek to offset " + offset + " of " + partition + ", which ends at " + end);
+            }
+        });
+        offsets.forEach(reader::seek);
+    }
+
+    /** Returns, for each partition, the offset at which to continue after the records returned so far. */
+    public Map<TopicPartition, Long> positions() {
+        owner.check();
+        Map<TopicPartition, Long> positions = iteration == null ? new HashMap<>() : iteration.firstUnreturned();
+        partitions.forEach(partition -> positions.computeIfAbsent(partition, reader::position));
+        return positions;
+    }
+
+    private void assignAddedPartitions() {
+        assignUpTo(client.topics().partitionCounts(List.of(topic)).getOrDefault(topic, 0));
+    }
+
+    /** Ends an unfinished {@link #readAll}, so that the next read gets the records that it did not return. */
+    private void endIteration() {
+        owner.check();
+        if (iteration != null) {
+            iteration.end();
+            iteration = null;
+        }
     }
 
     /**
@@ -124,7 +177,7 @@ public final class TopicReader<K, V> implements AutoCloseable {
      * @throws OffsetOutOfRangeException if unread records were deleted; the next call continues after them
      */
     public List<ConsumerRecord<K, V>> poll(Duration timeout) {
-        owner.check();
+        endIteration();
         List<ConsumerRecord<K, V>> records = new ArrayList<>();
         List<FetchedRecords> all = pollRetained(timeout);
         for (int index = 0; index < all.size(); index++) {
@@ -171,10 +224,15 @@ public final class TopicReader<K, V> implements AutoCloseable {
      *     SerializationException}, and the next call or {@link #poll} resumes after that record
      */
     public Iterable<ConsumerRecord<K, V>> readAll() {
-        owner.check();
-        assignUpTo(client.topics().partitionCounts(List.of(topic)).getOrDefault(topic, 0));
+        endIteration();
+        assignAddedPartitions();
         Map<TopicPartition, Long> ends = client.topics().stableOffsets(partitions);
-        return () -> new Remaining(new HashMap<>(ends));
+        return () -> {
+            endIteration();
+            Remaining remaining = new Remaining(new HashMap<>(ends));
+            iteration = remaining;
+            return remaining;
+        };
     }
 
     private ConsumerRecord<K, V> deserialize(TopicPartition partition, LogRecord record) {
@@ -293,22 +351,20 @@ public final class TopicReader<K, V> implements AutoCloseable {
             try {
                 return deserialize(next.partition, next.record);
             } catch (SerializationException failure) {
-                endAfter(next);
+                end();
                 throw failure;
             }
         }
 
-        /**
-         * Ends the iteration after a record failed to deserialize. Seeks so that the next read skips that record, but
-         * gets the others that were fetched and not yet returned.
-         */
-        private void endAfter(Fetched bad) {
-            Map<TopicPartition, Long> positions = new HashMap<>();
-            positions.put(bad.partition, bad.record.offset() + 1);
-            for (Fetched rest : ready) {
-                positions.putIfAbsent(rest.partition, rest.record.offset());
-            }
-            positions.forEach(reader::seek);
+        Map<TopicPartition, Long> firstUnreturned() {
+            Map<TopicPartition, Long> offsets = new HashMap<>();
+            ready.forEach(fetched -> offsets.putIfAbsent(fetched.partition, fetched.record.offset()));
+            return offsets;
+        }
+
+        /** Ends the iteration, and seeks back to the records that were fetched and not yet returned. */
+        void end() {
+            firstUnreturned().forEach(reader::seek);
             ready.clear();
             ends.clear();
         }

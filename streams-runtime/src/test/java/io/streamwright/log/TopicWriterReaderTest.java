@@ -66,6 +66,28 @@ final class TopicWriterReaderTest {
     }
 
     @Test
+    void readerThatSeeksToSavedPositions_continuesAfterTheLastReturnedRecord() {
+        try (TopicWriter<String, Integer> writer = writer()) {
+            List.of(1, 2, 3).forEach(value -> writer.write("a", value));
+        }
+        Map<TopicPartition, Long> saved;
+        try (TopicReader<String, Integer> reader = reader()) {
+            assertThat(reader.readAll().iterator().next().value()).isEqualTo(1);
+            saved = reader.positions();
+            assertThat(reader.readAll()).map(ConsumerRecord::value).containsExactly(2, 3);
+        }
+
+        try (TopicReader<String, Integer> reader = reader()) {
+            reader.seek(saved);
+
+            assertThat(reader.readAll()).map(ConsumerRecord::value).containsExactly(2, 3);
+            assertThatThrownBy(() -> reader.seek(new TopicPartition("t", 0), 100))
+                    .hasMessageContaining("offset 100 of t-0, which ends at");
+            assertThatThrownBy(() -> reader.seek(new TopicPartition("t", 3), 0)).hasMessageContaining("t-3");
+        }
+    }
+
+    @Test
     void records_comeBackTyped_withTimestampAndHeaders() {
         // given
         Headers headers = new RecordHeaders().add("h", "x".getBytes(StandardCharsets.UTF_8));
