@@ -105,6 +105,17 @@ public class Materialized<K extends @Nullable Object, V extends @Nullable Object
         return new Materialized<>(null, storeName);
     }
 
+    /**
+     * Sets the store's name and serdes, from which the type arguments are inferred. This is a Streamwright extension.
+     *
+     * @param keySerde null inherits from upstream, or else from the configuration; likewise {@code valueSerde}
+     * @throws io.streamwright.errors.TopologyException if the name is not valid in a topic name
+     */
+    public static <K extends @Nullable Object, V extends @Nullable Object, S extends StateStore>
+            Materialized<K, V, S> as(String storeName, @Nullable Serde<K> keySerde, @Nullable Serde<V> valueSerde) {
+        return Materialized.<K, V, S>as(storeName).withKeySerde(keySerde).withValueSerde(valueSerde);
+    }
+
     /** Uses the given store supplier. A versioned store makes the table versioned (KIP-914) and needs no caching. */
     public static <K extends @Nullable Object, V extends @Nullable Object>
             Materialized<K, V, KeyValueStore<Bytes, byte[]>> as(KeyValueBytesStoreSupplier supplier) {

@@ -12,6 +12,7 @@ import io.streamwright.log.LogClient;
 import io.streamwright.log.LogProvider;
 import io.streamwright.log.Logs;
 import io.streamwright.loop.Clock;
+import io.streamwright.loop.ShutdownHook;
 import io.streamwright.metrics.AppMetrics;
 import io.streamwright.runtime.disk.StateDirectory;
 import io.streamwright.runtime.query.KeyLookup;
@@ -34,21 +35,22 @@ import org.apache.kafka.common.MetricName;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.utils.Time;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs a topology as one instance of an application; the counterpart of {@code KafkaStreams}.
  *
  * <pre>{@code
- * try (StreamsApp app = new StreamsApp(builder.build(), settings)) {
- *     app.start();
- *     ...
- * }
+ * new StreamsApp(builder.build(), settings).runUntilShutdown();
  * }</pre>
  *
  * <p>Each task commits its input offsets, store updates and output in one transaction, and resumes from its last commit
  * after a crash. Thread-safe.
  */
 public class StreamsApp extends QueryableApp implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(StreamsApp.class);
+
     /** How often {@link #awaitCaughtUp} rechecks, since input can change without any task reporting it. */
     private static final Duration RECHECK_INTERVAL = Duration.ofMillis(50);
 
@@ -192,6 +194,41 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
         } else {
             ClassLoading.run(config.classLoader(), () -> lifecycle.start(this::assemble));
         }
+    }
+
+    /**
+     * Runs the application as the {@code main} method of a service: {@linkplain #start starts} it and blocks until it has
+     * stopped. SIGTERM, Ctrl-C, {@link #close} and an interrupt of the calling thread close it, with a last commit.
+     *
+     * <p><b>If the application fails, also at its start, this exits the JVM with status 1</b>, even if other threads
+     * still run. To handle a failure yourself, use {@link #start} and {@link #setStateListener}.
+     *
+     * @throws IllegalStateException if the application was already started or closed
+     */
+    public void runUntilShutdown() {
+        ShutdownHook hook = new ShutdownHook(clientId + "-shutdown", this::close);
+        try (hook) {
+            start();
+            lifecycle.awaitEnd(FOREVER);
+            boolean interrupted = Thread.interrupted(); // or close() would not wait
+            close();
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        } catch (RuntimeException | Error e) {
+            if (!e.equals(lifecycle.failure())) {
+                throw e;
+            }
+            LOG.error("application {} could not start", settings.applicationId(), e);
+        }
+        failure().ifPresent(this::exit);
+    }
+
+    @SuppressWarnings("SystemExitOutsideMain") // runUntilShutdown stands for a main method
+    private void exit(Throwable failure) {
+        LOG.error(
+                "application {} has failed and exits with status 1: {}", settings.applicationId(), failure.toString());
+        System.exit(1);
     }
 
     /** Waits until the workers have started, the start fails, the application stops, or the timeout has elapsed. */
