@@ -38,8 +38,9 @@ final class DeadLetters {
         if (topic == null) {
             return List.of();
         }
+        Long timestamp = context.timestamp() < 0 ? null : Long.valueOf(context.timestamp());
         var deadLetter = new ProducerRecord<>(
-                topic, null, context.timestamp(), context.sourceRawKey(), context.sourceRawValue(), context.headers());
+                topic, null, timestamp, context.sourceRawKey(), context.sourceRawValue(), context.headers());
         Headers headers = deadLetter.headers();
         headers.add(PREFIX + "exception", bytes(exception.getClass().getName()));
         headers.add(PREFIX + "message", bytes(exception.getMessage()));

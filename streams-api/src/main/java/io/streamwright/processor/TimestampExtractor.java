@@ -11,7 +11,8 @@ public interface TimestampExtractor {
      *
      * @param record the record, deserialized
      * @param partitionTime the highest timestamp extracted from the partition so far; -1 if there is none
-     * @return milliseconds since the epoch; a negative number drops the record
+     * @return milliseconds since the epoch; a negative number drops the record, which is logged and counted
+     * @throws RuntimeException to pass the record to {@code processing.exception.handler}
      */
     long extract(ConsumerRecord<Object, Object> record, long partitionTime);
 }

@@ -29,6 +29,7 @@ public final class AppMetrics implements StreamsMetrics, AutoCloseable {
 
     private final String clientId;
     private final Metrics registry;
+    private final boolean isDetailed;
     private final Map<String, WorkerMeter> workers = new ConcurrentHashMap<>();
 
     // Volatile: set by the thread that starts the application.
@@ -39,8 +40,10 @@ public final class AppMetrics implements StreamsMetrics, AutoCloseable {
      *
      * @param clientId the {@code client-id} tag of instance-level metrics
      * @param reporters must be configured; closed with the registry
+     * @param isInspected whether the inspector runs, which shows detailed metrics at any recording level
      */
-    public AppMetrics(String clientId, MetricConfig config, List<MetricsReporter> reporters) {
+    public AppMetrics(String clientId, MetricConfig config, List<MetricsReporter> reporters, boolean isInspected) {
+        this.isDetailed = isInspected || config.recordLevel() != Sensor.RecordingLevel.INFO;
         this.clientId = clientId;
         this.registry = new Metrics(config);
         for (MetricsReporter reporter : reporters) {
@@ -51,12 +54,12 @@ public final class AppMetrics implements StreamsMetrics, AutoCloseable {
 
     /** Returns a new group with the tag {@code client-id}. */
     public MetricGroup instanceGroup(String group) {
-        return new MetricGroup(registry, group, Map.of("client-id", clientId));
+        return new MetricGroup(registry, group, Map.of("client-id", clientId), isDetailed);
     }
 
     /** Returns a new group with the tag {@code thread-id}. */
     public MetricGroup threadGroup(String group, String thread) {
-        return new MetricGroup(registry, group, Map.of("thread-id", thread));
+        return new MetricGroup(registry, group, Map.of("thread-id", thread), isDetailed);
     }
 
     /** Returns a new group for a task that no worker runs. */

@@ -36,13 +36,15 @@ public final class MetricGroup implements AutoCloseable {
     private final Metrics registry;
     private final String group;
     private final Map<String, String> tags;
+    private final boolean isDetailed;
     private final List<MetricName> names = new ArrayList<>();
     private final List<MetricGroup> children = new ArrayList<>();
     private final List<LongConsumer> onTick = new ArrayList<>();
 
     private long nextTickMs = Long.MIN_VALUE;
 
-    MetricGroup(Metrics registry, String group, Map<String, String> tags) {
+    MetricGroup(Metrics registry, String group, Map<String, String> tags, boolean isDetailed) {
+        this.isDetailed = isDetailed;
         this.registry = registry;
         this.group = group;
         this.tags = tags;
@@ -66,7 +68,12 @@ public final class MetricGroup implements AutoCloseable {
         for (int index = 0; index < moreTags.length; index += 2) {
             all.put(moreTags[index], moreTags[index + 1]);
         }
-        return new MetricGroup(registry, childGroup, Collections.unmodifiableMap(all));
+        return new MetricGroup(registry, childGroup, Collections.unmodifiableMap(all), isDetailed);
+    }
+
+    /** Returns whether to add the metrics that would triple the number of those of a large topology. */
+    public boolean isDetailed() {
+        return isDetailed;
     }
 
     /** Adds a metric of any type, or replaces the one with that name. */

@@ -29,7 +29,10 @@ final class InstanceMetrics {
     /** Creates the registry of an application, with the metrics that exist before it starts. */
     static AppMetrics create(StreamsConfig config, RuntimeSettings settings, Vitals vitals, String topology) {
         InstanceIdentity identity = settings.identity();
-        var metrics = new AppMetrics(identity.clientId(), config.metricConfig(), config.metricsReporters());
+        boolean isInspected =
+                !config.getString(StreamsConfig.INSPECT_LISTEN_CONFIG).isEmpty();
+        var metrics =
+                new AppMetrics(identity.clientId(), config.metricConfig(), config.metricsReporters(), isInspected);
         MetricGroup instance = metrics.instanceGroup(GROUP);
         instance.gauge("state", "The state of the application", vitals.state());
         instance.gauge("application-id", "The id of the application", settings::applicationId);

@@ -82,7 +82,7 @@ public final class SteppedApp {
         this.clock = clock;
         TopologyCheck.check(blueprint, settings);
         TopologyCheck.checkNames(topology, this.config);
-        this.metrics = new AppMetrics(settings.applicationId(), config.metricConfig(), List.of());
+        this.metrics = new AppMetrics(settings.applicationId(), config.metricConfig(), List.of(), false);
     }
 
     /** Returns deterministic settings: one worker, no poll timeout and no jitter. */

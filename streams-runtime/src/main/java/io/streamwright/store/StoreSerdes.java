@@ -232,7 +232,7 @@ public final class StoreSerdes<K, V> {
                 throw new StreamsException(
                         "store " + store + " cannot serialize a " + what + " of type "
                                 + data.getClass().getName() + " with "
-                                + serde.serializer().getClass().getName() + ", " + origin() + ": " + e.getMessage(),
+                                + nameOf(serde.serializer()) + ", " + origin() + ": " + e.getMessage(),
                         e);
             }
         }
@@ -246,9 +246,15 @@ public final class StoreSerdes<K, V> {
             } catch (Exception e) { // includes undeclared checked exceptions
                 throw new StreamsException(
                         "store " + store + " cannot read a " + what + " of " + bytes.length + " bytes with "
-                                + serde.deserializer().getClass().getName() + ", " + origin() + ": " + e.getMessage(),
+                                + nameOf(serde.deserializer()) + ", " + origin() + ": " + e.getMessage(),
                         e);
             }
+        }
+
+        /** Names a lambda after the class that contains it. */
+        private static String nameOf(Object side) {
+            Class<?> type = side.getClass();
+            return (type.isHidden() ? type.getNestHost() : type).getName();
         }
 
         private String origin() {

@@ -626,7 +626,9 @@ public final class Task {
 
     /** Returns how many records each operator has dropped, by reason. */
     public Map<DropSite, Long> drops() {
-        return context.drops().bySite();
+        Map<DropSite, Long> drops = context.drops().bySite();
+        drops.putAll(faults.dropsBySite());
+        return drops;
     }
 
     /** Returns an immutable snapshot of the task's state, counters and input offsets, which other threads may read. */

@@ -59,7 +59,7 @@ public abstract class MockContext implements ProcessorContext {
         this.config = new StreamsConfig(completed);
         this.taskId = taskId;
         this.stateDir = stateDir;
-        this.metrics = new AppMetrics(applicationId(), this.config.metricConfig(), List.of());
+        this.metrics = new AppMetrics(applicationId(), this.config.metricConfig(), List.of(), false);
     }
 
     @Override

@@ -25,6 +25,7 @@ import io.streamwright.log.LogClient;
 import io.streamwright.log.LogProvider;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.Logs;
+import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.WriterOptions;
 import io.streamwright.loop.Pause;
@@ -120,6 +121,30 @@ final class StandstillTest extends StandstillFixture {
         return Arguments.of(name, dueMs, operator);
     }
 
+    @Test
+    void windowAfterAJoinAndARepartition_namesOnlyTheInputThatAdvancesItsTime() throws Exception {
+        String table = id + "-rows";
+        harness.log().topics().create(new TopicSpec(table, 1, Map.of()));
+        StreamsBuilder builder = new StreamsBuilder();
+        builder.stream(input)
+                .repartition()
+                .leftJoin(builder.table(table), (value, row) -> value)
+                .groupByKey()
+                .windowedBy(MINUTES)
+                .emitStrategy(EmitStrategy.onWindowClose())
+                .count();
+        writeAt(input, 10_000);
+        try (StreamsApp app = app(builder.build(), "disk")) {
+            app.start();
+
+            awaitWait(
+                    app,
+                    new TaskId(1, 0),
+                    Kind.STREAM_TIME,
+                    "The count .* waits for records on " + input + " to reach .*");
+        }
+    }
+
     @ParameterizedTest(name = "{0}")
     @MethodSource("operatorsThatWaitForTime")
     void windowWaitingForTime_namesTheExactTimeAtWhichItEmits(
@@ -135,9 +160,8 @@ final class StandstillTest extends StandstillFixture {
                     app,
                     FIRST,
                     Kind.STREAM_TIME,
-                    "Operator \\S+ \\(.*StandstillTest.java:\\d+\\)\\) waits for stream time to advance by .*,"
-                            + " from 1970-01-01T00:00:10Z to " + Instant.ofEpochMilli(dueMs)
-                            + ", which takes newer records on " + input + "-0\\.");
+                    "The \\w+ at StandstillTest.java:\\d+ waits for records on " + input + "-0 to reach "
+                            + Instant.ofEpochMilli(dueMs) + "\\.");
 
             assertThat(report.streamTimeMs()).hasValue(10_000);
             writeAt(input, dueMs - 1);

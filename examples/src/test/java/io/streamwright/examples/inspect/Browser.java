@@ -95,6 +95,18 @@ final class Browser implements AutoCloseable {
                 Files.createDirectories(SCREENSHOTS).resolve(name + ".png"), driver.getScreenshotAs(OutputType.BYTES));
     }
 
+    /** Returns the size on the screen of the smallest visible text within an element. */
+    double smallestTextPx(String selector) {
+        String script = """
+                const sizes = [...document.querySelectorAll(arguments[0] + ' *')]
+                  .filter(node => node.offsetWidth > 0 && [...node.childNodes].some(child => child.data?.trim()))
+                  .map(node => parseFloat(getComputedStyle(node).fontSize)
+                    * new DOMMatrix(getComputedStyle(node.closest('.graph-canvas') ?? node).transform).a);
+                return Math.min(...sizes);
+                """;
+        return ((Number) driver.executeScript(script, selector)).doubleValue();
+    }
+
     @Override
     public void close() {
         driver.quit();

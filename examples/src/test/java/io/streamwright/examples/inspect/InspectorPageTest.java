@@ -7,14 +7,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
 import io.streamwright.examples.Terminal;
+import io.streamwright.kstream.EmitStrategy;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.Materialized;
+import io.streamwright.kstream.Named;
+import io.streamwright.kstream.TimeWindows;
+import io.streamwright.log.LogClient;
+import io.streamwright.log.Logs;
+import io.streamwright.log.TopicSpec;
 import io.streamwright.processor.api.ContextualProcessor;
 import io.streamwright.processor.api.Record;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.Stores;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -31,6 +38,8 @@ import org.openqa.selenium.Keys;
 @Tag("process")
 final class InspectorPageTest {
     private static final String MARKUP = "<img src=x onerror=alert(1)><b>\"'&amp;</b>";
+
+    private static final double MIN_TEXT_PX = 10.9;
 
     private static Browser browser;
 
@@ -87,8 +96,8 @@ final class InspectorPageTest {
     }
 
     private static long debited() {
-        return browser.texts(".operator[title='debit'] .total").stream()
-                .mapToLong(text -> Long.parseLong("0" + text.replaceAll("\\D", "")))
+        return browser.texts(".operator[title='debit'] .total:not(.brief)").stream()
+                .mapToLong(text -> Long.parseLong("0" + text.replaceAll(" in.*|\\D", "")))
                 .sum();
     }
 
@@ -106,11 +115,45 @@ final class InspectorPageTest {
                             "0_4\tAPPLICATION_RECOVERABLE\tREINITIALIZE\t1\trecovered",
                             "0_5\tINVALID_CONFIGURATION\tSHUTDOWN_CLIENT\t1"));
             assertThat(browser.texts("#health .pill")).containsExactly("ERROR", "not live", "not ready");
+            assertThat(browser.find("#banner").getText())
+                    .matches("The application has failed\\. \\w+: .*INVALID_CONF.*");
             browser.screenshot("handlers");
             assertThat(browser.consoleErrors()).isEmpty();
 
             handlers.stop();
             assertThat(handlers.output()).contains("ok: ");
+        }
+    }
+
+    @Test
+    void sixteenOperators_areLegible_andShowRecordsOutAndBusyTime() throws IOException, InterruptedException {
+        StreamsBuilder builder = new StreamsBuilder();
+        builder.<String, String>stream("in")
+                .filter((key, value) -> !key.equals("b"), Named.as("without-b"))
+                .selectKey((key, value) -> value)
+                .leftJoin(builder.<String, String>table("rows"), (value, row) -> value)
+                .groupBy((key, value) -> key)
+                .windowedBy(TimeWindows.ofSizeWithNoGrace(Duration.ofDays(365)))
+                .emitStrategy(EmitStrategy.onWindowClose())
+                .reduce((old, value) -> value)
+                .toStream((window, value) -> window.key())
+                .to("out");
+        try (LogClient log = Logs.open("memory:sixteen", Map.of())) {
+            log.topics().create(new TopicSpec("rows", 2, Map.of()));
+            try (SampleApp sample = new SampleApp(builder.build(), "memory:sixteen", 2, directory, Map.of())) {
+                sample.write(Map.of("a", "1", "b", "2", "c", "3"));
+                sample.awaitCaughtUp();
+
+                browser.open(sample.url());
+
+                eventually(() -> assertThat(
+                                String.join("", browser.texts(".operator[title='without-b']")))
+                        .containsPattern("3 (in,|→) 2")
+                        .contains("% busy"));
+                browser.screenshot("sixteen");
+                assertThat(browser.texts(".operator")).hasSizeGreaterThanOrEqualTo(16);
+                assertThat(browser.smallestTextPx("#graph")).isGreaterThanOrEqualTo(MIN_TEXT_PX);
+            }
         }
     }
 
@@ -127,6 +170,7 @@ final class InspectorPageTest {
                 assertThat(browser.texts(".operator.flowing")).hasSizeGreaterThanOrEqualTo(100);
             });
             browser.screenshot("large-overview");
+            assertThat(browser.smallestTextPx("#graph")).isGreaterThanOrEqualTo(MIN_TEXT_PX);
             browser.find("#graph-search").sendKeys("latest-7", Keys.ENTER);
             assertThat(browser.find("#details").getText()).contains("latest-7", "InspectorPageTest.java:");
             browser.screenshot("large-search");

@@ -29,6 +29,13 @@ public final class DroppedRecords {
         drop(logger, context, DropReason.UNMATCHED, "the joined table has no row for its key, but has unread rows");
     }
 
+    /** Counts the current record as dropped for an {@linkplain DropReason#isIntended intended} reason. Logs nothing. */
+    public static void intended(ProcessingContext context, DropReason reason) {
+        if (context instanceof OperatorNotes notes) { // a ProcessorWrapper may give stateless operators its own context
+            notes.dropped(reason, "");
+        }
+    }
+
     private static void drop(Logger logger, ProcessingContext context, DropReason reason, String detail) {
         long count = OperatorNotes.of(context).dropped(reason, detail);
         if (count > 0) {

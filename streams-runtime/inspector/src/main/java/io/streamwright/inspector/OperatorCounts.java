@@ -4,14 +4,17 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.common.Metric;
 import org.apache.kafka.common.MetricName;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The counters of one source, processor or sink, summed over the local tasks.
  *
  * @param records the records that it received
+ * @param forwarded the records that left it
+ * @param busyNanos the estimated time that it spent on records
  * @param drops the records that it dropped, by reason
  */
-record OperatorCounts(long records, Map<String, Long> drops) {
+record OperatorCounts(long records, long forwarded, long busyNanos, Map<String, Long> drops) {
     private static final String GROUP = "stream-processor-node-metrics";
 
     /** Returns the counters by node name. Reads the values of no other metrics. */
@@ -19,14 +22,23 @@ record OperatorCounts(long records, Map<String, Long> drops) {
         Map<String, OperatorCounts> operators = new TreeMap<>();
         metrics.forEach((name, metric) -> {
             String node = name.group().equals(GROUP) ? name.tags().get("processor-node-id") : null;
-            if (node != null && name.name().equals("process-total")) {
-                operators.merge(node, new OperatorCounts(count(metric), Map.of()), OperatorCounts::plus);
-            } else if (node != null && name.name().equals("operator-drops-total")) {
-                Map<String, Long> drops = Map.of(name.tags().getOrDefault("reason", ""), count(metric));
-                operators.merge(node, new OperatorCounts(0, drops), OperatorCounts::plus);
+            OperatorCounts part = node == null ? null : partOf(name, metric);
+            if (part != null) {
+                operators.merge(node, part, OperatorCounts::plus);
             }
         });
         return operators;
+    }
+
+    private static @Nullable OperatorCounts partOf(MetricName name, Metric metric) {
+        return switch (name.name()) {
+            case "process-total" -> new OperatorCounts(count(metric), 0, 0, Map.of());
+            case "forward-total" -> new OperatorCounts(0, count(metric), 0, Map.of());
+            case "busy-time-ns-total" -> new OperatorCounts(0, 0, count(metric), Map.of());
+            case "operator-drops-total" ->
+                new OperatorCounts(0, 0, 0, Map.of(name.tags().getOrDefault("reason", ""), count(metric)));
+            default -> null;
+        };
     }
 
     private static long count(Metric metric) {
@@ -36,6 +48,7 @@ record OperatorCounts(long records, Map<String, Long> drops) {
     private OperatorCounts plus(OperatorCounts other) {
         Map<String, Long> allDrops = new TreeMap<>(drops);
         other.drops.forEach((reason, count) -> allDrops.merge(reason, count, Long::sum));
-        return new OperatorCounts(records + other.records, allDrops);
+        return new OperatorCounts(
+                records + other.records, forwarded + other.forwarded, busyNanos + other.busyNanos, allDrops);
     }
 }

@@ -25,10 +25,10 @@ import java.util.stream.Stream;
  */
 record TopologyView(Bounds bounds, List<Topic> topics, List<SubTopology> subTopologies, List<Edge> edges) {
     // The sizes of the boxes that graph.css fills.
-    private static final int TOPIC_WIDTH = 150;
+    private static final int TOPIC_WIDTH = 160;
     private static final int TOPIC_HEIGHT = 58;
     private static final int OPERATOR_WIDTH = 220;
-    private static final int OPERATOR_HEIGHT = 66;
+    private static final int OPERATOR_HEIGHT = 84;
     private static final int ROW_HEIGHT = 18;
 
     static TopologyView of(Topology topology, StreamsConfig config) {

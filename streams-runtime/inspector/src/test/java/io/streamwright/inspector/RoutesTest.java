@@ -76,7 +76,11 @@ final class RoutesTest {
 
         await().atMost(TIMEOUT).untilAsserted(() -> {
             JsonNode operators = inspected.get("/api/operators").json();
-            assertThat(operators.get("count")).hasToString("{\"records\":5,\"drops\":{\"incomplete\":1}}");
+            assertThat(operators.at("/count/records").asLong()).isEqualTo(5);
+            assertThat(operators.at("/count/drops")).hasToString("{\"incomplete\":1}");
+            assertThat(operators.at("/count/busyNanos").asLong()).isPositive();
+            assertThat(operators.at("/count/forwarded").asLong()).isEqualTo(4);
+            assertThat(operators.at("/write/forwarded").asLong()).isEqualTo(4);
             assertThat(operators.at("/write/records").asLong()).isEqualTo(4);
         });
     }

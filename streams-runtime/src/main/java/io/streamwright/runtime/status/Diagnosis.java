@@ -5,6 +5,7 @@ import static io.streamwright.runtime.status.Wording.duration;
 import static io.streamwright.runtime.status.Wording.names;
 import static io.streamwright.runtime.status.Wording.time;
 
+import io.streamwright.assign.TaskSpec;
 import io.streamwright.log.TransactionListing;
 import io.streamwright.processor.TaskId;
 import io.streamwright.runtime.ErrorEvent;
@@ -20,7 +21,10 @@ import io.streamwright.task.TaskStatus;
 import io.streamwright.task.graph.TaskEnvironment;
 import io.streamwright.task.graph.TaskWatch.Sighting;
 import io.streamwright.task.time.TimeStatus;
+import io.streamwright.topology.CallSite;
 import io.streamwright.topology.SinkNode;
+import io.streamwright.topology.SubTopology;
+import io.streamwright.topology.TopologyNode;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -141,7 +145,7 @@ final class Diagnosis {
                 .or(() -> status.time().laggingWriter().map(writer -> upstream(writer, status.time())))
                 .or(() -> openTransaction(inputs))
                 .or(() -> status.time().silentWriter().map(writer -> silentUpstream(writer, status.time())))
-                .or(() -> status.time().pending().map(pending -> streamTime(pending, inputs)))
+                .or(() -> status.time().pending().map(pending -> streamTime(task.spec(), pending)))
                 .or(() -> keepingUp(status.activity()))
                 .or(() -> localUpstream(id, inputs))
                 .or(() -> operator(status.activity(), Kind.TIMER))
@@ -417,16 +421,21 @@ final class Diagnosis {
                 + duration(open.timeoutMs()) + ") and " + effect;
     }
 
-    private Wait streamTime(TimeStatus.Pending pending, List<Input> inputs) {
-        String now = pending.timeMs() < 0
-                ? "to reach "
-                : "to advance by " + duration(pending.dueMs() - pending.timeMs()) + ", from " + time(pending.timeMs())
-                        + " to ";
-        String otherwise = sources.settings().task().time().advancesWhenIdle() ? " or source.idle.advance.ms" : "";
+    private Wait streamTime(TaskSpec task, TimeStatus.Pending pending) {
+        SubTopology part = task.subTopology();
+        TopologyNode operator = part.nodes().stream()
+                .filter(node -> part.label(node.name()).equals(pending.operator()))
+                .findFirst()
+                .orElseThrow();
+        CallSite site = part.callSites().get(operator.name());
+        String subject = site == null || site.call().startsWith("Topology.")
+                ? "Operator " + operator.name()
+                : "The " + site.call().substring(site.call().indexOf('.') + 1) + " at " + site.line();
+        String otherwise = sources.settings().task().time().advancesWhenIdle() ? ", or for source.idle.advance.ms" : "";
         return new Wait(
                 Kind.STREAM_TIME,
-                "Operator " + pending.operator() + " waits for stream time " + now + time(pending.dueMs())
-                        + ", which takes newer records on " + names(partitions(inputs)) + otherwise + ".");
+                subject + " waits for records on " + names(TimeSources.of(sources.topology(), task, operator))
+                        + " to reach " + time(pending.dueMs()) + otherwise + ".");
     }
 
     private static Wait input(List<Input> inputs) {

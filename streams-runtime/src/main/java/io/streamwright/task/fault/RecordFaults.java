@@ -9,8 +9,10 @@ import io.streamwright.errors.ProcessorStateException;
 import io.streamwright.errors.ProductionExceptionHandler;
 import io.streamwright.errors.ProductionExceptionHandler.SerializationExceptionOrigin;
 import io.streamwright.errors.StreamsException;
+import io.streamwright.errors.UnusableSerdeException;
 import io.streamwright.loop.Causes;
 import io.streamwright.loop.Clock;
+import io.streamwright.metrics.DropSite;
 import io.streamwright.processor.api.Record;
 import io.streamwright.task.fault.FaultListener.Fate;
 import io.streamwright.task.input.RecordBytes;
@@ -21,7 +23,11 @@ import io.streamwright.task.output.OutputRecord;
 import io.streamwright.task.rollback.TransactionalState;
 import io.streamwright.transaction.LogCallFailedException;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -47,6 +53,7 @@ import org.slf4j.LoggerFactory;
  *   <li>Store failures, since continuing would use wrong data.
  *   <li>A {@code ClassCastException} in a sink or a direct child of a source, since a wrong serde would cause it for
  *       every record.
+ *   <li>An {@link UnusableSerdeException}, for the same reason.
  * </ul>
  *
  * <p>Confined to the task's thread.
@@ -70,6 +77,7 @@ public final class RecordFaults implements TransactionalState {
     private final HeldOutput<Origin> held;
     private final Clock clock;
     private final long transactionTimeoutMs;
+    private final Map<DropSite, Long> dropsBySite = new HashMap<>();
     private FaultCounts counts = FaultCounts.NONE;
     private int failuresInARow;
     private @Nullable RecordFault fatal;
@@ -106,13 +114,21 @@ public final class RecordFaults implements TransactionalState {
         return counts;
     }
 
+    /** Returns the number of records that the handlers have skipped, by node and stage. */
+    public Map<DropSite, Long> dropsBySite() {
+        return Collections.unmodifiableMap(dropsBySite);
+    }
+
     /**
      * Handles a deserialization error. Returns normally if the record should be skipped.
      *
      * @param what describes the failed operation, for messages
+     * @param remedy the advice if the handler fails the task
      * @throws RecordFault if the task must fail
      */
-    public void unreadable(FaultContext at, ConsumerRecord<byte[], byte[]> record, String what, Exception error) {
+    public void unreadable(
+            FaultContext at, ConsumerRecord<byte[], byte[]> record, String what, String remedy, Exception error) {
+        checkSerde(FaultKind.DESERIALIZATION, at, error);
         DeserializationExceptionHandler handler = handlers.deserialization();
         DeserializationExceptionHandler.Response response =
                 callHandler(FaultKind.DESERIALIZATION, at, error, () -> handler.handleError(at, record, error));
@@ -122,10 +138,35 @@ public final class RecordFaults implements TransactionalState {
                 throw fail(
                         FaultKind.DESERIALIZATION,
                         at,
-                        what + " (" + error + ")",
+                        what + " (" + error + "). " + remedy,
                         error,
                         response.deadLetterQueueRecords());
         }
+    }
+
+    private void checkSerde(FaultKind kind, FaultContext at, Exception error) {
+        Optional<UnusableSerdeException> unusable =
+                Causes.of(error, UnusableSerdeException.class).findFirst();
+        if (unusable.isPresent()) {
+            String reason = unusable.get().getMessage() + "; " + kind.setting()
+                    + " is not called, as the fault is in the serde and not in the record";
+            throw fail(kind, at, reason, error, List.of());
+        }
+    }
+
+    /**
+     * Handles an exception of a timestamp extractor. Returns normally if the record should be skipped.
+     *
+     * @throws RecordFault if the task must fail
+     */
+    public void undated(FaultContext at, Record<?, ?> record, Exception error) {
+        checkSerde(FaultKind.PROCESSING, at, error);
+        askProcessingHandler(
+                at,
+                record,
+                error,
+                "the timestamp extractor threw " + error + ". To skip such records, set "
+                        + FaultKind.PROCESSING.setting() + " to LogAndContinueProcessingExceptionHandler");
     }
 
     /**
@@ -151,6 +192,7 @@ public final class RecordFaults implements TransactionalState {
         if (Causes.of(error).anyMatch(ProcessorStateException.class::isInstance)) {
             throw fail(FaultKind.PROCESSING, at, "its store is broken (" + error + ")", error, List.of());
         }
+        checkSerde(FaultKind.PROCESSING, at, error);
         askProcessingHandler(at, record, error);
     }
 
@@ -167,13 +209,16 @@ public final class RecordFaults implements TransactionalState {
      * @throws RecordFault if the handler responds with {@code FAIL} or throws
      */
     public void askProcessingHandler(FaultContext at, @Nullable Record<?, ?> record, Exception error) {
+        askProcessingHandler(at, record, error, error.toString());
+    }
+
+    private void askProcessingHandler(FaultContext at, @Nullable Record<?, ?> record, Exception error, String reason) {
         ProcessingExceptionHandler handler = handlers.processing();
         ProcessingExceptionHandler.Response response =
                 callHandler(FaultKind.PROCESSING, at, error, () -> handler.handleError(at, record, error));
         switch (response.result()) {
             case RESUME -> drop(FaultKind.PROCESSING, at, error, response.deadLetterQueueRecords());
-            case FAIL ->
-                throw fail(FaultKind.PROCESSING, at, error.toString(), error, response.deadLetterQueueRecords());
+            case FAIL -> throw fail(FaultKind.PROCESSING, at, reason, error, response.deadLetterQueueRecords());
         }
     }
 
@@ -217,6 +262,7 @@ public final class RecordFaults implements TransactionalState {
             String what,
             Exception error,
             SerializationExceptionOrigin origin) {
+        checkSerde(FaultKind.PRODUCTION, at, error);
         String reason = what + " (" + error + ")";
         if (error instanceof ClassCastException) {
             throw fail(FaultKind.PRODUCTION, at, reason, error, List.of());
@@ -403,6 +449,7 @@ public final class RecordFaults implements TransactionalState {
             FaultKind kind, FaultContext at, Exception error, List<ProducerRecord<byte[], byte[]>> deadLetters) {
         deadLetters.forEach(deadLetter -> write(kind, at, error, deadLetter));
         counts = counts.plusDropped(kind);
+        dropsBySite.merge(new DropSite(at.processorNodeId(), kind.name().toLowerCase(Locale.ROOT)), 1L, Long::sum);
         announce(kind, at, error, 1, deadLetters.isEmpty() ? Fate.SKIPPED : Fate.DEAD_LETTERED);
         if (counts.dropped(kind) % DROPS_PER_LINE == 1) {
             LOG.warn(

@@ -17,6 +17,8 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Accounts for the records that a task's operators drop. The counts include aborted transactions.
@@ -24,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to the task's thread.
  */
 public final class Drops implements TransactionalState {
+    private static final Logger LOG = LoggerFactory.getLogger(Drops.class);
     private static final int FIRST_WARNINGS = 5;
     private static final long WARNING_INTERVAL_MS = 60_000;
     private static final String HEADER_PREFIX = "__streams.errors.";
@@ -55,19 +58,35 @@ public final class Drops implements TransactionalState {
         Count count = counts.computeIfAbsent(node, any -> new EnumMap<>(DropReason.class))
                 .computeIfAbsent(reason, any -> new Count(node, reason));
         count.records++;
-        long nowMs = clockMs.getAsLong();
-        boolean warns = nowMs >= count.nextWarningMs;
-        if (reason == DropReason.UNMATCHED) {
-            warns = warns && hasUnreadRows.test(node);
-        } else {
+        if (!reason.isIntended()) {
             total++;
-            warns = warns || count.records <= FIRST_WARNINGS;
+        } else if (reason != DropReason.UNMATCHED) {
+            return 0;
         }
+        long nowMs = clockMs.getAsLong();
+        boolean isDue = nowMs >= count.nextWarningMs;
+        boolean warns = reason == DropReason.UNMATCHED
+                ? isDue && hasUnreadRows.test(node)
+                : isDue || count.records <= FIRST_WARNINGS;
         if (!warns) {
             return 0;
         }
         count.nextWarningMs = nowMs + WARNING_INTERVAL_MS;
         return count.records;
+    }
+
+    /** Counts and logs the current record, which a source or sink drops. */
+    void report(String node, DropReason reason, String detail, TaskContext task) {
+        long count = count(node, reason);
+        if (count > 0) {
+            LOG.warn(
+                    "task={} record dropped: {}; {}; {} so far at this operator, not all of them logged; {}",
+                    task.environment().taskId(),
+                    detail,
+                    task.location(),
+                    count,
+                    reason.remedy());
+        }
     }
 
     /**

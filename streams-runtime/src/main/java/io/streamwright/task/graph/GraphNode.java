@@ -2,6 +2,7 @@ package io.streamwright.task.graph;
 
 import io.streamwright.log.LogRecord;
 import io.streamwright.loop.Clock;
+import io.streamwright.metrics.BusyTimer;
 import io.streamwright.metrics.MetricGroup;
 import io.streamwright.metrics.Sampler;
 import io.streamwright.metrics.Samples;
@@ -23,6 +24,7 @@ public abstract class GraphNode {
     private final Clock clock;
     private final ForwardCall forwardCall = new ForwardCall();
     private final Sampler received = new Sampler();
+    private final BusyTimer busy = new BusyTimer();
     private final Samples ageMs = new Samples();
     private GraphNode[] children = new GraphNode[0];
 
@@ -65,6 +67,22 @@ public abstract class GraphNode {
         }
     }
 
+    /** Adds the metrics that only the inspector and the recording level DEBUG need. */
+    final void publishDetails(MetricGroup node) {
+        node.total("forward", "records that left the node", this::forwarded);
+        node.total("busy-time-ns", "nanoseconds spent on records in the node, estimated from a sample", busy::nanos);
+        busy.enable(node);
+    }
+
+    /** Returns the number of records that have left this node. Other threads may see a slightly older number. */
+    long forwarded() {
+        return received.count();
+    }
+
+    final BusyTimer busy() {
+        return busy;
+    }
+
     boolean isSource() {
         return false;
     }
@@ -90,7 +108,13 @@ public abstract class GraphNode {
                 cursor.record(own);
             }
             cursor.moveTo(children[index]);
-            children[index].process(own);
+            BusyTimer busy = children[index].busy;
+            busy.start();
+            try {
+                children[index].process(own);
+            } finally {
+                busy.stop();
+            }
         }
     }
 

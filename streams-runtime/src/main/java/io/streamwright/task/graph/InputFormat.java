@@ -20,13 +20,26 @@ record InputFormat(String part, Deserializer<?> deserializer, boolean isDefault,
         return part.equals("key");
     }
 
-    /** Returns the message for a deserialization error, with a suggested fix. */
+    /** Describes a failed deserialization. */
     String mismatch(int bytes) {
-        String setting = "default." + part + ".serde";
-        return "cannot deserialize the " + part + " (" + bytes + " bytes) with "
-                + deserializer.getClass().getName()
-                + (isDefault ? ", the default of " + setting : ", which the topology specifies")
-                + "; give the source the serde the topic was written with, by Consumed.with"
-                + (isDefault ? " or the " + setting + " setting" : "");
+        return "cannot deserialize the " + part + " (" + bytes + " bytes) with " + nameOf(deserializer)
+                + (isDefault ? ", the default of " + setting() : ", which the topology specifies");
+    }
+
+    /** Returns the advice for both causes, since one record does not show which applies. */
+    String remedy() {
+        return "If this record is malformed, set deserialization.exception.handler to LogAndContinueExceptionHandler to"
+                + " skip it, and errors.dead.letter.queue.topic.name to keep it as a dead letter. If no record of the topic can"
+                + " be read, check the serde in Consumed.with" + (isDefault ? " or the " + setting() + " setting" : "");
+    }
+
+    private String setting() {
+        return "default." + part + ".serde";
+    }
+
+    /** Returns the class name of a serializer or deserializer; for a lambda, that of the class which contains it. */
+    static String nameOf(Object serde) {
+        Class<?> type = serde.getClass();
+        return (type.isHidden() ? type.getNestHost() : type).getName();
     }
 }

@@ -187,10 +187,12 @@ final class NodeContext
         cursor.record(record);
         ForwardCall call = node.forwardCall();
         call.begin();
+        node.busy().pause();
         try {
             GraphNode.deliver((Record<@Nullable Object, @Nullable Object>) record, children, cursor);
             call.runDeferred();
         } finally {
+            node.busy().resume();
             call.end();
         }
         cursor.moveTo(node);

@@ -32,7 +32,7 @@ record OutputFormat(
         String part = isKey() ? "key" : "value";
         String setting = "default." + part + ".serde";
         return "cannot serialize the " + part + " of type " + data.getClass().getName() + " for topic " + topic
-                + " with " + serializer.getClass().getName()
+                + " with " + InputFormat.nameOf(serializer)
                 + (isDefault ? ", the default of " + setting : ", which the topology specifies")
                 + "; give a serde for that type " + remedy
                 + (isDefault ? ", or set " + setting : "");

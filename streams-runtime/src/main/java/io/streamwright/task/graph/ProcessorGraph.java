@@ -105,6 +105,9 @@ public final class ProcessorGraph {
         for (GraphNode node : nodes.values()) {
             MetricGroup group = taskMetrics.child("stream-processor-node-metrics", "processor-node-id", node.name());
             node.publishMetrics(group);
+            if (group.isDetailed()) {
+                node.publishDetails(group);
+            }
             // Later nodes with the same buffer only look up the suppressed table.
             if (node instanceof ProcessorStep processor && buffers.removeAll(processor.stores())) {
                 group.totalAndRate("suppression-emit", "updates that left the buffer", processor::forwarded);

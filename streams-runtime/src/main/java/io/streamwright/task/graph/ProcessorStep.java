@@ -45,7 +45,7 @@ final class ProcessorStep extends GraphNode {
         return definition.stores();
     }
 
-    /** Returns the number of calls of {@code forward}. Other threads may see a slightly older number. */
+    @Override
     long forwarded() {
         return context.forwarded();
     }
@@ -86,7 +86,7 @@ final class ProcessorStep extends GraphNode {
         try {
             current.process(record);
         } catch (Exception e) { // also checked ones, which other languages throw undeclared
-            if (followsSource && e instanceof ClassCastException) {
+            if (followsSource && FailedCasts.ofKeyOrValue(e, record)) {
                 faults.wrongSourceType(context.task().faultContext(this), record, e);
             }
             faults.unprocessed(context.task().faultContext(this), record, e);

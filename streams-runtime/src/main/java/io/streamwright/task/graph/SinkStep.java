@@ -8,6 +8,7 @@ import io.streamwright.task.fault.RecordFaults;
 import io.streamwright.task.input.RecordBytes;
 import io.streamwright.task.output.Output;
 import io.streamwright.task.output.OutputRecord;
+import io.streamwright.topology.DropReason;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -45,6 +46,8 @@ final class SinkStep extends GraphNode {
      */
     private @Nullable LongConsumer progress;
 
+    private long sent;
+
     /**
      * Creates a sink.
      *
@@ -79,6 +82,11 @@ final class SinkStep extends GraphNode {
     void publishMetrics(MetricGroup node) {
         super.publishMetrics(node);
         traffic.publishMetrics(node);
+    }
+
+    @Override
+    long forwarded() {
+        return sent;
     }
 
     @Override
@@ -149,6 +157,9 @@ final class SinkStep extends GraphNode {
             send(topic, null, key, value, record);
             return;
         }
+        if (chosen.get().isEmpty()) {
+            task.drops().report(name(), DropReason.UNROUTED, "the partitioner chose no partition of " + topic, task);
+        }
         for (int partition : chosen.get()) {
             send(topic, partition, key, value, record);
         }
@@ -161,6 +172,7 @@ final class SinkStep extends GraphNode {
             byte @Nullable [] value,
             Record<@Nullable Object, @Nullable Object> record) {
         task.noteOutput();
+        sent++;
         if (progress != null) {
             progress.accept(record.timestamp());
         }

@@ -9,6 +9,7 @@ import io.streamwright.task.fault.RecordFaults;
 import io.streamwright.task.input.InputRecord;
 import io.streamwright.task.input.InputSource;
 import io.streamwright.task.time.FutureTimestamps;
+import io.streamwright.topology.DropReason;
 import java.util.Objects;
 import java.util.Optional;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -59,6 +60,15 @@ final class SourceStep extends GraphNode implements InputSource {
 
     @Override
     public @Nullable InputRecord decode(TopicPartition partition, LogRecord record, long partitionTime) {
+        busy().start();
+        try {
+            return read(partition, record, partitionTime);
+        } finally {
+            busy().stop();
+        }
+    }
+
+    private @Nullable InputRecord read(TopicPartition partition, LogRecord record, long partitionTime) {
         task.cursor().enterRecord(partition, record);
         task.cursor().moveTo(this);
         boolean extracts = !takesRecordTimestamp || record.timestamp() < 0;
@@ -77,11 +87,20 @@ final class SourceStep extends GraphNode implements InputSource {
             task.cursor().moveTo(null);
             return null;
         }
-        // As in Kafka Streams, an exception from the extractor fails the task without calling a handler.
-        long timestamp = extracts
-                ? extractor.extract(
-                        consumerRecord(partition, record, key, value, Objects.requireNonNull(headers)), partitionTime)
-                : record.timestamp();
+        long timestamp = record.timestamp();
+        if (extracts) {
+            try {
+                timestamp = extractor.extract(
+                        consumerRecord(partition, record, key, value, Objects.requireNonNull(headers)), partitionTime);
+            } catch (Exception e) { // as above
+                undated(new Record<@Nullable Object, @Nullable Object>(key, value, Math.max(0, timestamp), headers), e);
+                task.cursor().moveTo(null);
+                return null;
+            }
+            if (timestamp < 0) {
+                task.drops().report(name(), DropReason.TIMESTAMP, "its extracted timestamp is " + timestamp, task);
+            }
+        }
         task.cursor().moveTo(null);
         if (timestamp < 0) {
             return null;
@@ -94,6 +113,14 @@ final class SourceStep extends GraphNode implements InputSource {
             return null;
         }
         return new InputRecord(record, decoded);
+    }
+
+    /** Handles an exception of the timestamp extractor. Returns normally if the record should be skipped. */
+    private void undated(Record<?, ?> record, Exception error) {
+        if (FailedCasts.ofKeyOrValue(error, record)) {
+            faults.wrongSourceType(task.faultContext(this), record, error);
+        }
+        faults.undated(task.faultContext(this), record, error);
     }
 
     private static @Nullable Object deserialize(
@@ -112,6 +139,7 @@ final class SourceStep extends GraphNode implements InputSource {
                 failed.with(new HandlerContext(task, failed)),
                 consumerRecord(partition, record, record.key(), record.value(), new RecordHeaders(record.headers())),
                 part.mismatch(size(part.isKey() ? record.key() : record.value())),
+                part.remedy(),
                 error);
     }
 

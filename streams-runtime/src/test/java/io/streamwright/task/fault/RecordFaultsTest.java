@@ -246,11 +246,12 @@ class RecordFaultsTest {
         });
         RecordFaults failing = faults((context, record, error) -> DeserializationExceptionHandler.Response.fail());
 
-        resuming.unreadable(AT, RAW, "cannot read it", new IllegalStateException("bytes"));
+        resuming.unreadable(AT, RAW, "cannot read it", "Skip it", new IllegalStateException("bytes"));
 
         assertThat(resuming.counts().dropped(FaultKind.DESERIALIZATION)).isEqualTo(1);
-        assertThat(failureOf(() -> failing.unreadable(AT, RAW, "cannot read it", new IllegalStateException("bytes"))))
-                .hasMessage("cannot read it (java.lang.IllegalStateException: bytes)");
+        assertThat(failureOf(() ->
+                        failing.unreadable(AT, RAW, "cannot read it", "Skip it", new IllegalStateException("bytes"))))
+                .hasMessage("cannot read it (java.lang.IllegalStateException: bytes). Skip it");
         assertThat(failing.counts().failed(FaultKind.DESERIALIZATION)).isEqualTo(1);
     }
 

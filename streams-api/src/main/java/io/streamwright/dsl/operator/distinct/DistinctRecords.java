@@ -10,6 +10,7 @@ import io.streamwright.processor.api.Record;
 import io.streamwright.state.TimestampedWindowStore;
 import io.streamwright.state.ValueAndTimestamp;
 import io.streamwright.state.WindowStoreIterator;
+import io.streamwright.topology.DropReason;
 import io.streamwright.topology.OperatorClock;
 import io.streamwright.topology.StreamTimeKeeper;
 import java.util.Objects;
@@ -90,6 +91,8 @@ public final class DistinctRecords<K extends @Nullable Object, V extends @Nullab
             store.put(identity, ValueAndTimestamp.make(NOTHING, timestamp), timestamp);
             time.observe(timestamp);
             context().forward(record);
+        } else {
+            DroppedRecords.intended(context(), DropReason.DUPLICATE);
         }
     }
 

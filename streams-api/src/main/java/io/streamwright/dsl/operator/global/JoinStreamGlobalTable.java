@@ -10,6 +10,7 @@ import io.streamwright.processor.api.ProcessorSupplier;
 import io.streamwright.processor.api.Record;
 import io.streamwright.state.TimestampedKeyValueStore;
 import io.streamwright.state.ValueAndTimestamp;
+import io.streamwright.topology.DropReason;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -76,6 +77,8 @@ public final class JoinStreamGlobalTable<K extends @Nullable Object, V, KTable, 
         VTable row = tableKey == null ? null : row(tableKey);
         if (row != null || keepsUnmatched) {
             context().forward(record.withValue(joiner.apply(key, tableKey, value, row)));
+        } else {
+            DroppedRecords.intended(context(), DropReason.UNMATCHED);
         }
     }
 

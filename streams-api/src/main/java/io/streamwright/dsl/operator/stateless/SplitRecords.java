@@ -1,9 +1,11 @@
 package io.streamwright.dsl.operator.stateless;
 
+import io.streamwright.dsl.operator.DroppedRecords;
 import io.streamwright.kstream.Predicate;
 import io.streamwright.processor.api.ContextualProcessor;
 import io.streamwright.processor.api.ProcessorSupplier;
 import io.streamwright.processor.api.Record;
+import io.streamwright.topology.DropReason;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +43,8 @@ public final class SplitRecords<K extends @Nullable Object, V extends @Nullable 
         }
         if (defaultChild.isPresent()) {
             context().forward(record, defaultChild.get());
+        } else {
+            DroppedRecords.intended(context(), DropReason.FILTERED);
         }
     }
 }

@@ -16,11 +16,13 @@ export function showDetails(panel, item) {
 }
 
 function operatorFacts(operator) {
-  const {records, rate, drops} = countsOf(operator);
+  const {records, forwarded, rate, busy, busyMs, drops} = countsOf(operator);
   return [
     ['Name', [operator.name]],
     ['Created by', [operator.call, operator.line]],
     ['Records in', [`${format.whole(records)} (${format.rate(rate)})`]],
+    ['Records out', [format.whole(forwarded)]],
+    ['Busy time', [`${format.duration(busyMs)} (now ${format.percent(busy)} of a thread)`]],
     ['Dropped', Object.entries(drops).map(([reason, count]) => `${format.whole(count)} ${reason}`)],
     ['Topics', topicsOf(operator).map(topicLink)],
     ['Stores', operator.stores.map(store => link('data', {store}, {}, store))],

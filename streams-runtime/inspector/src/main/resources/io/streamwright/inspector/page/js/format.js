@@ -13,6 +13,8 @@ export const compact = orUnknown(COMPACT.format);
 
 export const rate = orUnknown(perSecond => `${COMPACT.format(perSecond)}/s`);
 
+export const percent = orUnknown(share => `${Math.round(share * 100)}%`);
+
 export const duration = orUnknown(ms => {
   const [unit, unitMs] = UNITS.find(([, size]) => ms >= size) ?? ['ms', 1];
   const amount = Math.max(0, ms / unitMs);

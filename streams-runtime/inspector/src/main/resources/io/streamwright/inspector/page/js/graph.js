@@ -67,9 +67,11 @@ export class Graph {
       topicsOf(operator).map(topic => element('span', {}, muted(`${verb} `), topic.name)),
       operator.stores.map(store => element('span', {class: 'store'}, muted('store '), store)),
       element('span', {class: 'counts'},
-        element('span', {class: 'rate'}), element('span', {class: 'total muted'}), element('span', {class: 'drops'})),
-      element('span', {class: 'brief'}, name),
-      element('span', {class: 'brief rate'}));
+        element('span', {class: 'rate'}), element('span', {class: 'busy muted'}), element('span', {class: 'drops'})),
+      element('span', {class: 'total muted'}),
+      element('span', {class: 'brief title'}, name),
+      element('span', {class: 'brief'}, element('span', {class: 'rate'}), ' ', element('span', {class: 'busy muted'})),
+      element('span', {class: 'brief total muted'}));
   }
 
   #topic(topic) {
@@ -94,9 +96,12 @@ function captionOf({name, call, kind}) {
   return generated && method ? [method, generated[1] + generated[2]] : [name, method ?? format.words(kind)];
 }
 
-function showCounts(box, {records, rate, dropped}) {
-  box.querySelectorAll('.rate').forEach(label => setText(label, format.rate(rate)));
-  setText(box.querySelector('.total'), records == null ? '' : `${format.whole(records)} in`);
+function showCounts(box, {records, forwarded, rate, busy, dropped}) {
+  const show = (selector, text) => box.querySelectorAll(selector).forEach(label => setText(label, text));
+  show('.rate', format.rate(rate));
+  show('.busy', busy == null ? '' : `${format.percent(busy)} busy`);
+  show('.total:not(.brief)', records == null ? '' : `${format.whole(records)} in, ${format.whole(forwarded)} out`);
+  show('.total.brief', records == null ? '' : `${format.compact(records)} → ${format.compact(forwarded)}`);
   setText(box.querySelector('.drops'), dropped > 0 ? `${format.compact(dropped)} dropped` : '');
   box.classList.toggle('flowing', rate > 0);
   box.classList.toggle('dropping', dropped > 0);

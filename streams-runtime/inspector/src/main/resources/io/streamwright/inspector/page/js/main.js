@@ -53,11 +53,20 @@ async function poll() {
     showHeader(lastStatus);
     VIEWS.forEach(each => each.observe?.(lastStatus));
     await view.refresh?.(lastStatus);
-    showBanner(lastStatus.readiness.ok ? '' : `Not ready. ${lastStatus.readiness.reason}`, false);
+    showBanner(problemOf(lastStatus), false);
   } catch (error) {
     const since = lastStatus ? ` since ${clock(lastStatus.timeMs)}` : '';
     showBanner(`No update${since}: ${error.message}. Retrying…`, true);
   }
+}
+
+/** The reasons of the health checks quote no error, because they are served without a token. */
+function problemOf({liveness, readiness, errors}) {
+  const fatal = liveness.ok ? undefined : errors.findLast(error => error.outcome === 'SHUT_DOWN');
+  if (fatal) {
+    return `The application has failed. ${fatal.exception.split('.').at(-1)}: ${fatal.message.split('\n')[0]}`;
+  }
+  return readiness.ok ? '' : `Not ready. ${readiness.reason}`;
 }
 
 function showHeader({applicationId, state, liveness, readiness, tasks, errors}) {

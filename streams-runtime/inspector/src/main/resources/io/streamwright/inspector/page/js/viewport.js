@@ -3,10 +3,10 @@ import {element} from './dom.js';
 const SCROLLBAR_WIDTH = 18;
 const MAX_SCALE = 1.5;
 const MIN_SCALE = 0.05;
-/** Below this scale the details of a box are unreadable. */
-const DETAIL_SCALE = 0.55;
-/** The first view scrolls rather than shrink below this scale. */
-const MIN_FIRST_SCALE = 0.34;
+/** Below this scale the details of a box, set in 12 px, would be smaller than 11 px. */
+const DETAIL_SCALE = 0.92;
+/** The first view scrolls rather than shrink below this scale, at which the brief captions of graph.css have 11 px. */
+const MIN_FIRST_SCALE = 0.44;
 
 /** Shows a canvas in a scrolling container, with zoom by Ctrl and the wheel, and panning by drag. */
 export class Viewport {
@@ -44,17 +44,17 @@ export class Viewport {
   reveal(box) {
     const wasFar = this.#scale < DETAIL_SCALE;
     if (wasFar) {
-      this.#setScale(0.9);
+      this.#setScale(1);
     }
     const place = wasFar ? 'center' : 'nearest';
     box.scrollIntoView({block: place, inline: place});
   }
 
-  /** Shows the whole graph if its details stay readable, and otherwise its whole width. */
+  /** Shows the whole graph if it stays readable, and otherwise as much of its width as does. */
   #firstScale() {
     const fitting = this.#fittingScale();
     const fittingWidth = Math.min(1, (this.#container.clientWidth - SCROLLBAR_WIDTH) / this.#size.width);
-    return fitting >= DETAIL_SCALE ? fitting : Math.max(fittingWidth, MIN_FIRST_SCALE);
+    return fitting >= MIN_FIRST_SCALE ? fitting : Math.max(fittingWidth, MIN_FIRST_SCALE);
   }
 
   #fittingScale() {
@@ -67,6 +67,7 @@ export class Viewport {
     this.#frame.style.width = `${this.#size.width * this.#scale}px`;
     this.#frame.style.height = `${this.#size.height * this.#scale}px`;
     this.#canvas.style.transform = `scale(${this.#scale})`;
+    this.#canvas.style.setProperty('--scale', this.#scale);
     this.#canvas.classList.toggle('far', this.#scale < DETAIL_SCALE);
   }
 

@@ -16,6 +16,9 @@ const table = new Table(byId('operators'), [
   {title: 'Stores', style: 'wrap', cell: row => row.stores.join(', ')},
   {title: 'Rate', style: 'number', cell: row => format.rate(row.rate), sortBy: row => row.rate},
   {title: 'Records in', style: 'number', cell: row => format.whole(row.records), sortBy: row => row.records},
+  {title: 'Records out', style: 'number', cell: row => format.whole(row.forwarded), sortBy: row => row.forwarded},
+  {title: 'Busy', style: 'number', cell: row => format.percent(row.busy), sortBy: row => row.busy},
+  {title: 'Busy time', style: 'number', cell: row => format.duration(row.busyMs), sortBy: row => row.busyMs},
   {title: 'Dropped', style: 'number', cell: drops, sortBy: row => row.dropped},
 ]);
 
@@ -34,5 +37,5 @@ function render() {
 
 function drops(row) {
   const reasons = Object.entries(row.drops).map(([reason, count]) => `${format.whole(count)} ${reason}`);
-  return row.dropped > 0 ? element('span', {class: 'toned warn'}, reasons.join(', ')) : '0';
+  return row.dropped > 0 ? element('span', {class: 'toned warn'}, reasons.join(', ')) : reasons.join(', ') || '0';
 }
