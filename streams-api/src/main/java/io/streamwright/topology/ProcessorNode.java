@@ -44,7 +44,8 @@ public record ProcessorNode(String name, List<String> parents, Work work, Set<St
      * @param supplier returns a new processor at each call
      * @param isBuiltIn whether the processor is a DSL operator rather than user code
      */
-    public record FreeKey(Supplier<? extends Processor<?, ?, ?, ?>> supplier, boolean isBuiltIn, Optional<DelaysRecords.Cause> delay)
+    public record FreeKey(
+            Supplier<? extends Processor<?, ?, ?, ?>> supplier, boolean isBuiltIn, Optional<DelaysRecords.Cause> delay)
             implements Work {}
 
     /**

@@ -208,7 +208,10 @@ public final class TopologyGraph {
         checkSupplier(name, wrapped);
         addProcessor(
                 name,
-                new ProcessorNode.FreeKey(wrapped, isBuiltIn(supplier), supplier instanceof DelaysRecords delays ? Optional.of(delays.cause()) : Optional.empty()),
+                new ProcessorNode.FreeKey(
+                        wrapped,
+                        isBuiltIn(supplier),
+                        supplier instanceof DelaysRecords delays ? Optional.of(delays.cause()) : Optional.empty()),
                 wrapped,
                 parents);
     }
@@ -291,7 +294,10 @@ public final class TopologyGraph {
         builder.withLoggingDisabled();
         add(source);
         add(new ProcessorNode(
-                processor, List.of(source.name()), new ProcessorNode.FreeKey(supplier, false, Optional.empty()), Set.of()));
+                processor,
+                List.of(source.name()),
+                new ProcessorNode.FreeKey(supplier, false, Optional.empty()),
+                Set.of()));
         stores.put(builder.name(), builder);
         noteCaller(storeCallSites, builder.name());
         storesOf.put(processor, new HashSet<>(Set.of(builder.name())));

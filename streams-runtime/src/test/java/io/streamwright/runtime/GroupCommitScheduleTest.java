@@ -189,7 +189,9 @@ class GroupCommitScheduleTest {
         var response = new CompletableFuture<String>();
         var builder = new StreamsBuilder();
         builder.<String, String>stream("wide")
-                .mapValuesAsync((key, value) -> response, Async.<String, String>as("call").withConcurrency(10_000));
+                .mapValuesAsync(
+                        (key, value) -> response,
+                        Async.<String, String>as("call").withConcurrency(10_000));
         start(builder.build(), "wide");
         harness.write(
                 "wide",

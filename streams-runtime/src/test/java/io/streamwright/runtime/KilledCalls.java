@@ -22,8 +22,8 @@ final class KilledCalls {
     public static void main(String[] arguments) throws InterruptedException {
         String id = arguments[2];
         try (var harness = new AppHarness(Path.of(arguments[0]), Logs.installed(), arguments[1]);
-                var results =
-                        TopicReader.open(harness.log(), id + "-out", new StringDeserializer(), new StringDeserializer());
+                var results = TopicReader.open(
+                        harness.log(), id + "-out", new StringDeserializer(), new StringDeserializer());
                 StreamsApp app = app(harness, id, KilledCalls::call)) {
             results.readAll().forEach(earlier -> {});
             app.start();

@@ -80,7 +80,12 @@ final class ManyTimersTest {
                 memory.gc();
                 System.out.printf(
                         "%s %d timers: %d ms, %d ms of CPU, %d commits, %d MB of live heap%n",
-                        phase, TIMERS, elapsedMs, cpuMs, commits, memory.getHeapMemoryUsage().getUsed() >> 20);
+                        phase,
+                        TIMERS,
+                        elapsedMs,
+                        cpuMs,
+                        commits,
+                        memory.getHeapMemoryUsage().getUsed() >> 20);
             }
             return commits;
         }

@@ -77,7 +77,12 @@ final class SlowCallsTest {
                             new ProducerRecord<>(in, 0, startMs, "a", "first"),
                             new ProducerRecord<>(in, 1, startMs + 600_000, "b", "second")));
             Properties settings = harness.settings(
-                    "application.id", id, "producer.transaction.timeout.ms", IS_FULL ? "10000" : "2000", "watermark.idle.ms", "100");
+                    "application.id",
+                    id,
+                    "producer.transaction.timeout.ms",
+                    IS_FULL ? "10000" : "2000",
+                    "watermark.idle.ms",
+                    "100");
             try (StreamsApp app = harness.app(builder.build(), settings)) {
                 app.start();
                 int written = 0;
@@ -86,7 +91,8 @@ final class SlowCallsTest {
                     await().atMost(AppHarness.LONG).until(() -> slowKeyWaitedMs(app) >= nextMs);
                     harness.write(in, List.of(new ProducerRecord<>(in, 0, startMs + 600_000, "a", "second")));
                     int results = 2 + ++written;
-                    await().atMost(AppHarness.LONG).until(() -> harness.read(out).size() == results);
+                    await().atMost(AppHarness.LONG)
+                            .until(() -> harness.read(out).size() == results);
                 }
                 assertThat(app.awaitCaughtUp(Duration.ofMillis(100))).isFalse();
 
@@ -172,14 +178,15 @@ final class SlowCallsTest {
         }
 
         for (int kill = 0; kill < kills; kill++) {
-            JavaProcess process =
-                    JavaProcess.start(directory.resolve("process"), KilledCalls.class, directory.toString(), address, id);
+            JavaProcess process = JavaProcess.start(
+                    directory.resolve("process"), KilledCalls.class, directory.toString(), address, id);
             assertThat(process.killAfter(1)).containsExactly(KilledCalls.HAS_COMMITTED);
         }
 
         try (var harness = new AppHarness(directory, Logs.installed(), address)) {
             assertThat(harness.read(out).size()).isStrictlyBetween(0, records);
-            try (StreamsApp app = KilledCalls.app(harness, id, (key, value) -> CompletableFuture.completedFuture(value))) {
+            try (StreamsApp app =
+                    KilledCalls.app(harness, id, (key, value) -> CompletableFuture.completedFuture(value))) {
                 app.start();
                 assertThat(app.awaitCaughtUp(AppHarness.LONG.multipliedBy(4))).isTrue();
             }

@@ -320,7 +320,10 @@ class AsyncCallsTest {
                 expected.add("V" + expected.size());
             }
             driver.commit();
-            open().stream().map(Call::value).filter(value -> !value.equals("bad")).forEach(this::complete);
+            open().stream()
+                    .map(Call::value)
+                    .filter(value -> !value.equals("bad"))
+                    .forEach(this::complete);
             if (completesBad) {
                 complete("bad");
             }

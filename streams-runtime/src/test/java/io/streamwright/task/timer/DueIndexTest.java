@@ -24,8 +24,8 @@ class DueIndexTest {
     @Test
     void manyTimersHaveFired_indexIsReopened_scanStartsBehindTheirTombstones() {
         var builder = new StreamsBuilder();
-        builder.addStateStore(
-                Stores.keyValueStoreBuilder(Stores.inMemoryKeyValueStore("timers"), Serdes.Bytes(), Serdes.ByteArray()));
+        builder.addStateStore(Stores.keyValueStoreBuilder(
+                Stores.inMemoryKeyValueStore("timers"), Serdes.Bytes(), Serdes.ByteArray()));
         builder.stream("in", Consumed.with(Serdes.Bytes(), Serdes.Bytes()))
                 .process(
                         () -> new Processor<Bytes, Bytes, Void, Void>() {
