@@ -1,35 +1,169 @@
 package io.streamwright;
 
+import com.google.common.collect.Maps;
+import io.streamwright.errors.StreamsException;
+import io.streamwright.processor.api.RecordMetadata;
 import java.net.URL;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
- * The class names under which this copy of the library runs. For internal use.
+ * The behaviour that depends on the class names under which this copy of the library runs. For internal use.
  *
  * <p>The replacement jars hold the same classes, relocated to the packages of Kafka Streams. Where released Streamwright
- * programs and Kafka Streams programs expect different behaviour, each gets its own. Stored data, settings, metrics and
- * wire formats never depend on the dialect.
+ * programs and Kafka Streams programs expect different behaviour, each gets its own: this class has Streamwright's, and its
+ * subclass that of Kafka Streams. Stored formats, settings, metrics and wire formats never depend on the dialect.
  */
-public final class Dialect {
-    private static final boolean IS_KAFKA_STREAMS = Dialect.class.getName().startsWith("org.apache.kafka.");
-
-    /** A class of the engine of Kafka Streams, which the replacement jars do not have. */
-    private static final String KAFKA_ENGINE = "org/apache/kafka/streams/processor/internals/StreamTask.class";
+@SuppressWarnings("ClassInitializationDeadlock") // the subclass is private, and initialized only from here
+public class Dialect {
+    /** The dialect of this copy. */
+    public static final Dialect CURRENT =
+            Dialect.class.getName().startsWith("org.apache.kafka.") ? new OfKafkaStreams() : new Dialect();
 
     private Dialect() {}
 
-    /** Returns whether the library runs under the class names of Kafka Streams. */
-    public static boolean isKafkaStreams() {
-        return IS_KAFKA_STREAMS;
+    /** Rejects a class path on which the order of two jars decides which library runs. */
+    void checkClassPath() {}
+
+    /** Returns the artifact id of the inspector that fits this copy. */
+    public String inspectorArtifact() {
+        return "streams-inspector";
     }
 
-    /** Rejects a class path on which the order of two jars decides which library runs. */
-    static void checkClassPath() {
-        URL other = isKafkaStreams() ? Dialect.class.getResource("/" + KAFKA_ENGINE) : null;
-        if (other != null) {
-            throw new IllegalStateException("both streamwright-kafka-streams and Kafka Streams ("
-                    + other.getPath().replace("!/" + KAFKA_ENGINE, "")
-                    + ") are on the class path: exclude org.apache.kafka:kafka-streams and kafka-streams-test-utils"
-                    + " from the dependencies that bring them in");
+    /** Returns whether every {@code build()} of a builder returns the same topology. */
+    boolean keepsBuiltTopology() {
+        return false;
+    }
+
+    /** Returns the object that a method of {@code Consumed} changes. */
+    public <T> T consumedToChange(T itself, Supplier<T> copy) {
+        return itself;
+    }
+
+    /** Returns the object that a method of {@code To} changes. */
+    public <T> T destinationToChange(T itself, Supplier<T> copy) {
+        return copy.get();
+    }
+
+    /** Returns the settings that processors see. */
+    public Map<String, Object> appConfigs(StreamsConfig config) {
+        return new HashMap<>(config.originals());
+    }
+
+    /** Returns whether sources and sinks call their serdes for null keys and values. */
+    public boolean passesNullToSerdes() {
+        return false;
+    }
+
+    /** Returns what a user's processor gets as {@code recordMetadata()} if there is no input record. */
+    public Optional<RecordMetadata> metadataWithoutRecord() {
+        return Optional.empty();
+    }
+
+    /** Returns the exception for a processor that names a store or a child to which it is not connected. */
+    public RuntimeException notConnected(String message) {
+        return new IllegalArgumentException(message);
+    }
+
+    /** Returns whether {@code start()} leaves the startup to another thread, whose failures go to the handler. */
+    public boolean startsInBackground() {
+        return false;
+    }
+
+    /** Returns whether the restore listener is also called for a store that has nothing to restore. */
+    public boolean reportsEmptyRestores() {
+        return false;
+    }
+
+    /** Returns whether the metadata of a key in an unknown store is null, in place of an exception. */
+    public boolean hasNullMetadataForUnknownStore() {
+        return false;
+    }
+
+    /** Throws if {@code store()} of an application that has ended needs another exception than other queries. */
+    public void rejectStoreAfterEnd(String state) {}
+
+    private static final class OfKafkaStreams extends Dialect {
+        /** A class of the engine of Kafka Streams, which the replacement jars do not have. */
+        private static final String KAFKA_ENGINE = "org/apache/kafka/streams/processor/internals/StreamTask.class";
+
+        @Override
+        void checkClassPath() {
+            URL other = Dialect.class.getResource("/" + KAFKA_ENGINE);
+            if (other != null) {
+                throw new IllegalStateException("both streamwright-kafka-streams and Kafka Streams ("
+                        + other.getPath().replace("!/" + KAFKA_ENGINE, "")
+                        + ") are on the class path: exclude org.apache.kafka:kafka-streams and kafka-streams-test-utils"
+                        + " from the dependencies that bring them in");
+            }
+        }
+
+        @Override
+        public String inspectorArtifact() {
+            return "streamwright-kafka-streams-inspector";
+        }
+
+        @Override
+        boolean keepsBuiltTopology() {
+            return true;
+        }
+
+        @Override
+        public <T> T consumedToChange(T itself, Supplier<T> copy) {
+            return copy.get();
+        }
+
+        @Override
+        public <T> T destinationToChange(T itself, Supplier<T> copy) {
+            return itself;
+        }
+
+        @Override
+        public Map<String, Object> appConfigs(StreamsConfig config) {
+            Map<String, Object> configs = super.appConfigs(config);
+            configs.putAll(Maps.filterValues(config.values(), Objects::nonNull));
+            return configs;
+        }
+
+        @Override
+        public boolean passesNullToSerdes() {
+            return true;
+        }
+
+        @Override
+        @SuppressWarnings("NullAway") // Kafka Streams has a null topic there
+        public Optional<RecordMetadata> metadataWithoutRecord() {
+            return Optional.of(new Metadata(null, -1, -1));
+        }
+
+        @Override
+        public RuntimeException notConnected(String message) {
+            return new StreamsException(message);
+        }
+
+        @Override
+        public boolean startsInBackground() {
+            return true;
+        }
+
+        @Override
+        public boolean reportsEmptyRestores() {
+            return true;
+        }
+
+        @Override
+        public boolean hasNullMetadataForUnknownStore() {
+            return true;
+        }
+
+        @Override
+        public void rejectStoreAfterEnd(String state) {
+            throw new IllegalStateException("the application does not run any more: " + state);
         }
     }
+
+    private record Metadata(String topic, int partition, long offset) implements RecordMetadata {}
 }

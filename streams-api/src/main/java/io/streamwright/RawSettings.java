@@ -23,7 +23,7 @@ public final class RawSettings {
      */
     public static Map<String, Object> of(Map<?, ?> given) {
         ClientsVersion.check(); // every application and log client passes through here first
-        Dialect.checkClassPath();
+        Dialect.CURRENT.checkClassPath();
         Map<String, Object> settings = new HashMap<>();
         given.forEach((key, value) -> {
             if (!(key instanceof String name)) {

@@ -43,6 +43,7 @@ import org.jspecify.annotations.Nullable;
  */
 public class StreamsBuilder {
     private final DslBuilder dsl = new DslBuilder();
+    private final GrowingTopology growing = new GrowingTopology(dsl);
     private final @Nullable TopologyConfig config;
 
     /** Creates an empty builder. */
@@ -225,7 +226,8 @@ public class StreamsBuilder {
     }
 
     private Topology build(Set<Optimization> optimizations) {
-        Topology topology = dsl.topology(optimizations, config == null ? new Topology() : newTopology(config));
+        GrowingTopology target = Dialect.CURRENT.keepsBuiltTopology() ? growing : new GrowingTopology(dsl);
+        Topology topology = target.build(optimizations, () -> config == null ? new Topology() : newTopology(config));
         if (config != null && config.ensureExplicitInternalResourceNaming) {
             topology.graph().requireGivenNames();
         }

@@ -22,6 +22,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.serialization.Deserializer;
 import org.apache.kafka.common.serialization.Serializer;
@@ -40,8 +41,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Use only on the thread that builds the topology.
  */
 public class Topology {
-    private final TopologyGraph graph;
     private final @Nullable TopologyConfig config;
+
+    private TopologyGraph graph;
+    private Consumer<Consumer<TopologyGraph>> editListener = change -> {};
 
     /** Creates a topology without nodes. */
     public Topology() {
@@ -178,8 +181,8 @@ public class Topology {
         if (refs.isEmpty()) {
             throw new TopologyException("source " + name + " reads no topic: name at least one, or give a pattern");
         }
-        graph.addSource(new SourceNode(
-                name, refs, Optional.empty(), keyDeserializer, valueDeserializer, timestampExtractor, offsetReset));
+        edit(edited -> edited.addSource(new SourceNode(
+                name, refs, Optional.empty(), keyDeserializer, valueDeserializer, timestampExtractor, offsetReset)));
         return this;
     }
 
@@ -202,14 +205,14 @@ public class Topology {
             @Nullable Deserializer<V> valueDeserializer,
             Pattern topicPattern) {
         requireNonNull(topicPattern, "topic pattern cannot be null");
-        graph.addSource(new SourceNode(
+        edit(edited -> edited.addSource(new SourceNode(
                 name,
                 List.of(),
                 Optional.of(topicPattern),
                 keyDeserializer,
                 valueDeserializer,
                 timestampExtractor,
-                offsetReset));
+                offsetReset)));
         return this;
     }
 
@@ -368,8 +371,8 @@ public class Topology {
             String... parentNames) {
         SinkNode.Target target =
                 new SinkNode.FixedTopic(TopicRef.external(requireNonNull(topic, "topic cannot be null")));
-        graph.addSink(new SinkNode(
-                name, names(parentNames, "parentNames"), target, keySerializer, valueSerializer, partitioner));
+        edit(edited -> edited.addSink(new SinkNode(
+                name, names(parentNames, "parentNames"), target, keySerializer, valueSerializer, partitioner)));
         return this;
     }
 
@@ -418,8 +421,8 @@ public class Topology {
             String... parentNames) {
         SinkNode.Target target =
                 new SinkNode.ChosenTopic(requireNonNull(topicExtractor, "topic extractor cannot be null"));
-        graph.addSink(new SinkNode(
-                name, names(parentNames, "parentNames"), target, keySerializer, valueSerializer, partitioner));
+        edit(edited -> edited.addSink(new SinkNode(
+                name, names(parentNames, "parentNames"), target, keySerializer, valueSerializer, partitioner)));
         return this;
     }
 
@@ -434,7 +437,7 @@ public class Topology {
      */
     public <KIn, VIn, KOut, VOut> Topology addProcessor(
             String name, ProcessorSupplier<KIn, VIn, KOut, VOut> supplier, String... parentNames) {
-        graph.addProcessor(name, supplier, names(parentNames, "parentNames"));
+        edit(edited -> edited.addProcessor(name, supplier, names(parentNames, "parentNames")));
         return this;
     }
 
@@ -446,7 +449,7 @@ public class Topology {
      * @throws TopologyException if a different builder has that name, or if a processor is unknown
      */
     public <S extends StateStore> Topology addStateStore(StoreBuilder<S> storeBuilder, String... processorNames) {
-        graph.addStore(storeBuilder, names(processorNames, "processorNames"));
+        edit(edited -> edited.addStore(storeBuilder, names(processorNames, "processorNames")));
         return this;
     }
 
@@ -492,11 +495,11 @@ public class Topology {
             String topic,
             String processorName,
             ProcessorSupplier<K, V, Void, Void> stateUpdateSupplier) {
-        graph.addGlobalStore(
+        edit(edited -> edited.addGlobalStore(
                 storeBuilder,
                 sourceOf(sourceName, timestampExtractor, keyDeserializer, valueDeserializer, topic, null),
                 processorName,
-                stateUpdateSupplier);
+                stateUpdateSupplier));
         return this;
     }
 
@@ -542,7 +545,7 @@ public class Topology {
                     String topic,
                     String processorName,
                     ProcessorSupplier<K, V, Void, Void> stateUpdateSupplier) {
-        graph.addReadOnlyStore(
+        edit(edited -> edited.addReadOnlyStore(
                 storeBuilder,
                 sourceOf(
                         sourceName,
@@ -552,8 +555,22 @@ public class Topology {
                         topic,
                         io.streamwright.AutoOffsetReset.earliest()),
                 processorName,
-                stateUpdateSupplier);
+                stateUpdateSupplier));
         return this;
+    }
+
+    private void edit(Consumer<TopologyGraph> change) {
+        change.accept(graph);
+        editListener.accept(change);
+    }
+
+    /** Passes each further change to a listener, which can repeat it on another graph. */
+    void reportEditsTo(Consumer<Consumer<TopologyGraph>> listener) {
+        editListener = listener;
+    }
+
+    void replaceGraph(TopologyGraph newGraph) {
+        graph = newGraph;
     }
 
     private static List<String> names(String[] names, String parameter) {
@@ -587,7 +604,7 @@ public class Topology {
      * @throws TopologyException if the processor or a store is unknown, or if the node is a source or a sink
      */
     public Topology connectProcessorAndStateStores(String processorName, String... stateStoreNames) {
-        graph.connect(processorName, names(stateStoreNames, "stateStoreNames"));
+        edit(edited -> edited.connect(processorName, names(stateStoreNames, "stateStoreNames")));
         return this;
     }
 

@@ -25,6 +25,7 @@ import io.streamwright.state.StoreBuilder;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.utils.Bytes;
@@ -119,14 +120,20 @@ public final class DslBuilder {
         recorder.add(id -> new StoreDeclaration(id, builder));
     }
 
+    /** Returns the turn of the next plan node, which grows with each DSL call. */
+    public int turns() {
+        return recorder.nextId();
+    }
+
     /**
      * Translates the DSL calls made so far into nodes and stores, adds them to the empty {@code topology}, and returns
      * it.
      *
+     * @param beforeTurn gets the turn of each plan node before that is added
      * @throws io.streamwright.errors.TopologyException if names, topics or stores conflict
      */
-    public Topology topology(Set<Optimization> optimizations, Topology topology) {
-        Lowering.lower(recorder, optimizations, topology);
+    public Topology topology(Set<Optimization> optimizations, Topology topology, IntConsumer beforeTurn) {
+        Lowering.lower(recorder, optimizations, topology, beforeTurn);
         topology.graph().callSites(recorder.callSites());
         topology.graph().generatedNames(recorder.generatedNames());
         return topology;

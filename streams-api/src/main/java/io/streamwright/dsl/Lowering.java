@@ -67,6 +67,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.IntConsumer;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.serialization.Deserializer;
 import org.apache.kafka.common.serialization.Serde;
@@ -102,12 +103,14 @@ final class Lowering implements PlanNode.Cases {
      *
      * @throws io.streamwright.errors.TopologyException if names, topics or stores conflict
      */
-    static Topology lower(PlanRecorder recorder, Set<Optimization> optimizations, Topology topology) {
+    static Topology lower(
+            PlanRecorder recorder, Set<Optimization> optimizations, Topology topology, IntConsumer beforeTurn) {
         Lowering lowering =
                 new Lowering(Rewriting.rewrite(recorder.plan(), optimizations, recorder::callSite), topology);
-        lowering.plan
-                .inTurn()
-                .forEach(node -> lowering.graph.addFrom(recorder.callSite(node), () -> node.match(lowering)));
+        for (PlanNode node : lowering.plan.inTurn()) {
+            beforeTurn.accept(node.turn());
+            lowering.graph.addFrom(recorder.callSite(node), () -> node.match(lowering));
+        }
         lowering.describeStores();
         return lowering.topology;
     }

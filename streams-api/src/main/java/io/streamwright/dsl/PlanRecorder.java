@@ -58,6 +58,10 @@ final class PlanRecorder {
         return Plan.of(nodes.values());
     }
 
+    int nextId() {
+        return nextId;
+    }
+
     /** Creates a node with the next id, records it and returns it. */
     <N extends PlanNode> N add(IntFunction<N> node) {
         N made = node.apply(nextId++);

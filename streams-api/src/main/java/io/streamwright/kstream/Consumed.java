@@ -210,7 +210,7 @@ public class Consumed<K extends @Nullable Object, V extends @Nullable Object>
 
     /** Kafka Streams changes a copy, and Streamwright's own API the object itself. */
     private Consumed<K, V> toChange() {
-        return Dialect.isKafkaStreams() ? new Consumed<>(this) : this;
+        return Dialect.CURRENT.consumedToChange(this, () -> new Consumed<>(this));
     }
 
     @Override

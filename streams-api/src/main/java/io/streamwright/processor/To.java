@@ -41,7 +41,7 @@ public class To {
 
     /** Returns a copy that gives the forwarded record this timestamp, in milliseconds since the epoch. */
     public To withTimestamp(long timestamp) {
-        To changed = Dialect.isKafkaStreams() ? this : new To(this);
+        To changed = Dialect.CURRENT.destinationToChange(this, () -> new To(this));
         changed.timestamp = timestamp;
         return changed;
     }

@@ -19,8 +19,6 @@ final class InspectorSlot {
     private static final Logger LOG = LoggerFactory.getLogger(InspectorSlot.class);
 
     private static final String BUILT_IN = "io.streamwright.inspector.HttpInspectorProvider";
-    private static final String ARTIFACT =
-            Dialect.isKafkaStreams() ? "streamwright-kafka-streams-inspector" : "streams-inspector";
 
     private @Nullable Inspector inspector;
 
@@ -67,7 +65,8 @@ final class InspectorSlot {
                             .get(0));
         } catch (IllegalStateException notFound) {
             var missing = new ConfigException(setting + " needs the inspector, which is not on the class path."
-                    + " Add the dependency io.streamwright:" + ARTIFACT + ", or remove the setting.");
+                    + " Add the dependency io.streamwright:" + Dialect.CURRENT.inspectorArtifact()
+                    + ", or remove the setting.");
             missing.initCause(notFound.getCause());
             throw missing;
         }

@@ -246,7 +246,9 @@ final class RunningApp {
                 return call("look up the topics", () -> trackLayout(config));
             } catch (MissingSourceTopicException missing) {
                 Supervisor supervisor = services.supervisor();
-                if (!Dialect.isKafkaStreams() || !supervisor.isActive() || !supervisor.shouldRetry(missing)) {
+                if (!Dialect.CURRENT.startsInBackground()
+                        || !supervisor.isActive()
+                        || !supervisor.shouldRetry(missing)) {
                     throw missing;
                 }
                 LOG.warn("the topics are looked up again in {} ms: {}", MISSING_TOPIC_BACKOFF_MS, missing.getMessage());

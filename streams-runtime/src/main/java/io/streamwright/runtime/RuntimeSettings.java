@@ -1,6 +1,5 @@
 package io.streamwright.runtime;
 
-import com.google.common.collect.Maps;
 import io.streamwright.AutoOffsetReset;
 import io.streamwright.Dialect;
 import io.streamwright.StreamsConfig;
@@ -13,9 +12,7 @@ import io.streamwright.task.time.TimeSettings;
 import io.streamwright.transaction.ErrorListener;
 import io.streamwright.transaction.ErrorRules;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.serialization.Serde;
@@ -43,14 +40,6 @@ record RuntimeSettings(
         TaskSettings task) {
 
     private static final long HELD_OUTPUT_MAX_BYTES = 16L << 20;
-
-    private static Map<String, Object> appConfigs(StreamsConfig config) {
-        Map<String, Object> configs = new HashMap<>(config.originals());
-        if (Dialect.isKafkaStreams()) {
-            configs.putAll(Maps.filterValues(config.values(), Objects::nonNull));
-        }
-        return configs;
-    }
 
     private static ErrorRules errorRules(StreamsConfig config, ErrorListener listener) {
         return new ErrorRules(
@@ -91,7 +80,7 @@ record RuntimeSettings(
                 applicationId,
                 InstanceIdentity.create(config),
                 config.bootstrapServers(),
-                appConfigs(config),
+                Dialect.CURRENT.appConfigs(config),
                 config.stateDirectory().resolve(applicationId),
                 new WorkerSettings(
                         clientId.isEmpty() ? applicationId : clientId,

@@ -188,7 +188,7 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
      * @throws org.apache.kafka.common.errors.InvalidConfigurationException if the log cannot be opened
      */
     public synchronized void start() {
-        if (Dialect.isKafkaStreams()) {
+        if (Dialect.CURRENT.startsInBackground()) {
             ClassLoading.run(config.classLoader(), () -> lifecycle.startInBackground(this::assemble));
             awaitWorkers(blueprint.globals().isEmpty() ? START_WAIT : FOREVER);
         } else {

@@ -154,7 +154,7 @@ public final class MetadataQueries {
         Objects.requireNonNull(store, "storeName cannot be null");
         Objects.requireNonNull(key, "key cannot be null");
         requireRunning();
-        if (Dialect.isKafkaStreams() && !stores.exists(store)) {
+        if (Dialect.CURRENT.hasNullMetadataForUnknownStore() && !stores.exists(store)) {
             return null;
         }
         stores.example(store);

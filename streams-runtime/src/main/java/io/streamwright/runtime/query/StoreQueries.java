@@ -56,8 +56,8 @@ public final class StoreQueries {
      * Implements {@code StreamsApp.store}.
      */
     public <T> T store(StoreQueryParameters<T> wanted) {
-        if (Dialect.isKafkaStreams() && status.hasEnded()) {
-            throw new IllegalStateException("the application does not run any more: " + status.describe());
+        if (status.hasEnded()) {
+            Dialect.CURRENT.rejectStoreAfterEnd(status.describe());
         }
         requireRunning(wanted.storeName());
         StateStore example = example(wanted.storeName());

@@ -1,10 +1,13 @@
 package io.streamwright.store.changelog;
 
+import io.streamwright.Dialect;
 import io.streamwright.store.view.Catchup;
 import io.streamwright.store.view.TaskView;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 
 /**
  * Translates the progress of changelog reading into restore listener events and into the restore lag that queries
@@ -17,6 +20,7 @@ public final class RestoreTracker implements ChangelogFollower.Listener {
     private final RestoreProgress progress;
     private final TaskView view;
     private final Map<ChangelogCursor, Restoring> restoring = new LinkedHashMap<>();
+    private final Set<ChangelogCursor> seen = new HashSet<>();
     private boolean ended;
 
     public RestoreTracker(RestoreProgress progress, TaskView view) {
@@ -27,7 +31,15 @@ public final class RestoreTracker implements ChangelogFollower.Listener {
     @Override
     public void positioned(ChangelogCursor cursor) {
         Restoring before = restoring.get(cursor);
-        if (ended || (before == null && cursor.isAtEnd())) {
+        if (ended) {
+            return;
+        }
+        boolean isNew = seen.add(cursor);
+        if (before == null && cursor.isAtEnd()) {
+            if (isNew && Dialect.CURRENT.reportsEmptyRestores()) {
+                progress.started(cursor.store(), cursor.partition(), cursor.position(), cursor.endOffset());
+                progress.finished(cursor.store(), cursor.partition(), 0);
+            }
             return;
         }
         restoring.put(cursor, new Restoring(cursor.endOffset(), before == null ? 0 : before.records()));

@@ -1,5 +1,6 @@
 package io.streamwright.task.graph;
 
+import io.streamwright.Dialect;
 import io.streamwright.StreamsMetrics;
 import io.streamwright.processor.Cancellable;
 import io.streamwright.processor.PunctuationType;
@@ -26,6 +27,7 @@ import io.streamwright.topology.OriginContext;
 import java.io.File;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -149,7 +151,7 @@ final class NodeContext
                 return;
             }
         }
-        throw new IllegalArgumentException(
+        throw Dialect.CURRENT.notConnected(
                 "processor " + node.name() + " has no child " + childName + "; connect it in the topology first");
     }
 
@@ -237,7 +239,8 @@ final class NodeContext
 
     @Override
     public Optional<RecordMetadata> recordMetadata() {
-        return task.cursor().recordMetadata();
+        Optional<RecordMetadata> input = task.cursor().recordMetadata();
+        return input.isPresent() || node.time().isBuiltIn() ? input : Dialect.CURRENT.metadataWithoutRecord();
     }
 
     @Override
@@ -347,7 +350,7 @@ final class NodeContext
             return (S) task.store(name);
         }
         return (S) task.globalStore(name)
-                .orElseThrow(() -> new IllegalArgumentException("processor " + node.name() + " asked for store " + name
+                .orElseThrow(() -> Dialect.CURRENT.notConnected("processor " + node.name() + " asked for store " + name
                         + ", which is not connected to it; name the store when adding the processor, return it from the"
                         + " supplier's stores(), or call connectProcessorAndStateStores(\"" + node.name() + "\", \""
                         + name
@@ -418,7 +421,7 @@ final class NodeContext
 
     @Override
     public Map<String, Object> appConfigs() {
-        return task.environment().configs();
+        return new LinkedHashMap<>(task.environment().configs());
     }
 
     @Override

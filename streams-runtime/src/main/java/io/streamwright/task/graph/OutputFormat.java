@@ -2,6 +2,7 @@ package io.streamwright.task.graph;
 
 import io.streamwright.errors.ProductionExceptionHandler.SerializationExceptionOrigin;
 import org.apache.kafka.common.serialization.Serializer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The key or value serializer of a sink.
@@ -28,10 +29,11 @@ record OutputFormat(
     }
 
     /** Returns the message for a serialization error, with a suggested fix. */
-    String mismatch(Object data, String topic) {
+    String mismatch(@Nullable Object data, String topic) {
         String part = isKey() ? "key" : "value";
         String setting = "default." + part + ".serde";
-        return "cannot serialize the " + part + " of type " + data.getClass().getName() + " for topic " + topic
+        return "cannot serialize the " + part
+                + (data == null ? " null" : " of type " + data.getClass().getName()) + " for topic " + topic
                 + " with " + InputFormat.nameOf(serializer)
                 + (isDefault ? ", the default of " + setting : ", which the topology specifies")
                 + "; give a serde for that type " + remedy

@@ -1,5 +1,6 @@
 package io.streamwright.task.graph;
 
+import io.streamwright.Dialect;
 import io.streamwright.metrics.MetricGroup;
 import io.streamwright.processor.StreamPartitioner;
 import io.streamwright.processor.api.Record;
@@ -203,7 +204,7 @@ final class SinkStep extends GraphNode {
     private byte @Nullable [] serialize(
             OutputFormat format, String topic, Record<@Nullable Object, @Nullable Object> record) {
         Object data = format.isKey() ? record.key() : record.value();
-        if (data == null) {
+        if (data == null && !Dialect.CURRENT.passesNullToSerdes()) {
             return null;
         }
         try {

@@ -1,5 +1,6 @@
 package io.streamwright.task.graph;
 
+import io.streamwright.Dialect;
 import io.streamwright.errors.StreamsException;
 import io.streamwright.log.LogRecord;
 import io.streamwright.processor.TimestampExtractor;
@@ -125,7 +126,7 @@ final class SourceStep extends GraphNode implements InputSource {
 
     private static @Nullable Object deserialize(
             InputFormat format, String topic, @Nullable Headers headers, byte @Nullable [] bytes) {
-        if (bytes == null) {
+        if (bytes == null && !Dialect.CURRENT.passesNullToSerdes()) {
             return null;
         }
         return format.usesHeaders()

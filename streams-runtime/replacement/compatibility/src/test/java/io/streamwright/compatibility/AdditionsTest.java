@@ -2,6 +2,7 @@ package io.streamwright.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.streamwright.log.LogClient;
 import io.streamwright.log.Logs;
@@ -10,6 +11,8 @@ import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TopicWriter;
 import io.streamwright.runtime.StreamsApp;
 import java.io.InputStream;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URL;
@@ -24,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.MetricName;
 import org.apache.kafka.common.serialization.LongDeserializer;
@@ -115,6 +119,41 @@ final class AdditionsTest {
 
         try (var counts = TopicReader.open(address, "out", new StringDeserializer(), new LongDeserializer())) {
             assertThat(counts.readAll()).map(record -> record.value()).containsExactly(1L, 2L, 3L);
+        }
+    }
+
+    @Test
+    void transactionErrorHandler_decidesOnAnAbortableError() throws Exception {
+        String errors = "org.apache.kafka.streams.errors.";
+        Class<?> handler = Class.forName(errors + "TransactionErrorHandler");
+        Method category = Class.forName(errors + "TransactionErrorContext").getMethod("category");
+        Object shutdown = Class.forName(errors + "TransactionErrorResponse")
+                .getMethod("shutdownClient")
+                .invoke(null);
+        List<String> handled = new CopyOnWriteArrayList<>();
+        settings.put(
+                "transaction.error.handler",
+                Proxy.newProxyInstance(handler.getClassLoader(), new Class<?>[] {handler}, (proxy, method, given) -> {
+                    if (!method.getName().equals("handle")) {
+                        return method.getName().equals("configure") ? null : method.invoke(this, given);
+                    }
+                    handled.add(category.invoke(given[0]).toString());
+                    return shutdown;
+                }));
+        var abortable = (RuntimeException) Class.forName(errors + "AbortableTransactionException")
+                .getConstructor(String.class, Throwable.class)
+                .newInstance("refused", null);
+        var builder = new StreamsBuilder();
+        builder.stream("in").foreach((key, value) -> {
+            throw abortable;
+        });
+
+        try (var streams = new KafkaStreams(builder.build(), settings)) {
+            streams.start();
+            write("a");
+
+            await().atMost(PATIENCE).until(() -> streams.state() == KafkaStreams.State.ERROR);
+            assertThat(handled).containsExactly("ABORTABLE");
         }
     }
 

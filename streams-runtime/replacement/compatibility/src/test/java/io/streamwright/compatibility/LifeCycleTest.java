@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.streams.KafkaStreams;
@@ -23,6 +24,7 @@ import org.apache.kafka.streams.StreamsBuilder;
 import org.apache.kafka.streams.errors.MissingSourceTopicException;
 import org.apache.kafka.streams.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
 import org.apache.kafka.streams.kstream.Materialized;
+import org.apache.kafka.streams.processor.StateRestoreListener;
 import org.apache.kafka.streams.state.QueryableStoreTypes;
 import org.apache.kafka.streams.state.ReadOnlyKeyValueStore;
 import org.junit.jupiter.api.AfterEach;
@@ -134,6 +136,35 @@ final class LifeCycleTest {
         start(StreamThreadExceptionResponse.SHUTDOWN_CLIENT);
 
         assertThat(streams.store(ROWS).get("key-4999")).isEqualTo("value");
+    }
+
+    @Test
+    void storeWithNothingToRestore_isReportedToTheRestoreListener() {
+        createInput();
+        builder.table("in", Materialized.as("rows"));
+        List<String> calls = new CopyOnWriteArrayList<>();
+        streams = new KafkaStreams(builder.build(), settings);
+        streams.setGlobalStateRestoreListener(new StateRestoreListener() {
+            @Override
+            public void onRestoreStart(TopicPartition partition, String store, long startOffset, long endOffset) {
+                calls.add("start " + store + " " + startOffset + " " + endOffset);
+            }
+
+            @Override
+            public void onBatchRestored(TopicPartition partition, String store, long batchEndOffset, long records) {
+                calls.add("batch");
+            }
+
+            @Override
+            public void onRestoreEnd(TopicPartition partition, String store, long records) {
+                calls.add("end " + store + " " + records);
+            }
+        });
+
+        streams.start();
+
+        awaitState(State.RUNNING);
+        assertThat(calls).containsExactly("start rows 0 0", "end rows 0");
     }
 
     @Test
