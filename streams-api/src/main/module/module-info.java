@@ -24,6 +24,7 @@ module io.streamwright {
     exports io.streamwright.processor.assignment;
     exports io.streamwright.processor.assignment.assignors;
     exports io.streamwright.query;
+    exports io.streamwright.sink;
     exports io.streamwright.state;
     exports io.streamwright.topology to
             io.streamwright.inspector,

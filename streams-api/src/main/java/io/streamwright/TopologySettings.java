@@ -36,8 +36,8 @@ final class TopologySettings {
                     LIST,
                     Presence.defaultsTo(List.of()),
                     LOW,
-                    Rule.any("names of stores"),
-                    "Stores that may start although they are incompatible with their existing state."),
+                    Rule.any("names of stores and sinks"),
+                    "Stores and sinks that may start although they are incompatible with their existing state."),
             new Setting(
                     StreamsConfig.PROCESSOR_WRAPPER_CLASS_CONFIG,
                     CLASS,

@@ -71,6 +71,7 @@ import java.util.function.IntConsumer;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.serialization.Deserializer;
 import org.apache.kafka.common.serialization.Serde;
+import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.Serializer;
 import org.jspecify.annotations.Nullable;
 
@@ -377,6 +378,10 @@ final class Lowering implements PlanNode.Cases {
                 serializer(key),
                 changes ? new ChangeSerializer<>(topic.name(), serializer(value)) : serializer(value),
                 node.partitioner()));
+        if (node.payload() == Repartition.Payload.FOR_SINK) {
+            key = Serdes.ByteArray();
+            value = key;
+        }
         graph.addSource(new SourceNode(
                 node.route().source(),
                 List.of(topic),

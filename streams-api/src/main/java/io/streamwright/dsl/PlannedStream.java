@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.streamwright.KeyValue;
 import io.streamwright.dsl.operator.DelayOperator;
+import io.streamwright.dsl.operator.SinkOperator;
 import io.streamwright.dsl.operator.SourceTable;
 import io.streamwright.dsl.operator.async.Caller;
 import io.streamwright.dsl.operator.global.JoinStreamGlobalTable;
@@ -67,8 +68,10 @@ import io.streamwright.processor.StreamPartitioner;
 import io.streamwright.processor.TopicNameExtractor;
 import io.streamwright.processor.api.FixedKeyProcessorSupplier;
 import io.streamwright.processor.api.ProcessorSupplier;
+import io.streamwright.sink.TransactionalSink;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.WindowStore;
+import io.streamwright.topology.SinkDefinition;
 import io.streamwright.topology.SinkNode;
 import io.streamwright.topology.TopicRef;
 import java.time.Duration;
@@ -269,6 +272,31 @@ record PlannedStream<K extends @Nullable Object, V extends @Nullable Object>(
     public void to(TopicNameExtractor<K, V> topicExtractor, Produced<K, V> produced) {
         requireNonNull(topicExtractor, "topic extractor cannot be null");
         sink(new SinkNode.ChosenTopic(topicExtractor), produced);
+    }
+
+    @Override
+    public void writeTo(String name, TransactionalSink<K, V> sink, Repartitioned<K, V> topic) {
+        String node = recorder.nodeName(nameOf(Named.as(requireNonNull(name, "name cannot be null"))), "KSTREAM-SINK-");
+        requireNonNull(sink, "sink cannot be null");
+        RepartitionedSettings<K, V> settings =
+                new RepartitionedSettings<>(requireNonNull(topic, "topic cannot be null"));
+        if (settings.name() != null) {
+            throw new IllegalArgumentException("the topic of sink " + name
+                    + " is named after the sink; remove the name " + settings.name() + " from its Repartitioned");
+        }
+        SerdePair<K, V> known = settings.serdes().or(serdes);
+        Repartition results = repartition(
+                new RepartitionRoute(
+                        name + SinkDefinition.TOPIC_SUFFIX, Optional.empty(), name + "-writer", name + "-reader"),
+                Repartition.Payload.FOR_SINK,
+                known,
+                settings.partitioner(),
+                settings.partitions());
+        new PlannedStream<>(recorder, results.id(), results.name(), known, false)
+                .step(
+                        node,
+                        Effect.OPAQUE,
+                        new SinkOperator(new SinkDefinition<>(name, sink, known.key(), known.value())));
     }
 
     private void sink(SinkNode.Target target, Produced<K, V> produced) {

@@ -6,6 +6,7 @@ import io.streamwright.KeyValue;
 import io.streamwright.processor.TopicNameExtractor;
 import io.streamwright.processor.api.FixedKeyProcessorSupplier;
 import io.streamwright.processor.api.ProcessorSupplier;
+import io.streamwright.sink.TransactionalSink;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.WindowStore;
 import java.time.Duration;
@@ -326,6 +327,22 @@ public interface KStream<K extends @Nullable Object, V extends @Nullable Object>
      */
     default KStream<K, V> delay(Delayed<K, V> delayed) {
         throw new UnsupportedOperationException(getClass().getName() + " does not implement delay");
+    }
+
+    /** As {@link #writeTo(String, TransactionalSink, Repartitioned)}, with the serdes of this stream or the defaults. */
+    default void writeTo(String name, TransactionalSink<K, V> sink) {
+        writeTo(name, sink, Repartitioned.with(null, null));
+    }
+
+    /**
+     * Writes each record exactly once to an external system, such as a database. Records reach it after their own
+     * transaction has committed, in order for each key. This is a Streamwright extension.
+     *
+     * @param name names the operator and its internal topic, so it must stay the same from one deployment to the next
+     * @param topic the serdes, partition count and partitioner of that topic; without a name
+     */
+    default void writeTo(String name, TransactionalSink<K, V> sink, Repartitioned<K, V> topic) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement writeTo");
     }
 
     /**

@@ -3,7 +3,9 @@ package io.streamwright.kstream;
 import static java.util.Objects.requireNonNull;
 
 import io.streamwright.KeyValue;
+import io.streamwright.sink.TransactionalSink;
 import io.streamwright.state.KeyValueStore;
+import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.apache.kafka.common.utils.Bytes;
@@ -536,4 +538,18 @@ public interface KTable<K extends @Nullable Object, V extends @Nullable Object> 
     /** Returns the name under which the table can be queried; null if it cannot. */
     @Nullable
     String queryableStoreName();
+
+    /** As {@link #writeTo(String, TransactionalSink, Repartitioned)}, with the serdes of this table or the defaults. */
+    default void writeTo(String name, TransactionalSink<K, V> sink) {
+        writeTo(name, sink, Repartitioned.with(null, null));
+    }
+
+    /**
+     * Writes the updates of this table exactly once to an external system, with a null value for a deleted row. See {@link
+     * KStream#writeTo(String, TransactionalSink, Repartitioned)}. This is a Streamwright extension.
+     */
+    default void writeTo(String name, TransactionalSink<K, V> sink, Repartitioned<K, V> topic) {
+        toStream(Named.as(Objects.requireNonNull(name, "name cannot be null") + "-updates"))
+                .writeTo(name, sink, topic);
+    }
 }

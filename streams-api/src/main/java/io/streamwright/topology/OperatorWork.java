@@ -46,6 +46,20 @@ public interface OperatorWork {
         return 0;
     }
 
+    default Kind kind() {
+        return Kind.CALL;
+    }
+
+    /** Called when the processor closes. */
+    default void close() {}
+
+    /** What work waits for, most telling last. */
+    enum Kind {
+        TIMER,
+        CALL,
+        SINK
+    }
+
     /** Describes what the work waits for, as the end of a sentence that starts with the operator's name. */
     Optional<String> describeWait();
 
@@ -69,6 +83,9 @@ public interface OperatorWork {
     interface Host {
         /** Registers the work. Call it in the processor's {@code init}. */
         void run(OperatorWork work);
+
+        /** Registers the work of a sink, and returns the action that hands it the current input record. */
+        Runnable openSink(SinkDefinition<?, ?> sink);
 
         /** Makes the task call {@link OperatorWork#untilDueMs} soon. Thread-safe. */
         void wake();

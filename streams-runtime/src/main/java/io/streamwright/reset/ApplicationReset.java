@@ -14,6 +14,7 @@ import io.streamwright.log.WriterOptions;
 import io.streamwright.loop.Pause;
 import io.streamwright.runtime.deployment.DeploymentTopic;
 import io.streamwright.runtime.disk.StateDirectory;
+import io.streamwright.topology.SinkDefinition;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -281,7 +282,7 @@ public final class ApplicationReset {
         return Sets.filter(own.names(), topic -> named.contains(topic) || topic.equals(deploymentTopic()));
     }
 
-    private static List<String> notes(OwnTopics own, Set<String> selected, Path state) {
+    private List<String> notes(OwnTopics own, Set<String> selected, Path state) {
         List<String> notes = new ArrayList<>();
         Sets.difference(own.names(), selected)
                 .forEach(topic -> notes.add(
@@ -292,6 +293,11 @@ public final class ApplicationReset {
         own.ofOthers()
                 .forEach((topic, owner) ->
                         notes.add("topic " + topic + " stays: it is attributed to application " + owner));
+        selected.stream()
+                .flatMap(topic -> SinkDefinition.readerOf(applicationId(), topic).stream())
+                .forEach(sink -> notes.add("what sink " + sink + " has written stays, and the next start is refused so"
+                        + " that nothing is applied twice. Remove it, then start once with "
+                        + StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG + "=" + sink));
         new StateDirectory(state)
                 .foreignEntries()
                 .forEach(entry -> notes.add(entry + " stays: the application did not create it"));

@@ -51,7 +51,9 @@ public record Wait(Kind kind, String sentence) {
         /** An asynchronous operator waits for a slow or failing call, or has reached its limits. */
         CALL,
         /** All input is processed, and a processor has a timer. */
-        TIMER
+        TIMER,
+        /** A transactional sink, such as a database, is slow to open or to commit. */
+        SINK
     }
 
     @Override

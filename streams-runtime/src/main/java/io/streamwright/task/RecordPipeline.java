@@ -32,6 +32,7 @@ import io.streamwright.task.input.TableGate;
 import io.streamwright.task.input.TableWait;
 import io.streamwright.task.input.TaskInputs;
 import io.streamwright.task.rollback.RollbackRegistry;
+import io.streamwright.task.sink.TaskSink;
 import io.streamwright.task.time.EventTime;
 import io.streamwright.task.time.OperatorClocks;
 import io.streamwright.task.time.TimeStatus;
@@ -84,6 +85,7 @@ final class RecordPipeline implements TransactionParticipant {
     private final TaskInputs inputs;
     private final InputQueues queues;
     private final BackgroundWork work;
+    private final TaskSink sink;
     private final TableGate tables;
     private final EventTime time;
     private final UnaryOperator<String> labels;
@@ -124,6 +126,7 @@ final class RecordPipeline implements TransactionParticipant {
         this.faults = rollback.register(faults);
         this.inputs = inputs;
         this.queues = inputs.queues();
+        this.sink = context.connectSink(inputs);
         this.search = rollback.register(new PoisonSearch(context.environment().taskId()));
         this.size = rollback.register(
                 writerBuffers
@@ -224,6 +227,13 @@ final class RecordPipeline implements TransactionParticipant {
                         .mapToLong(Catchup::missing)
                         .sum());
         stores.publishMetrics(task);
+    }
+
+    /** Returns the offset of each input up to which the task's work is done. */
+    Map<TopicPartition, Long> positions() {
+        Map<TopicPartition, Long> positions = new HashMap<>();
+        queues.all().forEach(queue -> positions.put(queue.partition(), sink.offsetOf(queue)));
+        return positions;
     }
 
     Optional<TableWait> tableWait() {
@@ -511,7 +521,7 @@ final class RecordPipeline implements TransactionParticipant {
     public Map<TopicPartition, OffsetAndMetadata> consumedOffsets() {
         Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
         for (InputQueue queue : queues.all()) {
-            offsets.put(queue.partition(), new OffsetAndMetadata(queue.consumedOffset(), metadata(queue)));
+            offsets.put(queue.partition(), new OffsetAndMetadata(sink.offsetOf(queue), metadata(queue)));
             context.stores().notePartitionTime(queue.partition(), queue.partitionTime());
         }
         return offsets;
@@ -528,6 +538,7 @@ final class RecordPipeline implements TransactionParticipant {
         Map<String, Long> closings = context.time().closings();
         SavedTimes saved = time.save(queue, false);
         saved.merge(dueTimes);
+        sink.save(saved);
         String metadata = new CommittedTime(queue.partitionTime(), closings, saved).encode();
         int maxLength = maxMetadataLength.getAsInt();
         if (metadata.length() <= maxLength) {
@@ -548,7 +559,7 @@ final class RecordPipeline implements TransactionParticipant {
 
     @Override
     public boolean narrow(Throwable cause) {
-        return search.refused(cause);
+        return !sink.isPresent() && search.refused(cause); // a sink finds its own rejected records
     }
 
     @Override
@@ -570,6 +581,11 @@ final class RecordPipeline implements TransactionParticipant {
         context.transactionBeginsAt(offsets);
         recordsAtSeal = records;
         hasInitWrites = false;
+    }
+
+    @Override
+    public boolean wasStalled() {
+        return sink.wasStalled();
     }
 
     @Override
@@ -622,6 +638,7 @@ final class RecordPipeline implements TransactionParticipant {
             OperatorClocks.markTimesOmitted(saved); // a tool has set the offsets
         }
         time.rewind(saved);
+        sink.restore(saved);
         context.punctuations().restore(saved, graph::init);
         hasInitWrites = context.hasWrites();
     }

@@ -641,7 +641,7 @@ public final class Task {
                 context.dropped(),
                 faults.counts(),
                 transaction.counters(),
-                queues.consumedOffsets(),
+                pipeline.positions(),
                 processing ? context.stores().waiting(queues::slowest) : Optional.empty(),
                 isRunning()
                         && transaction.isIdle()

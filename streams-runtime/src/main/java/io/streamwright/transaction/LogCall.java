@@ -16,6 +16,8 @@ enum LogCall {
     ADD_OFFSETS(TransactionApi.TRANSACTION, false),
     /** Not a log call: user code threw an exception that is classified as a transaction error. */
     PROCESS(TransactionApi.PRODUCER, false),
+    /** Not a log call: opening or writing a transactional sink. The task reads the sink's position again. */
+    SINK(TransactionApi.PRODUCER, false),
     /** Not a log call: the transaction exceeded its timeout. */
     TIME_OUT(TransactionApi.PRODUCER, false),
     /**

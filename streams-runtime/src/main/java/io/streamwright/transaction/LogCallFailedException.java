@@ -1,6 +1,8 @@
 package io.streamwright.transaction;
 
+import com.google.common.base.Throwables;
 import io.streamwright.errors.ErrorClassifier;
+import io.streamwright.errors.StreamsException;
 import io.streamwright.loop.Causes;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +38,14 @@ public final class LogCallFailedException extends RuntimeException {
     /** Wraps a transaction error thrown by user code; see {@link ErrorClassifier#ownCategory}. */
     public static LogCallFailedException fromUserCode(RuntimeException failure) {
         return new LogCallFailedException(LogCall.PROCESS, failure);
+    }
+
+    /** Wraps an exception of a transactional sink. An {@code Error} is thrown as it is. */
+    public static LogCallFailedException fromSink(Throwable failure) {
+        Throwables.throwIfInstanceOf(failure, Error.class);
+        return new LogCallFailedException(
+                LogCall.SINK,
+                failure instanceof RuntimeException unchecked ? unchecked : new StreamsException(failure));
     }
 
     /** Returns whether user code threw the error during processing. */

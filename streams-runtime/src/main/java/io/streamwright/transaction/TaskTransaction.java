@@ -85,7 +85,9 @@ public final class TaskTransaction {
         this.writer = new WriterCalls(resources.writer(), events);
         this.recovery = new RecoveryPolicy(resources.task(), resources.writer().transactionalId(), resources.errors());
         this.lastCommit = new LastCommit(stores, () -> {
-            recovery.progressed();
+            if (!participant.wasStalled()) {
+                recovery.progressed();
+            }
             participant.committed();
         });
         this.opening = new TaskOpening(resources, stores, participant, writer, lastCommit, this::decide);

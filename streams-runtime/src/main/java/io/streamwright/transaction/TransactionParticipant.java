@@ -56,6 +56,11 @@ public interface TransactionParticipant {
      */
     void sealed(Map<TopicPartition, Long> offsets);
 
+    /** Returns whether the last sealed transaction brought the task no further, so that its errors keep counting. */
+    default boolean wasStalled() {
+        return false;
+    }
+
     /** Called when a commit has succeeded. Later rollbacks return the task to this commit. */
     void committed();
 

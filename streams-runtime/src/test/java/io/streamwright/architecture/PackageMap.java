@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 /** Which package may use which. */
 final class PackageMap {
     private static final String ROOT = "io.streamwright";
-    private static final String PUBLIC = ". kstream processor state query errors";
+    private static final String PUBLIC = ". kstream processor state query errors sink";
 
     /**
      * One row for each package: what it may use beside itself. A sub-package belongs to the row of its parent, unless
@@ -27,6 +27,7 @@ final class PackageMap {
             state         : PUBLIC
             query         : PUBLIC
             errors        : PUBLIC
+            sink          : PUBLIC
             topology      : PUBLIC
             placement     : PUBLIC
             json          : errors
@@ -43,9 +44,10 @@ final class PackageMap {
             store         : PUBLIC topology loop metrics log
             store.rocksdb : PUBLIC topology loop lock rocksdb metrics log store
             transaction   : PUBLIC topology loop metrics log store
-            task          : PUBLIC topology loop metrics log store transaction task.input task.output task.fault task.time task.rollback task.graph
+            task          : PUBLIC topology loop metrics log store transaction task.input task.output task.fault task.time task.rollback task.graph task.sink
+            task.sink     : PUBLIC topology log transaction task.input task.rollback
             task.timer    : PUBLIC topology
-            task.graph    : PUBLIC topology loop metrics log store transaction task.input task.output task.fault task.time task.rollback task.timer
+            task.graph    : PUBLIC topology loop metrics log store transaction task.input task.output task.fault task.time task.rollback task.timer task.sink
             task.rollback :
             task.input    : PUBLIC topology loop log task.rollback
             task.time     : PUBLIC topology loop log assign task.input
@@ -55,10 +57,11 @@ final class PackageMap {
             inspect       : PUBLIC topology loop metrics log store transaction task task.input task.fault assign
             runtime       : PUBLIC topology loop lock metrics log log.embedded log.kafka store store.rocksdb transaction task task.input task.fault assign inspect task.time task.graph
             micrometer    : loop runtime
-            reset         : . errors loop log runtime
+            reset         : . errors topology loop log runtime
             testing       : PUBLIC topology loop metrics log log.embedded store store.rocksdb transaction task task.input task.fault assign inspect runtime task.time
             cli           : PUBLIC log log.embedded reset
-            examples      : PUBLIC log runtime reset testing cli
+            jdbc          : PUBLIC
+            examples      : PUBLIC jdbc log runtime reset testing cli
             """;
 
     private static final Map<String, Set<String>> MAY_USE = parse();

@@ -35,6 +35,8 @@ public record Repartition(
         STREAM_WITH_NULL_KEYS,
         /** Stream records of an explicit {@code repartition()} call. Never merged. */
         STREAM_AS_ASKED,
+        /** Records for a transactional sink, whose operator gets them serialized. Never merged. */
+        FOR_SINK,
         /** Updates of a grouped table, including old values. Never merged. */
         CHANGES
     }

@@ -13,6 +13,7 @@ import io.streamwright.log.LogTopics;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.loop.Clock;
 import io.streamwright.topology.Blueprint;
+import io.streamwright.topology.SinkDefinition;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -24,6 +25,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.ApiException;
@@ -193,7 +196,26 @@ public final class DeploymentCheck {
             unused.remove(topic.name());
             report.used("topic " + topic.name(), existing.contains(topic.name()));
         }
-        unused.forEach(name -> report.orphaned("topic " + name));
+        for (String name : unused) {
+            report.orphaned("topic " + name);
+            SinkDefinition.readerOf(applicationId, name)
+                    .filter(sink -> !acceptedChanges.contains(sink))
+                    .ifPresent(sink -> checkWritten(sink, name, report));
+        }
+    }
+
+    /** Refuses to abandon results that are committed to a sink's topic. A topic without offsets may be another application's. */
+    private void checkWritten(String sink, String topic, DeploymentReport report) {
+        Map<TopicPartition, OffsetAndMetadata> committed = Maps.filterKeys(
+                topics.lastCommittedOffsets(applicationId),
+                partition -> partition.topic().equals(topic));
+        long lag = topics.stableOffsets(committed.keySet()).entrySet().stream()
+                .mapToLong(end -> end.getValue()
+                        - Objects.requireNonNull(committed.get(end.getKey())).offset())
+                .sum();
+        if (lag > 0) {
+            report.unwritten(sink, lag);
+        }
     }
 
     /**

@@ -39,6 +39,11 @@ public final class DeploymentReport {
         incompatible.add("store " + store + ": " + reason + ".");
     }
 
+    void unwritten(String sink, long offsets) {
+        incompatible.add("sink " + sink + ": it is no longer in the topology, but has not written the last " + offsets
+                + " offsets of its topic. Keep it under that name until its lag is 0.");
+    }
+
     void warning(String text) {
         warnings.add(text);
     }
@@ -53,7 +58,7 @@ public final class DeploymentReport {
                     "application " + applicationId + " cannot continue from its existing state:\n  "
                             + String.join("\n  ", incompatible)
                             + "\nDeleting local state does not help. To rebuild all state, reset the application with its input topics, or use a new"
-                            + " application.id. To continue although results may be wrong, list the stores in "
+                            + " application.id. To continue although results may be wrong, list these names in "
                             + StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG + ". Other findings: " + summary());
         }
     }

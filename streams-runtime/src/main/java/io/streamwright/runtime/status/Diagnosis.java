@@ -22,6 +22,7 @@ import io.streamwright.task.graph.TaskEnvironment;
 import io.streamwright.task.graph.TaskWatch.Sighting;
 import io.streamwright.task.time.TimeStatus;
 import io.streamwright.topology.CallSite;
+import io.streamwright.topology.OperatorWork;
 import io.streamwright.topology.SinkNode;
 import io.streamwright.topology.SubTopology;
 import io.streamwright.topology.TopologyNode;
@@ -138,7 +139,8 @@ final class Diagnosis {
                 .or(() -> transaction(id, status.activity()))
                 .or(() -> failedRead(task.thread()))
                 .or(this::paused)
-                .or(() -> operator(status.activity(), Kind.CALL))
+                .or(() -> operator(status.activity(), OperatorWork.Kind.SINK, Kind.SINK))
+                .or(() -> operator(status.activity(), OperatorWork.Kind.CALL, Kind.CALL))
                 .or(() -> table(status.activity(), inputs))
                 .or(() -> queuedRecords(task, status.activity(), inputs))
                 .or(() -> status.time().failure().map(Diagnosis::unreadableProgress))
@@ -148,7 +150,7 @@ final class Diagnosis {
                 .or(() -> status.time().pending().map(pending -> streamTime(task.spec(), pending)))
                 .or(() -> keepingUp(status.activity()))
                 .or(() -> localUpstream(id, inputs))
-                .or(() -> operator(status.activity(), Kind.TIMER))
+                .or(() -> operator(status.activity(), OperatorWork.Kind.TIMER, Kind.TIMER))
                 .orElseGet(() -> input(inputs));
     }
 
@@ -294,9 +296,9 @@ final class Diagnosis {
 
     // ---- the task has records
 
-    private static Optional<Wait> operator(TaskActivity activity, Kind kind) {
+    private static Optional<Wait> operator(TaskActivity activity, OperatorWork.Kind work, Kind kind) {
         return activity.operatorWait()
-                .filter(wait -> wait.isCall() == (kind == Kind.CALL))
+                .filter(wait -> wait.kind() == work)
                 .map(wait -> new Wait(kind, "Operator " + wait.operator() + " " + wait.description() + "."));
     }
 

@@ -2,6 +2,7 @@ package io.streamwright.task.fault;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.base.Verify;
 import io.streamwright.errors.DeserializationExceptionHandler;
 import io.streamwright.errors.ErrorCategory;
 import io.streamwright.errors.ProcessingExceptionHandler;
@@ -14,6 +15,7 @@ import io.streamwright.loop.Causes;
 import io.streamwright.loop.Clock;
 import io.streamwright.metrics.DropSite;
 import io.streamwright.processor.api.Record;
+import io.streamwright.sink.RecordRejectedBySinkException;
 import io.streamwright.task.fault.FaultListener.Fate;
 import io.streamwright.task.input.RecordBytes;
 import io.streamwright.task.output.HeldOutput;
@@ -333,6 +335,17 @@ public final class RecordFaults implements TransactionalState {
                 "a record for topic " + record.topic() + " with key " + shortened(sink.key()) + " is refused",
                 refusal,
                 attempt);
+    }
+
+    /**
+     * Handles a record that a transactional sink has rejected. Returns normally if it should be dropped.
+     *
+     * @param what describes the failed operation, for messages
+     * @throws RecordFault if the task must fail
+     */
+    public void rejectedBySink(
+            FaultContext at, ProducerRecord<byte[], byte[]> record, String what, RecordRejectedBySinkException cause) {
+        Verify.verify(!shouldRetry(at, record, what, cause, 1), "a rejection is not retriable");
     }
 
     private static String shortened(@Nullable Object key) {

@@ -159,9 +159,8 @@ public final class BackgroundWork {
         }
         return all.stream()
                 .flatMap(one -> one.work.describeWait().stream()
-                        .map(text ->
-                                new OperatorWait(one.work.pendingCalls() > 0, labels.apply(one.node.name()), text)))
-                .max(Comparator.comparing(OperatorWait::isCall));
+                        .map(text -> new OperatorWait(one.work.kind(), labels.apply(one.node.name()), text)))
+                .max(Comparator.comparing(OperatorWait::kind));
     }
 
     private record Registered(GraphNode node, OperatorWork work) {}

@@ -1,10 +1,11 @@
 package io.streamwright.task.graph;
 
+import io.streamwright.topology.OperatorWork;
+
 /**
  * What an operator waits for.
  *
- * @param isCall whether that is a call, as opposed to a timer
  * @param operator its name with its call site
  * @param description the rest of a sentence that starts with the operator
  */
-public record OperatorWait(boolean isCall, String operator, String description) {}
+public record OperatorWait(OperatorWork.Kind kind, String operator, String description) {}

@@ -8,10 +8,12 @@ import io.streamwright.store.TaskStores;
 import io.streamwright.store.TaskStoresOptions;
 import io.streamwright.task.fault.FaultContext;
 import io.streamwright.task.fault.Origin;
+import io.streamwright.task.input.TaskInputs;
 import io.streamwright.task.input.TaskTime;
 import io.streamwright.task.output.HeldOutput;
 import io.streamwright.task.rollback.RollbackRegistry;
 import io.streamwright.task.rollback.TransactionalState;
+import io.streamwright.task.sink.TaskSink;
 import io.streamwright.task.time.FutureTimestamps;
 import io.streamwright.task.time.OperatorClocks;
 import io.streamwright.task.time.TimeSettings;
@@ -21,6 +23,7 @@ import io.streamwright.topology.TopicRef;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import org.apache.kafka.common.TopicPartition;
@@ -46,6 +49,7 @@ public final class TaskContext implements TransactionalState {
     private final Punctuations punctuations = rollback.register(new Punctuations());
     private final BiFunction<String, StateStoreContext, Optional<StateStore>> globals;
     private final Map<String, Optional<StateStore>> readGlobals = new HashMap<>();
+    private @Nullable TaskSink sink;
     private boolean commitRequested;
     private boolean hasOutput;
     private long cachedUpdates;
@@ -90,6 +94,17 @@ public final class TaskContext implements TransactionalState {
 
     public Cursor cursor() {
         return cursor;
+    }
+
+    /** Connects the task's input to the sink that one of its processors may open. */
+    public TaskSink connectSink(TaskInputs inputs) {
+        TaskSink connected = rollback.register(new TaskSink(inputs, this::requestCommit));
+        sink = connected;
+        return connected;
+    }
+
+    TaskSink sink() {
+        return Objects.requireNonNull(sink, "only a task with input can write to a sink");
     }
 
     public BackgroundWork work() {

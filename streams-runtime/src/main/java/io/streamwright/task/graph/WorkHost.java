@@ -1,18 +1,34 @@
 package io.streamwright.task.graph;
 
+import static java.util.Objects.requireNonNull;
+
+import io.streamwright.StreamsConfig;
 import io.streamwright.errors.ErrorCategory;
 import io.streamwright.log.LogRecord;
+import io.streamwright.sink.RecordRejectedBySinkException;
+import io.streamwright.task.fault.FaultContext;
 import io.streamwright.task.fault.RecordFaults;
+import io.streamwright.task.sink.SinkDelivery;
+import io.streamwright.task.sink.SinkRecords;
 import io.streamwright.task.timer.StoredTimers;
+import io.streamwright.topology.DefaultSerdesAware;
 import io.streamwright.topology.OperatorWork;
 import io.streamwright.topology.RawInput;
+import io.streamwright.topology.SinkDefinition;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.serialization.Deserializer;
+import org.apache.kafka.common.serialization.Serde;
 import org.jspecify.annotations.Nullable;
 
 /** The services of a task for the calls or timers of one processor. Confined to the task's thread, except for {@link #wake}. */
-final class WorkHost implements OperatorWork.Host, StoredTimers.Times {
+final class WorkHost implements SinkDelivery.Services, StoredTimers.Times {
     private final TaskContext task;
     private final GraphNode node;
     private final RecordFaults faults;
@@ -33,9 +49,71 @@ final class WorkHost implements OperatorWork.Host, StoredTimers.Times {
         work = newWork;
     }
 
+    @Override
+    public Runnable openSink(SinkDefinition<?, ?> sink) {
+        SinkDelivery<?, ?> delivery = deliveryTo(sink);
+        run(delivery);
+        return () -> delivery.add(requireNonNull(input()));
+    }
+
+    private <K extends @Nullable Object, V extends @Nullable Object> SinkDelivery<K, V> deliveryTo(
+            SinkDefinition<K, V> sink) {
+        var records = new SinkRecords<K, V>(
+                deserializer(sink.keySerde(), task.environment()::requiredKeySerde),
+                deserializer(sink.valueSerde(), task.environment()::requiredValueSerde));
+        return new SinkDelivery<>(sink, records, task.sink(), this);
+    }
+
+    @SuppressWarnings("unchecked") // the default serde has no static type
+    private <T extends @Nullable Object> Deserializer<T> deserializer(
+            @Nullable Serde<T> given, Supplier<Serde<?>> byDefault) {
+        Deserializer<T> deserializer = (given != null ? given : (Serde<T>) byDefault.get()).deserializer();
+        if (deserializer instanceof DefaultSerdesAware aware) {
+            aware.useDefaults(task.environment().keySerde(), task.environment().valueSerde());
+        }
+        return deserializer;
+    }
+
+    @Override
+    public boolean acceptsChangeOf(String name) {
+        String setting = StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG;
+        Object names = task.environment().configs().getOrDefault(setting, "");
+        return ConfigDef.parseType(setting, names, ConfigDef.Type.LIST) instanceof List<?> list && list.contains(name);
+    }
+
+    @Override
+    public void rejected(RawInput record, String what, RecordRejectedBySinkException rejection) {
+        TopicPartition source = requireNonNull(record.partition());
+        faults.rejectedBySink(
+                task.faultContext(node),
+                new ProducerRecord<>(
+                        source.topic(),
+                        source.partition(),
+                        record.timestamp(),
+                        record.key(),
+                        record.value(),
+                        List.of(record.headers())),
+                what,
+                rejection);
+    }
+
+    @Override
+    public void unreadable(RawInput record, Exception failure) {
+        TopicPartition source = requireNonNull(record.partition());
+        FaultContext at = task.faultContext(node);
+        faults.unreadable(
+                at.with(new HandlerContext(task, at)),
+                new ConsumerRecord<>(source.topic(), source.partition(), record.offset(), record.key(), record.value()),
+                "the sink's serdes cannot read a record that they have written",
+                "Correct them, or give writeTo other serdes with Repartitioned.with",
+                failure);
+    }
+
     void close() {
-        if (work != null) {
+        OperatorWork current = work;
+        if (current != null) {
             work = null;
+            current.close();
             task.work().remove(node);
             task.clocks().waitFor(node.time(), null);
         }

@@ -49,6 +49,10 @@ public final class TaskInputs {
         return queues;
     }
 
+    public PartitionLookups lookups() {
+        return input.lookups();
+    }
+
     public StartOffsets startOffsets() {
         return startOffsets;
     }
@@ -94,7 +98,7 @@ public final class TaskInputs {
     }
 
     /** Returns how many offsets of a partition are not fetched yet; empty if that is not known. */
-    OptionalLong lag(InputQueue queue) {
+    public OptionalLong lag(InputQueue queue) {
         return input.lag(queue.partition());
     }
 

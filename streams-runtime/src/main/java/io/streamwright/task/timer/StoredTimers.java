@@ -186,6 +186,11 @@ public final class StoredTimers<K extends @Nullable Object, P extends @Nullable 
     }
 
     @Override
+    public Kind kind() {
+        return Kind.TIMER;
+    }
+
+    @Override
     public boolean isBusy() {
         return isDueInEventTime();
     }

@@ -62,13 +62,6 @@ public record CallOperator<K extends @Nullable Object, V extends @Nullable Objec
             public void process(Record<K, V> record) {
                 requireNonNull(calls).add(record);
             }
-
-            @Override
-            public void close() {
-                if (calls != null) {
-                    calls.close();
-                }
-            }
         };
     }
 }

@@ -294,7 +294,8 @@ final class CallScheduler<K extends @Nullable Object, V extends @Nullable Object
         }
     }
 
-    void close() {
+    @Override
+    public void close() {
         account.close();
         running.close();
     }

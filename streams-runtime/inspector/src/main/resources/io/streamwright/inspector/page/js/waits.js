@@ -10,6 +10,7 @@ const KINDS = new Map([
   ['OPEN_TRANSACTION', ['Open transaction', 'warn']],
   ['PROCESSOR', ['Slow processor', 'warn']],
   ['CALL', ['Slow call', 'warn']],
+  ['SINK', ['Slow sink', 'warn']],
   ['TRANSACTION', ['Own transaction', 'warn']],
   ['THREAD', ['Busy thread', 'warn']],
   ['RESTORE', ['Restore', 'warn']],

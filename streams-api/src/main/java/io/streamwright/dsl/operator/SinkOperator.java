@@ -1,0 +1,31 @@
+package io.streamwright.dsl.operator;
+
+import static java.util.Objects.requireNonNull;
+
+import io.streamwright.processor.api.Processor;
+import io.streamwright.processor.api.ProcessorContext;
+import io.streamwright.processor.api.ProcessorSupplier;
+import io.streamwright.processor.api.Record;
+import io.streamwright.topology.OperatorNotes;
+import io.streamwright.topology.SinkDefinition;
+import org.jspecify.annotations.Nullable;
+
+/** Supplies the processors that hand the serialized records of a sink's topic to the task, which writes them. */
+public record SinkOperator(SinkDefinition<?, ?> sink) implements ProcessorSupplier<byte[], byte[], Void, Void> {
+    @Override
+    public Processor<byte[], byte[], Void, Void> get() {
+        return new Processor<>() {
+            private @Nullable Runnable takeInput;
+
+            @Override
+            public void init(ProcessorContext<Void, Void> context) {
+                takeInput = OperatorNotes.of(context).host().openSink(sink);
+            }
+
+            @Override
+            public void process(Record<byte[], byte[]> record) {
+                requireNonNull(takeInput).run();
+            }
+        };
+    }
+}

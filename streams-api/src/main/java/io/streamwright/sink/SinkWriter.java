@@ -1,0 +1,28 @@
+package io.streamwright.sink;
+
+import io.streamwright.processor.api.Record;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Writes one partition to a {@link TransactionalSink}. Its calls never overlap, but may come from different threads. */
+public interface SinkWriter<K extends @Nullable Object, V extends @Nullable Object> extends AutoCloseable {
+    /** Returns the position that was committed when the partition was opened; empty if there was none. */
+    Optional<SinkPosition> position();
+
+    /**
+     * Commits the records and the position atomically and durably, with the effect of writing them in order.
+     *
+     * <p>It must fail and change nothing if the partition was opened again since this writer opened it. After any
+     * exception but a rejection the outcome may be unknown, and the writer is closed.
+     *
+     * @param records may be empty, if only the position has moved
+     * @throws RecordRejectedBySinkException if the content of a record is at fault. Nothing was changed, and the writer
+     *     gets smaller batches until the record is found
+     */
+    void write(List<Record<K, V>> records, SinkPosition next);
+
+    /** Releases the writer's resources. */
+    @Override
+    default void close() {}
+}
