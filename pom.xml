@@ -23,6 +23,7 @@
         <module>streams-runtime</module>
         <module>streams-runtime/cli</module>
         <module>streams-runtime/inspector</module>
+        <module>streams-runtime/jdbc</module>
         <module>streams-runtime/replacement</module>
         <module>examples</module>
     </modules>
@@ -43,6 +44,7 @@
         <guava.version>33.8.0-jre</guava.version>
         <jackson.version>2.21.7</jackson.version>
         <jspecify.version>1.0.1</jspecify.version>
+        <sqlite.version>3.53.4.0</sqlite.version>
         <micrometer.version>1.16.9</micrometer.version>
 
         <!-- The inspector's libraries. -->

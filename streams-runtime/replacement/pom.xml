@@ -20,6 +20,7 @@
         <module>library</module>
         <module>test-utils</module>
         <module>inspector</module>
+        <module>jdbc</module>
         <module>compatibility</module>
     </modules>
 

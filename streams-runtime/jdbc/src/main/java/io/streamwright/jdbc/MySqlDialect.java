@@ -1,0 +1,134 @@
+package io.streamwright.jdbc;
+
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.SetMultimap;
+import io.streamwright.errors.InvalidConfigurationTransactionException;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The SQL of MariaDB and MySQL, which keep an instant as a time in UTC. */
+record MySqlDialect(boolean isMariaDb) implements Dialect {
+    private static final String OF_TABLE = " WHERE table_schema = COALESCE(?, DATABASE()) AND table_name = ?";
+
+    @Override
+    public String quote(String identifier) {
+        return '`' + identifier.replace("`", "``") + '`';
+    }
+
+    /** The default collations would merge keys that differ in case, accents or trailing spaces. */
+    @Override
+    public String typeName(ColumnType type, boolean isKey) {
+        return switch (type) {
+            case TEXT ->
+                isKey
+                        ? "VARCHAR(255) COLLATE " + (isMariaDb ? "utf8mb4_nopad_bin" : "utf8mb4_0900_bin")
+                        : "LONGTEXT CHARACTER SET utf8mb4";
+            case UUID -> "CHAR(36)";
+            case BOOLEAN, INTEGER, BIGINT, DOUBLE, DATE -> type.name();
+            case DECIMAL -> "DECIMAL(65, 30)";
+            case INSTANT, DATE_TIME -> "DATETIME(6)";
+            case BYTES -> isKey ? "VARBINARY(255)" : "LONGBLOB";
+        };
+    }
+
+    @Override
+    public String tableOptions() {
+        return " ENGINE = InnoDB";
+    }
+
+    @Override
+    public void bind(PreparedStatement statement, int index, ColumnType type, @Nullable Object value)
+            throws SQLException {
+        if (value == null) {
+            statement.setNull(index, type.jdbcType());
+        } else if (value instanceof Instant time) {
+            statement.setObject(index, LocalDateTime.ofInstant(time, ZoneOffset.UTC));
+        } else if (type == ColumnType.DOUBLE && !Double.isFinite(((Number) value).doubleValue())) {
+            throw new IllegalArgumentException("the database cannot store " + value); // it would be a syntax error
+        } else {
+            statement.setObject(index, type == ColumnType.UUID ? value.toString() : value);
+        }
+    }
+
+    @Override
+    public String onConflict(List<String> key) {
+        return "ON DUPLICATE KEY UPDATE";
+    }
+
+    @Override
+    public String proposedValue(String column) {
+        return "VALUES(" + quote(column) + ")";
+    }
+
+    @Override
+    public Map<String, Boolean> columns(Session session, TableName table) throws SQLException {
+        return Dialect.readColumns(
+                session,
+                "SELECT column_name, is_nullable = 'NO' AND column_default IS NULL AND extra = ''"
+                        + " FROM information_schema.columns" + OF_TABLE,
+                table.schema().orElse(null),
+                table.table());
+    }
+
+    @Override
+    public boolean isTransactional(Session session, TableName table) throws SQLException {
+        return session.query(
+                        "SELECT 1 FROM information_schema.tables JOIN information_schema.engines USING (engine)"
+                                + OF_TABLE + " AND transactions = 'NO'",
+                        row -> 1,
+                        table.schema().orElse(null),
+                        table.table())
+                .isEmpty();
+    }
+
+    /** An upsert inserts a duplicate if the key is not unique, and updates the row that any unique key finds. */
+    @Override
+    public void checkUniqueKey(Session session, TableName table, List<String> key, List<String> written)
+            throws SQLException {
+        SetMultimap<String, String> indexes = HashMultimap.create();
+        session.query(
+                "SELECT index_name, column_name FROM information_schema.statistics" + OF_TABLE + " AND non_unique = 0",
+                row -> indexes.put(row.getString(1), row.getString(2)),
+                table.schema().orElse(null),
+                table.table());
+        if (!indexes.asMap().containsValue(Set.copyOf(key))) {
+            throw new SQLException("no unique key", "42P10");
+        }
+        indexes.asMap().forEach((index, columns) -> {
+            if (written.containsAll(columns) && !columns.containsAll(key)) {
+                throw new InvalidConfigurationTransactionException("table " + table + " has another unique key on "
+                        + columns + ", by which an upsert could overwrite the row of a different key. Use a statement"
+                        + " instead, or run: DROP INDEX " + quote(index) + " ON " + table.quoted(this) + ";");
+            }
+        });
+    }
+
+    @Override
+    public String grant(Session session, String privileges, String table) throws SQLException {
+        String account =
+                session.query("SELECT CURRENT_USER()", row -> row.getString(1)).get(0);
+        int at = account.lastIndexOf('@');
+        return "GRANT " + privileges + " ON " + table + " TO " + quote(account.substring(0, at)) + "@"
+                + quote(account.substring(at + 1));
+    }
+
+    /** Also makes the server reject a value that it would otherwise truncate. */
+    @Override
+    public void begin(Session session) throws SQLException {
+        session.update("SET @streamwright_wait = @@session.wait_timeout, @streamwright_mode = @@session.sql_mode,"
+                + " SESSION sql_mode = CONCAT_WS(',', NULLIF(@@session.sql_mode, ''), 'STRICT_TRANS_TABLES'),"
+                + " SESSION wait_timeout = " + session.timeoutSeconds());
+    }
+
+    @Override
+    public void end(Session session) throws SQLException {
+        session.update("SET SESSION wait_timeout = @streamwright_wait, SESSION sql_mode = @streamwright_mode");
+    }
+}

@@ -1,0 +1,85 @@
+package io.streamwright.jdbc;
+
+import com.google.common.collect.Iterables;
+import io.streamwright.errors.ApplicationRecoverableTransactionException;
+import io.streamwright.sink.SinkPosition;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * The table with the position of each partition of each sink.
+ *
+ * <p>Opening a partition and writing to it both raise the row's epoch, and a write must find the epoch that its writer saw
+ * last. That one check fences an earlier owner, and notices a database that went back in time, as after a failover to a
+ * replica that lagged. Thread-safe.
+ */
+final class Positions {
+    static final String TABLE = "streamwright_positions";
+    static final String OF_PARTITION = "topic = ? AND topic_partition = ?";
+
+    private final Transactions transactions;
+
+    Positions(Transactions transactions) {
+        this.transactions = transactions;
+    }
+
+    /** Creates the table if it is missing, and checks the grants on it. */
+    synchronized void prepare() throws SQLException {
+        Schema schema = new Schema(transactions, new TableName(Optional.empty(), TABLE), "SELECT, INSERT, UPDATE");
+        Dialect dialect = transactions.dialect();
+        schema.require(
+                "CREATE TABLE IF NOT EXISTS " + TABLE + " (topic " + dialect.typeName(ColumnType.TEXT, true)
+                        + " NOT NULL, topic_partition INTEGER NOT NULL, epoch BIGINT NOT NULL, next_offset BIGINT,"
+                        + " lineage VARCHAR(100), PRIMARY KEY (topic, topic_partition))" + dialect.tableOptions(),
+                true);
+        schema.requireGrants(session -> session.query("EXPLAIN " + claimSql(dialect), row -> 1, "", 0));
+    }
+
+    private static String claimSql(Dialect dialect) {
+        return "INSERT INTO " + TABLE + " (topic, topic_partition, epoch) VALUES (?, ?, 1) "
+                + dialect.onConflict(List.of("topic", "topic_partition")) + " epoch = " + TABLE + ".epoch + 1";
+    }
+
+    /** Fences the earlier writers of a partition. It waits for a transaction that one of them has open, or ends it. */
+    Claim claim(TopicPartition partition) throws SQLException {
+        return transactions.commit(session -> {
+            session.dialect().endStalledWriter(session, partition);
+            session.update(claimSql(session.dialect()), partition.topic(), partition.partition());
+            return Iterables.getOnlyElement(session.query(
+                    "SELECT epoch, next_offset, lineage FROM " + TABLE + " WHERE " + OF_PARTITION,
+                    row -> {
+                        long offset = row.getLong(2);
+                        return new Claim(
+                                partition,
+                                row.getLong(1),
+                                Optional.ofNullable(row.getString(3))
+                                        .map(lineage -> new SinkPosition(offset, lineage)));
+                    },
+                    partition.topic(),
+                    partition.partition()));
+        });
+    }
+
+    /** Stores a position in the open transaction, and locks it. */
+    static Claim move(Session session, Claim claim, SinkPosition next) throws SQLException {
+        TopicPartition partition = claim.partition();
+        int rows = session.update(
+                "UPDATE " + TABLE + " SET epoch = epoch + 1, next_offset = ?, lineage = ? WHERE " + OF_PARTITION
+                        + " AND epoch = ?",
+                next.offset(),
+                next.lineage(),
+                partition.topic(),
+                partition.partition(),
+                claim.epoch());
+        if (rows != 1) {
+            throw new ApplicationRecoverableTransactionException("the position of " + partition + " has lost epoch "
+                    + claim.epoch() + ": another instance has opened it, or the database was restored");
+        }
+        return new Claim(partition, claim.epoch() + 1, Optional.of(next));
+    }
+
+    /** The row of a partition as a writer saw it last. */
+    record Claim(TopicPartition partition, long epoch, Optional<SinkPosition> position) {}
+}
