@@ -117,7 +117,7 @@ public final class LocalBroker implements AutoCloseable {
      * Picks a port below the ephemeral range. Otherwise a client that reconnects while the broker is down could be
      * assigned the broker's port, connect to itself and prevent the restart.
      */
-    static int anyFreePort() throws IOException {
+    public static int anyFreePort() throws IOException {
         SplittableRandom random = new SplittableRandom();
         for (int attempt = 0; attempt < PORT_ATTEMPTS; attempt++) {
             int port = random.nextInt(FIRST_PORT, END_OF_PORTS);

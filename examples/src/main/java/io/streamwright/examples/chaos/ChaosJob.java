@@ -10,6 +10,7 @@ import io.streamwright.examples.DataDirectory;
 import io.streamwright.examples.InspectOptions;
 import io.streamwright.examples.Job;
 import io.streamwright.examples.broker.KafkaLauncher;
+import io.streamwright.examples.database.LocalPostgres;
 import io.streamwright.examples.ledger.LedgerJob;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -39,6 +41,7 @@ public final class ChaosJob extends Job {
 
     private static final long DEFAULT_RESTARTS = 3;
 
+    private static final long DEFAULT_DATABASE_FAULTS = 6;
     private static final long DEFAULT_RATE = 10_000;
     private static final long DEFAULT_RATE_OF_KAFKA = 2_000;
     private static final int MAX_BROKERS = 5;
@@ -122,6 +125,20 @@ public final class ChaosJob extends Job {
             description = "Use this broker, which is not restarted.")
     Optional<String> server = Optional.empty();
 
+    @Option(
+            names = "--database",
+            paramLabel = "URL",
+            description = "Also keep and audit the balances in this empty database, such as jdbc:sqlite:chaos.db. With"
+                    + " 'postgres' for the URL, start a PostgreSQL server and make it fail too.")
+    Optional<String> database = Optional.empty();
+
+    @Option(
+            names = "--database-faults",
+            paramLabel = "N",
+            description = "Lost answers to COMMIT, ended sessions and kills of that server, in turn (default: 6).")
+    @Between(min = 0, max = MAX_KILLS)
+    Optional<Long> databaseFaults = Optional.empty();
+
     @Option(names = "--accounts", paramLabel = "N", description = "The number of accounts (default: 1000).")
     @Between(min = 2, max = LedgerJob.MAX_ACCOUNTS)
     int accounts = LedgerJob.DEFAULT_ACCOUNTS;
@@ -152,7 +169,9 @@ public final class ChaosJob extends Job {
         checkOptions();
         DataDirectory data = emptyDirectory();
         boolean passed;
-        try (LedgerLog ledgerLog = open(data)) {
+        try (DatabaseFaults postgres = startPostgres();
+                LedgerLog ledgerLog = open(data)) {
+            Optional<String> databaseUrl = postgres != null ? Optional.of(postgres.url()) : database;
             console.printLine("killing the ledger %d times, seed %d, in %s", kills, seed, data.path());
             if (server.isPresent()) {
                 console.printLine("the broker at %s is not restarted: only ledgers are killed", ledgerLog.place());
@@ -160,13 +179,14 @@ public final class ChaosJob extends Job {
             LedgerInspectors inspectors = LedgerInspectors.of(inspect, ledgerLog.ledgers());
             inspectors.printUrls(console);
             long start = System.nanoTime();
-            try (Ledgers ledgers = new Ledgers(console, ledgerLog, commands(ledgerLog), inspectors, data.path())) {
+            try (Ledgers ledgers =
+                    new Ledgers(console, ledgerLog, commands(ledgerLog, databaseUrl), inspectors, data.path())) {
                 ledgers.startMissing();
-                injectFaults(ledgerLog, ledgers);
+                injectFaults(ledgerLog, ledgers, postgres);
                 ledgers.stopAll();
                 passed = ledgers.finish();
             }
-            passed &= ledgerLog.audit(console);
+            passed &= ledgerLog.audit(databaseUrl, console);
             console.printLine(
                     "%s after %s in %.0f s",
                     passed ? "all checks passed" : "A CHECK FAILED", faultSummary(), (System.nanoTime() - start) / 1e9);
@@ -184,6 +204,13 @@ public final class ChaosJob extends Job {
         if (kafka && server.isPresent()) {
             throw new UsageException("specify only one of --kafka and --bootstrap-server");
         }
+        if (databaseFaults.isPresent() && !startsPostgres()) {
+            throw new UsageException(
+                    "--database-faults needs --database postgres: no other database can be made to fail");
+        }
+        if (database.isPresent() && otherBuild.isPresent()) {
+            throw new UsageException("specify only one of --database and --upgrade-from");
+        }
         if (restarts.isPresent() && !kafka) {
             throw new UsageException("--restarts needs --kafka: no other broker can be restarted");
         }
@@ -198,6 +225,21 @@ public final class ChaosJob extends Job {
             throw new UsageException("--failovers, --pauses, --standbys and --upgrade-from need --kafka or"
                     + " --bootstrap-server: an embedded log supports one instance");
         }
+    }
+
+    private boolean startsPostgres() {
+        return database.equals(Optional.of("postgres"));
+    }
+
+    private @Nullable DatabaseFaults startPostgres() throws IOException, InterruptedException {
+        return startsPostgres()
+                ? new DatabaseFaults(
+                        LocalPostgres.programs().orElseThrow(() -> new UsageException(LocalPostgres.HOW_TO_INSTALL)))
+                : null;
+    }
+
+    private long databaseFaultCount() {
+        return startsPostgres() ? databaseFaults.orElse(DEFAULT_DATABASE_FAULTS) : 0;
     }
 
     private boolean usesKafka() {
@@ -215,7 +257,8 @@ public final class ChaosJob extends Job {
                 .orElseGet(() -> new EmbeddedLedgerLog(data));
     }
 
-    private void injectFaults(LedgerLog ledgerLog, Ledgers ledgers) throws IOException, InterruptedException {
+    private void injectFaults(LedgerLog ledgerLog, Ledgers ledgers, @Nullable DatabaseFaults postgres)
+            throws IOException, InterruptedException {
         List<Fault> schedule = Fault.schedule(Map.of(
                 Fault.Kind.KILL,
                 (long) kills,
@@ -225,11 +268,14 @@ public final class ChaosJob extends Job {
                 pauses,
                 Fault.Kind.BROKER_PAUSE,
                 brokerPauses,
+                Fault.Kind.DATABASE,
+                databaseFaultCount(),
                 Fault.Kind.FAILOVER,
                 failovers,
                 Fault.Kind.REPLACEMENT,
                 otherBuild.isPresent() ? 2L * ledgerLog.ledgers() : 0));
-        try (var injector = new FaultInjector(console, ledgerLog, ledgers, Duration.ofSeconds(pauseSeconds), seed)) {
+        try (var injector =
+                new FaultInjector(console, ledgerLog, ledgers, postgres, Duration.ofSeconds(pauseSeconds), seed)) {
             for (Fault fault : schedule) {
                 injector.inject(fault);
             }
@@ -243,6 +289,7 @@ public final class ChaosJob extends Job {
     private String faultSummary() {
         return (kills + failovers) + " kills"
                 + (kafka ? " and " + brokerRestarts() + " restart(s) of the broker" : "")
+                + (startsPostgres() ? " and " + databaseFaultCount() + " fault(s) of the database" : "")
                 + (pauses + brokerPauses > 0 ? ", with " + (pauses + brokerPauses) + " pause(s)," : "")
                 + (otherBuild.isPresent() ? " during an upgrade and its rollback" : "");
     }
@@ -261,7 +308,7 @@ public final class ChaosJob extends Job {
         return data;
     }
 
-    private Ledgers.Commands commands(LedgerLog ledgerLog) {
+    private Ledgers.Commands commands(LedgerLog ledgerLog, Optional<String> databaseUrl) {
         List<String> options = new ArrayList<>(
                 List.of("--seed=" + seed, "--accounts=" + accounts, "--workers=" + workers, "--progress-ms=100"));
         partitions
@@ -277,7 +324,8 @@ public final class ChaosJob extends Job {
                 options,
                 rate.orElse(usesKafka() ? DEFAULT_RATE_OF_KAFKA : DEFAULT_RATE),
                 LedgerBuild.current(all),
-                otherBuild.map(LedgerBuild::other));
+                otherBuild.map(LedgerBuild::other),
+                databaseUrl);
     }
 
     private static void delete(Path directory) throws IOException {

@@ -9,6 +9,7 @@ import io.streamwright.log.Logs;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Ledger topics on the embedded log, which runs inside the single ledger process and is killed with it. */
 record EmbeddedLedgerLog(DataDirectory data) implements LedgerLog {
@@ -28,9 +29,9 @@ record EmbeddedLedgerLog(DataDirectory data) implements LedgerLog {
     }
 
     @Override
-    public boolean audit(Console console) throws IOException, InterruptedException {
+    public boolean audit(Optional<String> databaseUrl, Console console) throws IOException, InterruptedException {
         try (LogClient log = Logs.open(data.logAddress(), Map.of())) {
-            return LedgerJob.audit(log, CommittedRecords.on(log), console);
+            return LedgerJob.audit(log, CommittedRecords.on(log), databaseUrl, console);
         }
     }
 

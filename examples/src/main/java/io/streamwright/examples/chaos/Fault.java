@@ -33,6 +33,7 @@ record Fault(Kind kind, long number, long count) {
         BROKER_RESTART,
         PAUSE,
         BROKER_PAUSE,
+        DATABASE,
         /** A kill after which the ledger stays down, so that the others take over its tasks. */
         FAILOVER,
         /** The first half of these upgrade one ledger each, and the second half roll them back. */

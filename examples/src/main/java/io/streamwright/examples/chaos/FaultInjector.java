@@ -1,5 +1,7 @@
 package io.streamwright.examples.chaos;
 
+import static java.util.Objects.requireNonNull;
+
 import io.streamwright.examples.Console;
 import io.streamwright.examples.broker.LocalBroker;
 import io.streamwright.examples.broker.LocalCluster;
@@ -14,14 +16,22 @@ final class FaultInjector implements AutoCloseable {
     private final Console console;
     private final LedgerLog ledgerLog;
     private final Ledgers ledgers;
+    private final @Nullable DatabaseFaults database;
     private final Duration pauseLength;
     private final SplittableRandom random;
     private @Nullable OutputWatch output;
 
-    FaultInjector(Console console, LedgerLog ledgerLog, Ledgers ledgers, Duration pauseLength, long seed) {
+    FaultInjector(
+            Console console,
+            LedgerLog ledgerLog,
+            Ledgers ledgers,
+            @Nullable DatabaseFaults database,
+            Duration pauseLength,
+            long seed) {
         this.console = console;
         this.ledgerLog = ledgerLog;
         this.ledgers = ledgers;
+        this.database = database;
         this.pauseLength = pauseLength;
         this.random = new SplittableRandom(seed);
     }
@@ -36,6 +46,12 @@ final class FaultInjector implements AutoCloseable {
             case BROKER_RESTART -> restartBroker(fault);
             case PAUSE -> pauseLedger(fault);
             case BROKER_PAUSE -> pauseBroker(fault);
+            case DATABASE -> {
+                ledgers.awaitWork();
+                console.printLine(
+                        "database fault %s: %s",
+                        fault.which(), requireNonNull(database).inject(fault.number()));
+            }
             case FAILOVER -> failOver(fault);
             case REPLACEMENT -> replaceLedger(fault);
         }

@@ -86,11 +86,11 @@ final class KafkaLedgerLog implements LedgerLog {
     }
 
     @Override
-    public boolean audit(Console console) throws IOException, InterruptedException {
+    public boolean audit(Optional<String> databaseUrl, Console console) throws IOException, InterruptedException {
         console.printLine("reading the committed records with Kafka's own console consumer");
         try (LogClient log = Logs.open(address, Map.of());
                 ConsoleConsumers records = ConsoleConsumers.start(address, LedgerJob.AUDITED_TOPICS, directory)) {
-            return LedgerJob.audit(log, records, console);
+            return LedgerJob.audit(log, records, databaseUrl, console);
         }
     }
 

@@ -38,7 +38,7 @@ interface LedgerLog extends AutoCloseable {
     }
 
     /** Audits the topics after the ledgers have stopped, prints the findings and returns whether all passed. */
-    boolean audit(Console console) throws IOException, InterruptedException;
+    boolean audit(Optional<String> databaseUrl, Console console) throws IOException, InterruptedException;
 
     @Override
     void close() throws IOException;

@@ -35,7 +35,13 @@ final class LedgerProcess implements AutoCloseable {
      *
      * @param directory the directory for the output file, {@code <name>.log}
      */
-    static LedgerProcess start(Path home, LedgerBuild build, List<String> options, Path directory, String name)
+    static LedgerProcess start(
+            Path home,
+            LedgerBuild build,
+            List<String> options,
+            Optional<String> databaseUrl,
+            Path directory,
+            String name)
             throws IOException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -49,6 +55,7 @@ final class LedgerProcess implements AutoCloseable {
         // it.
         Path library = Files.createDirectories(directory.resolve(name + "-library"));
         builder.environment().put("ROCKSDB_SHAREDLIB_DIR", library.toString());
+        builder.environment().compute(LedgerJob.DATABASE_VARIABLE, (variable, inherited) -> databaseUrl.orElse(null));
         Process process = builder.start();
         LedgerProcess started = new LedgerProcess(process, new ChildOutput(line -> line.contains("transactions")));
         Runtime.getRuntime().addShutdownHook(started.atExit);

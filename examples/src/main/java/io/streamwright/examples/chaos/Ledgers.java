@@ -65,8 +65,8 @@ final class Ledgers implements AutoCloseable {
         List<String> all = new ArrayList<>(ledgerLog.optionsOf(number));
         all.addAll(commands.options);
         all.addAll(more);
-        LedgerProcess started =
-                LedgerProcess.start(console.home(), buildOf(number), all, directory, "ledger-" + (number + 1));
+        LedgerProcess started = LedgerProcess.start(
+                console.home(), buildOf(number), all, commands.databaseUrl, directory, "ledger-" + (number + 1));
         running.put(number, started);
         lastStarted = number;
         return started;
@@ -193,5 +193,10 @@ final class Ledgers implements AutoCloseable {
      * @param rate payments produced per second
      * @param other the build from which a rolling upgrade starts
      */
-    record Commands(List<String> options, long rate, LedgerBuild current, Optional<LedgerBuild> other) {}
+    record Commands(
+            List<String> options,
+            long rate,
+            LedgerBuild current,
+            Optional<LedgerBuild> other,
+            Optional<String> databaseUrl) {}
 }

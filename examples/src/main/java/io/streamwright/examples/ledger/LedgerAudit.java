@@ -2,6 +2,7 @@ package io.streamwright.examples.ledger;
 
 import io.streamwright.log.LogClient;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
@@ -9,8 +10,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.serialization.IntegerDeserializer;
 import org.apache.kafka.common.serialization.LongDeserializer;
+import org.jspecify.annotations.Nullable;
 
 /** Audits a stopped ledger by recomputing its results from the committed records. Not thread-safe. */
 final class LedgerAudit {
@@ -35,14 +38,19 @@ final class LedgerAudit {
     }
 
     /** Returns one finding per check, or a single failed finding if no payment was ever written. */
-    static List<Finding> of(LogClient log, CommittedRecords records) throws IOException, InterruptedException {
+    static List<Finding> of(LogClient log, CommittedRecords records, @Nullable LedgerDatabase database)
+            throws IOException, InterruptedException {
         Optional<LedgerPosition> position = PaymentWriter.positionOn(log);
         if (position.isEmpty()) {
             return List.of(new Finding(false, "payments: none was ever written"));
         }
         LedgerAudit audit = new LedgerAudit(position.get());
         audit.read(records);
-        return audit.findings();
+        List<Finding> findings = new ArrayList<>(audit.findings());
+        if (database != null) {
+            findings.add(audit.table(database.accounts()));
+        }
+        return findings;
     }
 
     private void read(CommittedRecords records) throws IOException, InterruptedException {
@@ -140,6 +148,22 @@ final class LedgerAudit {
                 wrong == 0,
                 "balances: %,d accounts, %,d differ from the sums of the accepted payments",
                 stored.size(),
+                wrong);
+    }
+
+    Finding table(Map<Integer, LedgerDatabase.Account> rows) {
+        var absent = new LedgerDatabase.Account(0, 0);
+        long wrong = IntStream.rangeClosed(0, accounts)
+                .filter(account -> rows.getOrDefault(account, absent).cents() != computed[account])
+                .count();
+        long postings = rows.values().stream()
+                .mapToLong(LedgerDatabase.Account::postings)
+                .sum();
+        return finding(
+                wrong == 0 && postings == 2 * accepted.count(),
+                "database: %,d of %,d postings, %,d balances differ from the sums of the accepted payments",
+                postings,
+                2 * accepted.count(),
                 wrong);
     }
 

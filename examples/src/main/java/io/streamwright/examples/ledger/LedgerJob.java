@@ -47,6 +47,9 @@ public final class LedgerJob extends Job {
     /** The last line printed after a clean shutdown on a stop signal. */
     public static final String STOPPED = "stopped; run it again to resume";
 
+    /** The environment variable with the default of {@code --database}. */
+    public static final String DATABASE_VARIABLE = "LEDGER_DATABASE";
+
     public static final int DEFAULT_ACCOUNTS = 1000;
     public static final int MAX_ACCOUNTS = 10_000_000;
 
@@ -79,6 +82,15 @@ public final class LedgerJob extends Job {
     @Option(names = "--set", paramLabel = "NAME=VALUE", description = "A setting of the application; repeatable.")
     Map<String, String> overrides = new LinkedHashMap<>();
 
+    @Option(
+            names = "--database",
+            paramLabel = "URL",
+            defaultValue = "${env:" + DATABASE_VARIABLE + "}",
+            description = "Also keep the balances in the table ledger_accounts of this database, such as"
+                    + " jdbc:sqlite:ledger.db (default: the variable " + DATABASE_VARIABLE
+                    + ", which hides a password).")
+    Optional<String> databaseUrl = Optional.empty();
+
     @Mixin
     AppOptions options = new AppOptions();
 
@@ -96,11 +108,12 @@ public final class LedgerJob extends Job {
         DataDirectory data = options.dataDirectory(console, "ledger");
         try (StopSignal stop = StopSignal.ofProcess();
                 Inspection inspection = options.inspection(console);
+                LedgerDatabase database = databaseUrl.map(LedgerDatabase::open).orElse(null);
                 LogClient log = data.openLog("ledger")) {
             Properties settings = data.settings(LedgerTopology.APPLICATION_ID, options.workers());
             settings.putAll(overrides);
             Supplier<WatchedApp> start =
-                    () -> WatchedApp.start(LedgerTopology.topology(), settings, progress, inspection);
+                    () -> WatchedApp.start(LedgerTopology.topology(database), settings, progress, inspection);
             if (join) {
                 share(log, data, start, progress, stop);
                 console.printLine(STOPPED);
@@ -123,7 +136,7 @@ public final class LedgerJob extends Job {
             console.printLine(
                     "topics: %s (%d partitions each) in %s",
                     String.join(", ", LedgerTopology.TOPICS), partitions, data.logAddress());
-            return audit(log, CommittedRecords.on(log), console);
+            return report(LedgerAudit.of(log, CommittedRecords.on(log), database), console);
         }
     }
 
@@ -186,9 +199,14 @@ public final class LedgerJob extends Job {
     }
 
     /** Audits a stopped ledger, prints the findings and returns whether all checks passed. */
-    public static boolean audit(LogClient log, CommittedRecords records, Console console)
+    public static boolean audit(LogClient log, CommittedRecords records, Optional<String> databaseUrl, Console console)
             throws IOException, InterruptedException {
-        List<Finding> findings = LedgerAudit.of(log, records);
+        try (LedgerDatabase database = databaseUrl.map(LedgerDatabase::open).orElse(null)) {
+            return report(LedgerAudit.of(log, records, database), console);
+        }
+    }
+
+    private static boolean report(List<Finding> findings, Console console) {
         findings.forEach(finding -> console.printLine("%s", finding));
         return findings.stream().allMatch(Finding::passed);
     }

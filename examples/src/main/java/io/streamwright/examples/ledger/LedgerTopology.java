@@ -1,11 +1,13 @@
 package io.streamwright.examples.ledger;
 
+import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
 import io.streamwright.state.Stores;
 import java.util.List;
 import org.apache.kafka.common.serialization.IntegerDeserializer;
 import org.apache.kafka.common.serialization.IntegerSerializer;
 import org.apache.kafka.common.serialization.Serdes;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The ledger topology. A payment takes two steps, since payer and payee may be in different partitions.
@@ -34,10 +36,14 @@ final class LedgerTopology {
 
     private LedgerTopology() {}
 
-    static Topology topology() {
+    static Topology topology(@Nullable LedgerDatabase database) {
+        var builder = new StreamsBuilder();
+        if (database != null) {
+            database.addTo(builder);
+        }
         var account = new IntegerDeserializer();
         var accountOut = new IntegerSerializer();
-        return new Topology()
+        return builder.build()
                 .addSource("requested", account, new PaymentDeserializer(), PAYMENTS)
                 .addProcessor("debit", Debit::new, "requested")
                 .addSource("credited", account, new PaymentDeserializer(), CREDITS)

@@ -43,6 +43,18 @@ final class ChaosJobTest {
     }
 
     @Test
+    void ledgerWithSqlite_isExactToTheCent() {
+        Outcome outcome = CommandLine.run(
+                home,
+                "chaos",
+                "--kills=1",
+                "--seed=4",
+                "--rate=1000",
+                "--database=jdbc:sqlite:" + home.resolve("a.db"));
+        assertThat(outcome.out()).contains(" postings, 0 balances differ", "all checks passed after 1 kills");
+    }
+
+    @Test
     void dataDirectoryThatIsNotEmpty_isRefused() throws IOException {
         Files.writeString(home.resolve("file"), "text");
         Outcome outcome = CommandLine.run(home, "chaos", "--data", home.toString());
@@ -54,6 +66,7 @@ final class ChaosJobTest {
     @ParameterizedTest
     @CsvSource({
         "--brokers=3, need --kafka",
+        "--database-faults=1, needs --database postgres",
         "--broker-pauses=1, need --kafka",
         "--pauses=1, an embedded log supports one instance",
         "--upgrade-from=old.jar, an embedded log supports one instance",

@@ -146,8 +146,7 @@ final class InspectorPageTest {
 
                 browser.open(sample.url());
 
-                eventually(() -> assertThat(
-                                String.join("", browser.texts(".operator[title='without-b']")))
+                eventually(() -> assertThat(String.join("", browser.texts(".operator[title='without-b']")))
                         .containsPattern("3 (in,|→) 2")
                         .contains("% busy"));
                 browser.screenshot("sixteen");

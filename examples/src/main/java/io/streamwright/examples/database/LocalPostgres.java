@@ -1,0 +1,168 @@
+package io.streamwright.examples.database;
+
+import com.google.common.base.Splitter;
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
+import io.streamwright.examples.broker.LocalBroker;
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/**
+ * A PostgreSQL server in a child process, on loopback, with its default settings and temporary data. It ends with this JVM
+ * at the latest. Confined to one thread.
+ */
+public final class LocalPostgres implements AutoCloseable {
+    /** Says what to do if {@link #programs} finds none. */
+    public static final String HOW_TO_INSTALL =
+            "PostgreSQL is not installed: put its initdb on the PATH, or install Debian's package postgresql";
+
+    private static final Path DEBIAN_VERSIONS = Path.of("/usr/lib/postgresql");
+    private static final Duration START_LIMIT = Duration.ofMinutes(2);
+
+    /** The server refuses to run as root. */
+    private static final boolean IS_ROOT = System.getProperty("user.name").equals("root");
+
+    private final Path programs;
+    private final Path directory;
+    private final int port = LocalBroker.anyFreePort();
+    private final String password = UUID.randomUUID().toString();
+    private final Thread atExit = new Thread(this::discard, "stop-postgres-at-exit");
+    private Process process;
+
+    private LocalPostgres(Path programs) throws IOException, InterruptedException {
+        this.programs = programs;
+        this.directory = Files.createTempDirectory("streamwright-postgres-");
+        Files.writeString(directory.resolve("password"), password);
+        if (IS_ROOT) {
+            Files.setOwner(
+                    directory,
+                    directory.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName("nobody"));
+        }
+        this.process = launch(
+                "initdb",
+                "-U",
+                "postgres",
+                "-E",
+                "UTF8",
+                "--no-locale",
+                "--no-sync",
+                "-A",
+                "scram-sha-256",
+                "--pwfile=password");
+        if (process.waitFor() != 0) {
+            throw new IllegalStateException("initdb failed: " + Files.readString(directory.resolve("log")));
+        }
+    }
+
+    /** Returns the directory of the server's programs, if they are installed. */
+    public static Optional<Path> programs() throws IOException {
+        List<Path> places = new ArrayList<>(Splitter.on(File.pathSeparator)
+                .splitToStream(System.getenv("PATH"))
+                .map(Path::of)
+                .toList());
+        if (Files.isDirectory(DEBIAN_VERSIONS)) {
+            try (Stream<Path> versions = Files.list(DEBIAN_VERSIONS)) {
+                versions.sorted(Comparator.reverseOrder()).forEach(version -> places.add(version.resolve("bin")));
+            }
+        }
+        return places.stream()
+                .filter(place -> Files.isExecutable(place.resolve("initdb")))
+                .findFirst();
+    }
+
+    /** Creates a database cluster, and returns when its server accepts connections. */
+    public static LocalPostgres start(Path programs) throws IOException, InterruptedException {
+        var server = new LocalPostgres(programs);
+        Runtime.getRuntime().addShutdownHook(server.atExit);
+        server.restart();
+        return server;
+    }
+
+    private Process launch(String program, String... arguments) throws IOException {
+        List<String> command = new ArrayList<>();
+        if (IS_ROOT) {
+            command.addAll(List.of("setpriv", "--reuid=nobody", "--regid=65534", "--clear-groups"));
+        }
+        command.addAll(List.of(programs.resolve(program).toString(), "-D", "data"));
+        command.addAll(List.of(arguments));
+        return new ProcessBuilder(command)
+                .directory(directory.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(directory.resolve("log").toFile())
+                .start();
+    }
+
+    /** Starts the server, which must not be running, and waits for its recovery. */
+    public void restart() throws IOException, InterruptedException {
+        process = launch("postgres", "-h", "127.0.0.1", "-p", String.valueOf(port), "-k", "");
+        long deadline = System.nanoTime() + START_LIMIT.toNanos();
+        while (!accepts()) {
+            if (process.waitFor(50, TimeUnit.MILLISECONDS) || System.nanoTime() > deadline) {
+                throw new IllegalStateException(
+                        "PostgreSQL did not start: " + Files.readString(directory.resolve("log")));
+            }
+        }
+    }
+
+    private boolean accepts() {
+        try (Connection connection = DriverManager.getConnection(url())) {
+            return !connection.isClosed();
+        } catch (SQLException notYet) {
+            return false;
+        }
+    }
+
+    public int port() {
+        return port;
+    }
+
+    /** Returns the URL of the database postgres, with the superuser's credentials. */
+    public String url() {
+        return url(port, "postgres");
+    }
+
+    /** Returns the URL of a database through a port that leads to this server. */
+    public String url(int throughPort, String database) {
+        return "jdbc:postgresql://127.0.0.1:" + throughPort + "/" + database + "?user=postgres&password=" + password;
+    }
+
+    /** Kills the server and all of its processes with SIGKILL. */
+    public void kill() {
+        List<ProcessHandle> backends = process.descendants().toList();
+        process.destroyForcibly().onExit().join();
+        backends.forEach(ProcessHandle::destroyForcibly);
+    }
+
+    @Override
+    public void close() {
+        Runtime.getRuntime().removeShutdownHook(atExit);
+        discard();
+    }
+
+    /** An immediate shutdown, unlike a kill, releases the server's shared memory. */
+    private void discard() {
+        try {
+            if (process.isAlive()) {
+                launch("pg_ctl", "stop", "-m", "immediate").onExit().join();
+            }
+            kill();
+            MoreFiles.deleteRecursively(directory, RecursiveDeleteOption.ALLOW_INSECURE);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}
