@@ -1,5 +1,8 @@
 package io.streamwright.benchmarks;
 
+import com.google.common.collect.LinkedListMultimap;
+import com.google.common.collect.ListMultimap;
+import com.google.common.math.Quantiles;
 import io.streamwright.StreamsConfig;
 import io.streamwright.benchmarks.data.Input;
 import io.streamwright.benchmarks.trial.Engine;
@@ -9,13 +12,17 @@ import io.streamwright.benchmarks.trial.PageCost;
 import io.streamwright.benchmarks.trial.Throughput;
 import io.streamwright.benchmarks.trial.Trial;
 import io.streamwright.examples.Console;
+import io.streamwright.examples.database.LocalPostgres;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
@@ -24,6 +31,7 @@ import java.util.stream.Collectors;
 
 /** Runs workloads and prints a table for each. A failed trial is reported and gives no figures. Owned by the driver's main thread. */
 final class Suite {
+    private static final String PLAIN_JDBC = "plain JDBC loop";
     private static final int KAFKA_RATE = 5_000;
     private static final int EMBEDDED_RATE = 20_000;
 
@@ -79,7 +87,39 @@ final class Suite {
             case RECOVERY -> recovery(engines, input);
             case WATERMARKS -> watermarks(engines, input);
             case INSPECTOR -> inspector(engines, input);
+            case DATABASE -> database(engines, input.apply(engines.get(0)).records());
         }
+    }
+
+    private void database(List<Engine> engines, int rows) throws IOException, InterruptedException {
+        Optional<Path> programs = LocalPostgres.programs();
+        if (programs.isEmpty()) {
+            console.printLine("%nSKIPPED database: %s", LocalPostgres.HOW_TO_INSTALL);
+            return;
+        }
+        ListMultimap<String, Double> rates = LinkedListMultimap.create();
+        try (var database = new DatabaseRun(programs.get(), rows)) {
+            for (int run = 0; run <= runs; run++) {
+                if (run == 1) {
+                    rates.clear(); // the first round warms up
+                }
+                rates.put(PLAIN_JDBC, database.plainLoop());
+                for (Engine engine : engines) {
+                    rates.put(engine.toString(), database.sink(testbed, engine));
+                }
+            }
+        } catch (SQLException e) {
+            throw new IOException("the database failed", e);
+        }
+        console.printLine("%n### database: %,d rows into PostgreSQL%n", rows);
+        console.printLine("| writer | rows/s | ratio | runs |%n| --- | --: | --: | --- |");
+        double peer = Quantiles.median().compute(rates.get(PLAIN_JDBC));
+        rates.asMap().forEach((writer, all) -> {
+            double median = Quantiles.median().compute(all);
+            console.printLine(
+                    "| %s | %,.0f | %.2fx | %s |",
+                    writer, median, median / peer, all.stream().map(Math::round).toList());
+        });
     }
 
     private void throughput(Workload workload, List<Engine> engines, Function<Engine, Input> input)

@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import java.util.function.Consumer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
@@ -104,6 +105,18 @@ final class Testbed implements AutoCloseable {
             loadedTopics.put(input, topic);
         }
         return trial;
+    }
+
+    /** Returns the settings of a new application that runs in this process, on an engine's log. */
+    Properties newApplication(Engine engine) throws IOException, InterruptedException {
+        String id = "trial" + ++trials;
+        Path home = Files.createDirectory(directory.resolve(id));
+        Properties settings = new Properties();
+        settings.put("application.id", id);
+        settings.put("bootstrap.servers", engine.isEmbedded() ? "embedded:" + home.resolve("log") : broker().address());
+        settings.put("state.dir", home.resolve("state").toString());
+        settings.putAll(overrides);
+        return settings;
     }
 
     private static TopicWriter<byte[], byte[]> openWriter(LogClient log, String topic) {

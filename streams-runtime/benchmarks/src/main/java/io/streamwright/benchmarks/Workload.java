@@ -25,7 +25,9 @@ enum Workload {
     PARTITIONS,
     RECOVERY,
     WATERMARKS,
-    INSPECTOR;
+    INSPECTOR,
+    /** Inserts into PostgreSQL through the JDBC sink, beside a plain JDBC loop. */
+    DATABASE;
 
     static final List<Workload> QUICK = List.of(PASS_THROUGH, WORD_COUNT, SUM, JOIN);
     private static final int MILLION = 1_000_000;
@@ -44,6 +46,7 @@ enum Workload {
             case JSON -> new Input(Pipeline.JSON, 4 * MILLION, 4, 0);
             case CALLS_200 -> new Input(Pipeline.SLOW_CALLS, 80_000, 1, 0);
             case CALLS_5 -> new Input(Pipeline.FAST_CALLS, 400_000, 1, 0);
+            case DATABASE -> new Input(Pipeline.PASS_THROUGH, MILLION, 4, 0);
             case WATERMARKS -> new Input(Pipeline.JSON, MILLION / 2, 4, 0);
             case BEYOND_MEMORY -> new Input(Pipeline.WIDE_SUM, 4 * MILLION, 4, MILLION);
             case PARTITIONS -> throw new IllegalStateException("the input of the ledger depends on the options");
@@ -65,7 +68,7 @@ enum Workload {
                     case BEYOND_MEMORY -> Set.of(Engine.KS_SAME_MEMORY, Engine.FLINK_ROCKSDB);
                     case PARTITIONS_64, LATENCY, LATENCY_64 -> Set.of(Engine.KS_TUNED);
                     case PARTITIONS -> Set.of(Engine.KS_DEFAULT);
-                    case TENFOLD_INPUT, WATERMARKS, INSPECTOR -> Set.<Engine>of();
+                    case TENFOLD_INPUT, WATERMARKS, INSPECTOR, DATABASE -> Set.<Engine>of();
                     case RECOVERY -> Set.of(Engine.KS_DEFAULT, Engine.KS_TRANSACTIONAL);
                 });
         if (this == TENFOLD_INPUT || this == LATENCY_64 || this == PARTITIONS || this == WATERMARKS) {
@@ -81,7 +84,7 @@ enum Workload {
                 engine != Engine.PLAIN_CLIENTS;
             case CALLS_200, CALLS_5 -> engine != Engine.PLAIN_CLIENTS && !engine.isKafkaStreams();
             case LATENCY, LATENCY_64 -> engine != Engine.PLAIN_CLIENTS && !engine.isFlink();
-            case WATERMARKS, INSPECTOR -> engine == Engine.STREAMWRIGHT_KAFKA || engine.isEmbedded();
+            case WATERMARKS, INSPECTOR, DATABASE -> engine == Engine.STREAMWRIGHT_KAFKA || engine.isEmbedded();
             case PARTITIONS, RECOVERY -> engine.isKafkaStreams() || engine == Engine.STREAMWRIGHT_KAFKA;
         };
     }
