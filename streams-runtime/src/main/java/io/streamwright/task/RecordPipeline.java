@@ -548,7 +548,7 @@ final class RecordPipeline implements TransactionParticipant {
             hasReportedCompactTimes = true;
             LOG.warn(
                     "task {} commits its times in a compact form, because they take {} characters; read \"Offset metadata\""
-                            + " in docs/state.md before Kafka Streams or an earlier release runs it",
+                            + " in docs/internals/state.md before Kafka Streams or version 0.0.2 runs it",
                     context.environment().taskId(),
                     metadata.length());
         }

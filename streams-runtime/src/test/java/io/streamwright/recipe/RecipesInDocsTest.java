@@ -19,15 +19,32 @@ class RecipesInDocsTest {
     private static final Path DOCUMENTS = Path.of("../docs");
     private static final Path RECIPES = Path.of("src/test/java/io/streamwright/recipe");
     private static final Pattern BLOCK = Pattern.compile("^```java\\n(.*?)^```$", Pattern.DOTALL | Pattern.MULTILINE);
+    private static final Pattern IMPORT = Pattern.compile("^(import .*\\.)(\\w+);", Pattern.MULTILINE);
     private static final Pattern REGION =
             Pattern.compile("^ *// recipe: begin\\n(.*?)^ *// recipe: end$", Pattern.DOTALL | Pattern.MULTILINE);
 
     @ParameterizedTest(name = "{0}")
-    @CsvSource({"error-recipes.md, .", "testing.md, testing", "dsl.md, dsl", "calls.md, calls"})
+    @CsvSource({"error-recipes.md, .", "testing.md, testing", "dsl.md, dsl", "calls.md, calls", "processors.md, processors"})
     void everyBlockOfCode_isARecipeThatIsRun(String document, String recipes) throws IOException {
         List<String> blocks = found(BLOCK, Files.readString(DOCUMENTS.resolve(document), UTF_8));
         assertThat(blocks).isNotEmpty();
+        blocks = blocks.stream().filter(block -> !block.startsWith("import ")).toList();
         assertThat(blocks).containsExactlyInAnyOrderElementsOf(recipes(RECIPES.resolve(recipes)));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({"error-recipes.md, .", "testing.md, testing", "processors.md, processors"})
+    void firstBlock_importsWhatTheRecipesUse(String document, String recipes) throws IOException {
+        String shown = found(BLOCK, text(DOCUMENTS.resolve(document))).get(0);
+        try (Stream<Path> files = Files.list(RECIPES.resolve(recipes))) {
+            files.filter(Files::isRegularFile).map(RecipesInDocsTest::text).forEach(source -> {
+                String code = String.join("\n", found(REGION, source));
+                IMPORT.matcher(source)
+                        .results()
+                        .filter(used -> Pattern.compile("\\b" + used.group(2) + "\\b").matcher(code).find())
+                        .forEach(used -> assertThat(shown).containsAnyOf(used.group(), used.group(1) + "*;"));
+            });
+        }
     }
 
     private static List<String> recipes(Path directory) throws IOException {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 @EnabledIfSystemProperty(
         named = "twoBrokers",
         matches = "true",
-        disabledReason = "starts two brokers; see docs/state.md")
+        disabledReason = "starts two brokers; see docs/contributing.md")
 @Tag("broker")
 final class FollowerFetchingTest extends RestoreFixture {
 

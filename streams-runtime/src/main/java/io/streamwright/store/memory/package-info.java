@@ -3,7 +3,7 @@
  * process.
  *
  * <p>Workers, queries and the write-behind thread meet here, under one lock per task. Uses {@code store.committed} and
- * {@code loop}. The design is described in docs/state.md.
+ * {@code loop}. The design is described in docs/internals/state.md.
  */
 @NullMarked
 package io.streamwright.store.memory;

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Long runs that print disk usage, restore time and write amplification. docs/embedded-log.md has the commands. */
+/** Long runs that print disk usage, restore time and write amplification. docs/contributing.md has the commands. */
 final class LogSoakTest {
     private static final int KEYS = 10_000;
     private static final int PARTITIONS = 4;

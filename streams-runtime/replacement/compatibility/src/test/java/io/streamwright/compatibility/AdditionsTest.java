@@ -28,16 +28,21 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.MetricName;
 import org.apache.kafka.common.serialization.LongDeserializer;
+import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.kafka.common.utils.Bytes;
 import org.apache.kafka.streams.KafkaStreams;
 import org.apache.kafka.streams.StreamsBuilder;
 import org.apache.kafka.streams.StreamsConfig;
 import org.apache.kafka.streams.Topology;
+import org.apache.kafka.streams.kstream.Materialized;
+import org.apache.kafka.streams.state.KeyValueStore;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -155,6 +160,23 @@ final class AdditionsTest {
             await().atMost(PATIENCE).until(() -> streams.state() == KafkaStreams.State.ERROR);
             assertThat(handled).containsExactly("ABORTABLE");
         }
+    }
+
+    @Test
+    void serviceWithANamedStore_runsUntilItIsClosed() throws Exception {
+        @SuppressWarnings("unchecked") // reflection, as in addition()
+        var store = (Materialized<Object, Long, KeyValueStore<Bytes, byte[]>>) Materialized.class
+                .getMethod("as", String.class, Serde.class, Serde.class)
+                .invoke(null, "counts", Serdes.String(), Serdes.Long());
+        var builder = new StreamsBuilder();
+        var streams = new AtomicReference<KafkaStreams>();
+        builder.stream("in").groupBy((key, value) -> value).count(store).toStream().foreach((key, count) -> streams.get().close());
+        streams.set(new KafkaStreams(builder.build(), settings));
+        write("a");
+
+        addition(streams.get(), "runUntilShutdown");
+
+        assertThat(streams.get().state()).isEqualTo(KafkaStreams.State.NOT_RUNNING);
     }
 
     @Test
