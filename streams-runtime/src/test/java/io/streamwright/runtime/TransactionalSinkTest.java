@@ -246,9 +246,11 @@ final class TransactionalSinkTest {
                             .anyMatch(task ->
                                     task.id().subtopology() == 1 && task.lag().orElse(0) >= 100));
             assertThat(app.awaitCaughtUp(Duration.ofMillis(50))).isFalse();
+            assertThat(app.status().readiness().reason()).contains("sink");
             isFull.set(false);
 
             assertThat(app.awaitCaughtUp(AppHarness.LONG)).isTrue();
+            assertThat(app.status().readiness().reason()).doesNotContain("sink");
             assertThat(errors).allSatisfy(error -> {
                 assertThat(error.category()).isEqualTo(ErrorCategory.PRODUCER_RETRIABLE);
                 assertThat(error.taskId()).hasToString("1_0");

@@ -160,10 +160,10 @@ final class LedgerAudit {
                 .mapToLong(LedgerDatabase.Account::postings)
                 .sum();
         return finding(
-                wrong == 0 && postings == 2 * accepted.count(),
+                wrong == 0 && postings == 2L * accepted.count(),
                 "database: %,d of %,d postings, %,d balances differ from the sums of the accepted payments",
                 postings,
-                2 * accepted.count(),
+                2L * accepted.count(),
                 wrong);
     }
 

@@ -1,5 +1,6 @@
 package io.streamwright.jdbc;
 
+import com.google.common.collect.Multimaps;
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.SetMultimap;
 import io.streamwright.errors.InvalidConfigurationTransactionException;
@@ -98,7 +99,7 @@ record MySqlDialect(boolean isMariaDb) implements Dialect {
                 row -> indexes.put(row.getString(1), row.getString(2)),
                 table.schema().orElse(null),
                 table.table());
-        if (!indexes.asMap().containsValue(Set.copyOf(key))) {
+        if (!Multimaps.asMap(indexes).containsValue(Set.copyOf(key))) {
             throw new SQLException("no unique key", "42P10");
         }
         indexes.asMap().forEach((index, columns) -> {

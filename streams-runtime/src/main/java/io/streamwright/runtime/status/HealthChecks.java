@@ -1,5 +1,6 @@
 package io.streamwright.runtime.status;
 
+import io.streamwright.runtime.ErrorEvent;
 import io.streamwright.runtime.InstanceStatus.Health;
 import io.streamwright.runtime.TaskReport;
 import io.streamwright.runtime.TaskReport.Restore;
@@ -9,6 +10,8 @@ import java.util.Optional;
 /** Decides whether an instance is alive and ready. The reasons are served without a token, so they quote no error. */
 final class HealthChecks {
 
+    private static final int FAILED_SINK_ATTEMPTS = 5;
+
     private HealthChecks() {}
 
     /** Passes unless the application has failed: a restart cures neither a restore nor an outage. */
@@ -16,6 +19,13 @@ final class HealthChecks {
         return hasFailed
                 ? new Health(false, "The application has failed; its state is " + state + ".")
                 : new Health(true, "The state is " + state + ".");
+    }
+
+    /** A deadlock or a lost connection passes within an attempt or two. */
+    private static boolean isLastingSinkError(ErrorEvent error) {
+        return error.outcome() == ErrorEvent.Outcome.RETRYING
+                && error.location().equals("sink")
+                && error.attempt() >= FAILED_SINK_ATTEMPTS;
     }
 
     /**
@@ -34,6 +44,9 @@ final class HealthChecks {
                     false,
                     "At least one broker has not responded for "
                             + Wording.duration(seen.outageMs().getAsLong()) + ".");
+        }
+        if (seen.errors().stream().anyMatch(HealthChecks::isLastingSinkError)) {
+            return new Health(false, "A transactional sink, such as a database, keeps failing.");
         }
         List<Restore> restores = seen.restores();
         if (!restores.isEmpty()) {

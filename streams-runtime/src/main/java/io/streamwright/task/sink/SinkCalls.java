@@ -46,10 +46,15 @@ final class SinkCalls {
     /** Runs a call after those that were submitted before it have started. */
     <T> CompletableFuture<T> submit(Supplier<T> call) {
         var result = new CompletableFuture<T>();
-        if (enqueue(() -> complete(result, call))) {
+        execute(() -> complete(result, call));
+        return result;
+    }
+
+    /** As {@link #submit}, for a call that handles its own errors. */
+    void execute(Runnable call) {
+        if (enqueue(call)) {
             threads.execute(this::runWaiting);
         }
-        return result;
     }
 
     private static <T> void complete(CompletableFuture<T> result, Supplier<T> call) {

@@ -72,19 +72,17 @@ final class SinkSession<K extends @Nullable Object, V extends @Nullable Object> 
     void close() {
         isClosed = true;
         calls.taskClosed();
-        var unused = last.handle((result, failure) -> calls.submit(this::closeWriter));
+        var unused = last.whenComplete((result, failure) -> calls.execute(this::closeWriter));
     }
 
-    private boolean closeWriter() {
+    private void closeWriter() {
         SinkWriter<K, V> opened = writer;
         try {
             if (opened != null) {
                 opened.close();
             }
-            return true;
-        } catch (RuntimeException e) {
+        } catch (Throwable e) {
             LOG.warn("cannot close the sink's writer of {}", partition, e);
-            return false;
         }
     }
 }
