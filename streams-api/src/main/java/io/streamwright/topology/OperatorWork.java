@@ -4,6 +4,7 @@ import io.streamwright.errors.ErrorCategory;
 import io.streamwright.processor.api.Record;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +28,11 @@ public interface OperatorWork {
 
     /** Returns a lower bound for the timestamps of the records that are held. Event time behind the processor stops there. */
     long earliestPendingMs();
+
+    /** Returns a check of whether the calls that are pending now have all ended. */
+    default BooleanSupplier notePendingCalls() {
+        return () -> true;
+    }
 
     /** Returns the event time at which work becomes due. */
     default long dueEventTimeMs() {

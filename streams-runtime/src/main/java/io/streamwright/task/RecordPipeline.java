@@ -23,6 +23,7 @@ import io.streamwright.task.graph.OperatorWait;
 import io.streamwright.task.graph.ProcessorGraph;
 import io.streamwright.task.graph.StoreFeed;
 import io.streamwright.task.graph.TaskContext;
+import io.streamwright.task.input.CatchUp;
 import io.streamwright.task.input.CommittedTime;
 import io.streamwright.task.input.InputQueue;
 import io.streamwright.task.input.InputQueues;
@@ -34,6 +35,7 @@ import io.streamwright.task.input.TaskInputs;
 import io.streamwright.task.rollback.RollbackRegistry;
 import io.streamwright.task.sink.TaskSink;
 import io.streamwright.task.time.EventTime;
+import io.streamwright.task.time.NodeTime;
 import io.streamwright.task.time.OperatorClocks;
 import io.streamwright.task.time.TimeStatus;
 import io.streamwright.transaction.LogCallFailedException;
@@ -43,11 +45,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.function.IntSupplier;
+import java.util.function.LongPredicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -138,9 +140,8 @@ final class RecordPipeline implements TransactionParticipant {
         this.restoringFeeds = restoringFeeds(definition, settings);
         this.time = new EventTime(
                 context.environment().taskId(),
-                Maps.toMap(
-                        queues.all(),
-                        queue -> Objects.requireNonNull(definition.inputs().get(queue.partition()))),
+                definition.inputs(),
+                queues.all(),
                 context.time(),
                 context.clocks(),
                 instance.upstream());
@@ -148,10 +149,8 @@ final class RecordPipeline implements TransactionParticipant {
         this.labels = definition.subTopology()::label;
         this.emissions =
                 new EmissionBudget(settings.transactionTimeoutMs(), context.environment()::monotonicMs, size, limits);
-        time.forEachSink(graph::reportTo);
         context.clocks().limitEmissions(emissions::takeResult);
-        this.tables = rollback.register(
-                new TableGate(definition.subTopology().tableJoins(), definition.inputs(), inputs, time));
+        this.tables = rollback.register(new TableGate(definition.subTopology(), definition.inputs(), inputs, time));
         context.drops().warnOfUnmatchedWhile(tables::hasUnreadRows);
     }
 
@@ -285,14 +284,24 @@ final class RecordPipeline implements TransactionParticipant {
         return time;
     }
 
+    /** Returns a check of whether the records that existed at a wall-clock time, here or upstream, have reached a node. */
+    LongPredicate catchUpOf(NodeTime node) {
+        var catchUp = new CatchUp<>(Long.MIN_VALUE);
+        return wallClockMs -> {
+            if (catchUp.reached() < wallClockMs) {
+                long nowMs = context.environment().clock().nowMs();
+                long arrivedMs = time.completeAtMs(context.environment().monotonicMs());
+                catchUp.poll(Math.min(nowMs, arrivedMs), inputs.noteEndOffsets(), node.workBefore());
+            }
+            return catchUp.reached() >= wallClockMs;
+        };
+    }
+
     /** Runs due wall-clock punctuations, then processes records until the deadline. A transaction must be open. */
     void process(long nowMs, long deadlineMs) {
         hasInitWrites = false;
         time.transactionOpened(nowMs);
         emissions.renew();
-        if (!context.clocks().isPaused() && time.takeOwedPunctuation()) {
-            punctuateStreamTime();
-        }
         if (commitsStart) {
             // Otherwise a restart would choose a later start offset and skip records.
             commitsStart = false;
@@ -336,10 +345,6 @@ final class RecordPipeline implements TransactionParticipant {
                 checkedQueues = nonEmptyQueues;
                 InputQueue queue = tables.next();
                 if (queue == null) {
-                    return false;
-                }
-                if (tables.takeLoaded()) {
-                    flush(graph::flushCaches);
                     return false;
                 }
                 if (!work.isEmpty() && makesTimerDue(queue)) {
@@ -390,7 +395,7 @@ final class RecordPipeline implements TransactionParticipant {
         if (dueMs == Long.MAX_VALUE || dueMs >= queue.nextTimestamp()) {
             return false;
         }
-        time.approach(queue.nextTimestamp());
+        time.approach(queue);
         return work.untilDueMs() == 0;
     }
 
@@ -500,7 +505,7 @@ final class RecordPipeline implements TransactionParticipant {
 
     @Override
     public void emitPending() {
-        flush(() -> time.advance(graph::emitPending, this::punctuateInPass, context.punctuations()::isStreamTimeDue));
+        flush(() -> time.advance(graph::emitPending, this::punctuateInPass));
         work.beforeCommit(context);
         size.commitStarted();
         context.heldOutput().release(faults::send);
@@ -606,6 +611,7 @@ final class RecordPipeline implements TransactionParticipant {
     @Override
     public void closeProcessors() {
         restoringFeeds.forEach(StoreFeed::close);
+        time.close();
         graph.close();
     }
 
@@ -637,9 +643,8 @@ final class RecordPipeline implements TransactionParticipant {
                         .allMatch(offset -> offset.metadata().isEmpty())) {
             OperatorClocks.markTimesOmitted(saved); // a tool has set the offsets
         }
-        time.rewind(saved);
         sink.restore(saved);
-        context.punctuations().restore(saved, graph::init);
+        time.rewind(saved, () -> context.punctuations().restore(saved, graph::init));
         hasInitWrites = context.hasWrites();
     }
 

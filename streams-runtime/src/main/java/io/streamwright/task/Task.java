@@ -21,7 +21,6 @@ import io.streamwright.task.graph.ProcessorGraph;
 import io.streamwright.task.graph.TaskContext;
 import io.streamwright.task.graph.TaskEnvironment;
 import io.streamwright.task.graph.TaskWatch;
-import io.streamwright.task.input.CatchUp;
 import io.streamwright.task.input.InputQueue;
 import io.streamwright.task.input.InputQueues;
 import io.streamwright.task.input.StartOffsets;
@@ -179,9 +178,8 @@ public final class Task {
                     settings.maxBufferedRecords());
             this.pipeline = new RecordPipeline(
                     definition, settings, context, graph, faults, inputs, instance, resources.writer());
-            CatchUp catchUp = context.rollback().register(new CatchUp(inputs, environment.clock()));
             context.work()
-                    .connect(instance.work(), action -> events.accept(nowMs -> action.run()), catchUp::hasReached);
+                    .connect(instance.work(), action -> events.accept(nowMs -> action.run()), pipeline::catchUpOf);
             this.transaction = new TaskTransaction(resources, context.stores(), pipeline, events);
         } catch (Throwable e) {
             context.stores().close();

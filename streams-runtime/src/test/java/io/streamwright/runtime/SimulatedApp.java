@@ -45,6 +45,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.Metric;
 import org.apache.kafka.common.MetricName;
@@ -73,7 +74,7 @@ public final class SimulatedApp implements AutoCloseable, Clock {
     private final PriorityQueue<Action> commits = new PriorityQueue<>(Action.ORDER);
     private final Deque<Runnable> background = new ArrayDeque<>();
     private final Deque<Delay> requestDelays = new ArrayDeque<>();
-    private final Map<Integer, Long> fetchesHeldUntilMs = new HashMap<>();
+    private final Map<Predicate<TopicPartition>, Long> fetchesHeldUntilMs = new HashMap<>();
     private final Set<String> deleted = new HashSet<>();
 
     private long elapsedMs;
@@ -192,9 +193,9 @@ public final class SimulatedApp implements AutoCloseable, Clock {
         nextCommitDelayMs = delayMs;
     }
 
-    /** Fetches nothing from the partitions with this number for a while. */
-    public void holdFetches(int partition, long durationMs) {
-        fetchesHeldUntilMs.put(partition, elapsedMs + durationMs);
+    /** Fetches nothing from some partitions for a while. */
+    public void holdFetches(Predicate<TopicPartition> partitions, long durationMs) {
+        fetchesHeldUntilMs.put(partitions, elapsedMs + durationMs);
     }
 
     /** Delays the next background request on its way to the log, and the response on its way back. */
@@ -341,7 +342,9 @@ public final class SimulatedApp implements AutoCloseable, Clock {
                 case "poll" -> {
                     List<TopicPartition> held = plain.assignment().stream()
                             .filter(each -> deleted.contains(each.topic())
-                                    || elapsedMs < fetchesHeldUntilMs.getOrDefault(each.partition(), 0L))
+                                    || fetchesHeldUntilMs.entrySet().stream()
+                                            .anyMatch(hold -> elapsedMs < hold.getValue()
+                                                    && hold.getKey().test(each)))
                             .filter(each -> !paused.contains(each))
                             .toList();
                     plain.pause(held);

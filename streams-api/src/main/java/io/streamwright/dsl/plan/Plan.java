@@ -94,6 +94,13 @@ public final class Plan {
                 .toList();
     }
 
+    /** Returns the nodes whose records reach a node without passing a topic, except that node itself. */
+    public Set<Integer> callersOf(int id) {
+        Set<Integer> found = callers(id, new HashSet<>());
+        found.remove(id);
+        return found;
+    }
+
     private Set<Integer> callers(int id, Set<Integer> found) {
         if (found.add(id) && !node(id).readsTopic()) {
             node(id).parents().forEach(parent -> callers(parent, found));

@@ -33,6 +33,9 @@ public final class TableRoles {
     private final Set<Integer> sending = new HashSet<>();
     private final Set<Integer> knowing = new HashSet<>();
     private final Set<Integer> lookedUp = new HashSet<>();
+    /** The tables from which a store is derived that a stream is joined with. Their caches would hide rows from it. */
+    private final Set<Integer> uncached = new HashSet<>();
+
     private final Set<String> finalWindowStores = new HashSet<>();
     private final UnforwardedUpdates unforwarded = new UnforwardedUpdates();
 
@@ -47,6 +50,11 @@ public final class TableRoles {
     public static TableRoles in(Plan plan) {
         TableRoles roles = new TableRoles(plan);
         plan.nodes().forEach(roles::takeIn);
+        for (PlanNode node : plan.nodes()) {
+            if (node instanceof StreamTableJoin join) {
+                roles.makeBeKept(roles.table(join.table())).forEach(id -> roles.uncached.addAll(plan.callersOf(id)));
+            }
+        }
         return roles;
     }
 
@@ -61,9 +69,10 @@ public final class TableRoles {
      */
     public TableRole roleOf(TableNode table) {
         Optional<Materialization> store = storeOf(table);
+        boolean cached = store.map(Materialization::cached).orElse(false) && !uncached.contains(table.id());
         return new TableRole(
                 store.map(Materialization::storeName),
-                store.map(Materialization::cached).orElse(false) ? Delivery.WITH_COMMIT : Delivery.EACH,
+                cached ? Delivery.WITH_COMMIT : Delivery.EACH,
                 sending.contains(table.id()) || knowing.contains(table.id()),
                 lookedUp.contains(table.id()) ? Optional.of(unforwarded) : Optional.empty(),
                 table.parents().stream()

@@ -3,6 +3,7 @@ package io.streamwright.task.graph;
 import io.streamwright.log.LogRecord;
 import io.streamwright.task.fault.PoisonSearch;
 import io.streamwright.task.fault.RecordFaults;
+import io.streamwright.task.time.NodeTime;
 import io.streamwright.topology.OperatorWork;
 import io.streamwright.topology.RawInput;
 import java.util.ArrayList;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongPredicate;
 import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
@@ -26,27 +28,28 @@ public final class BackgroundWork {
 
     private SharedWork shared = new SharedWork(false);
     private Consumer<Runnable> worker = Runnable::run;
-    private LongPredicate hasCaughtUp = wallClockMs -> true;
+    private Function<NodeTime, LongPredicate> catchUps = node -> wallClockMs -> true;
     private long results;
 
     /**
      * Connects the work to its instance, before any processor is initialized.
      *
      * @param newWorker wakes the task's worker and runs an action on it; thread-safe
-     * @param newHasCaughtUp tells whether the input that existed at a wall-clock time is processed
+     * @param newCatchUps creates a check of whether the records that existed at a wall-clock time have reached a node
      */
-    public void connect(SharedWork newShared, Consumer<Runnable> newWorker, LongPredicate newHasCaughtUp) {
+    public void connect(
+            SharedWork newShared, Consumer<Runnable> newWorker, Function<NodeTime, LongPredicate> newCatchUps) {
         shared = newShared;
         worker = newWorker;
-        hasCaughtUp = newHasCaughtUp;
+        catchUps = newCatchUps;
     }
 
     SharedWork shared() {
         return shared;
     }
 
-    boolean hasCaughtUpWith(long wallClockMs) {
-        return hasCaughtUp.test(wallClockMs);
+    LongPredicate catchUpOf(NodeTime node) {
+        return catchUps.apply(node);
     }
 
     /** At most one message is on its way, because the worker's mailbox is bounded. */

@@ -30,7 +30,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.function.LongConsumer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.serialization.Deserializer;
 import org.apache.kafka.common.serialization.Serde;
@@ -88,11 +87,6 @@ public final class ProcessorGraph {
                     "no node " + name + " in the graph of " + task.environment().taskId());
         }
         return node;
-    }
-
-    /** Makes a sink report the timestamps that it writes. */
-    public void reportTo(String sink, LongConsumer progress) {
-        ((SinkStep) child(sink)).reportTo(progress);
     }
 
     public InputSource source(String name) {

@@ -13,7 +13,6 @@ import io.streamwright.topology.DropReason;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.function.LongConsumer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.header.Header;
@@ -41,12 +40,6 @@ final class SinkStep extends GraphNode {
     private final RecordFaults faults;
     private final TopicTraffic traffic = new TopicTraffic();
 
-    /**
-     * Tracks the timestamps that this sink writes to a repartition topic, from which downstream tasks derive their
-     * event time. Null if no downstream task needs them.
-     */
-    private @Nullable LongConsumer progress;
-
     private long sent;
 
     /**
@@ -73,10 +66,6 @@ final class SinkStep extends GraphNode {
         this.partitioner = partitioner;
         this.output = output;
         this.faults = faults;
-    }
-
-    void reportTo(LongConsumer tracked) {
-        progress = tracked;
     }
 
     @Override
@@ -174,9 +163,7 @@ final class SinkStep extends GraphNode {
             Record<@Nullable Object, @Nullable Object> record) {
         task.noteOutput();
         sent++;
-        if (progress != null) {
-            progress.accept(record.timestamp());
-        }
+        time().forwarded(record.timestamp(), record.timestamp());
         Header[] headers = record.headerArray();
         traffic.add(topic, RecordBytes.payload(key, value, headers));
         if (task.heldOutput().isHolding()) {

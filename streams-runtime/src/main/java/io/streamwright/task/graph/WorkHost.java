@@ -18,6 +18,7 @@ import io.streamwright.topology.SinkDefinition;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -33,6 +34,8 @@ final class WorkHost implements SinkDelivery.Services, StoredTimers.Times {
     private final GraphNode node;
     private final RecordFaults faults;
 
+    private LongPredicate hasCaughtUp = wallClockMs -> true;
+
     // Volatile: read by metrics.
     private volatile @Nullable OperatorWork work;
 
@@ -45,7 +48,8 @@ final class WorkHost implements SinkDelivery.Services, StoredTimers.Times {
     @Override
     public void run(OperatorWork newWork) {
         task.work().add(node, newWork);
-        task.clocks().waitFor(node.time(), newWork);
+        node.time().waitFor(newWork);
+        hasCaughtUp = task.work().catchUpOf(node.time());
         work = newWork;
     }
 
@@ -115,7 +119,7 @@ final class WorkHost implements SinkDelivery.Services, StoredTimers.Times {
             work = null;
             current.close();
             task.work().remove(node);
-            task.clocks().waitFor(node.time(), null);
+            node.time().waitFor(null);
         }
     }
 
@@ -162,7 +166,7 @@ final class WorkHost implements SinkDelivery.Services, StoredTimers.Times {
 
     @Override
     public long eventTimeMs() {
-        return Math.min(task.time().streamTime(), node.time().receivedUpToMs());
+        return node.time().timerTimeMs(task.time().streamTime());
     }
 
     @Override
@@ -172,7 +176,7 @@ final class WorkHost implements SinkDelivery.Services, StoredTimers.Times {
 
     @Override
     public boolean hasCaughtUpWith(long wallClockMs) {
-        return task.work().hasCaughtUpWith(wallClockMs);
+        return hasCaughtUp.test(wallClockMs);
     }
 
     @Override

@@ -1,64 +1,73 @@
 package io.streamwright.task.input;
 
-import io.streamwright.loop.Clock;
-import io.streamwright.task.rollback.TransactionalState;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.OptionalLong;
+import io.streamwright.topology.OperatorWork;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /**
- * Tells up to which wall-clock time a task has processed its input, by noting the end offsets and waiting for them.
+ * Tells up to which moment the records of a task are <em>processed</em>: consumed, and through the calls on their way.
+ *
+ * <p>Under steady traffic, there may never be a time without unread records or pending calls. So this notes the backlog of
+ * one moment, and waits only for that: first for the input, then for each operator's calls in turn.
  *
  * <p>Confined to the task's thread.
+ *
+ * @param <T> names a moment
  */
-public final class CatchUp implements TransactionalState {
-    private final TaskInputs inputs;
-    private final Clock clock;
+public final class CatchUp<T> {
+    private T reached;
+    private T noted;
+    private BooleanSupplier isNotedProcessed = () -> true;
 
-    /** The end offsets at {@link #notedAtMs}, until they are all consumed. */
-    private final Map<InputQueue, Long> endOffsets = new HashMap<>();
-
-    private long notedAtMs;
-    private long caughtUpAtMs = Long.MIN_VALUE;
-
-    public CatchUp(TaskInputs inputs, Clock clock) {
-        this.inputs = inputs;
-        this.clock = clock;
+    /** Starts at a moment before all records. */
+    public CatchUp(T start) {
+        this.reached = start;
+        this.noted = start;
     }
 
-    /** Returns whether the input that existed at a time in the past is processed. Ask again until it is. */
-    public boolean hasReached(long wallClockMs) {
-        settle();
-        if (caughtUpAtMs < wallClockMs && endOffsets.isEmpty()) {
-            noteEndOffsets();
-            settle();
+    /** Returns the last result of {@link #poll}. */
+    public T reached() {
+        return reached;
+    }
+
+    /**
+     * Returns the latest moment whose records are known to be processed. Ask again until that is late enough.
+     *
+     * @param isConsumed tells, now or later, whether the input that exists now is consumed
+     * @param work the calls that the records pass, parents first
+     */
+    public T poll(T now, BooleanSupplier isConsumed, Collection<OperatorWork> work) {
+        var backlog = new Backlog(isConsumed, List.copyOf(work).iterator());
+        if (backlog.isProcessed()) {
+            noted = now;
+        } else if (!isNotedProcessed.getAsBoolean()) {
+            return reached;
         }
-        return caughtUpAtMs >= wallClockMs;
+        reached = noted;
+        noted = now;
+        isNotedProcessed = backlog::isProcessed;
+        return reached;
     }
 
-    private void noteEndOffsets() {
-        notedAtMs = clock.nowMs();
-        for (InputQueue queue : inputs.queues().all()) {
-            OptionalLong lag = inputs.lag(queue);
-            if (lag.isEmpty()) {
-                endOffsets.clear();
-                return;
+    private static final class Backlog {
+        private final Iterator<OperatorWork> rest;
+        private BooleanSupplier hasPassed;
+
+        Backlog(BooleanSupplier isConsumed, Iterator<OperatorWork> work) {
+            this.hasPassed = isConsumed;
+            this.rest = work;
+        }
+
+        boolean isProcessed() {
+            while (hasPassed.getAsBoolean()) {
+                if (!rest.hasNext()) {
+                    return true;
+                }
+                hasPassed = rest.next().notePendingCalls();
             }
-            endOffsets.put(queue, queue.fetchedOffset() + lag.getAsLong());
+            return false;
         }
-    }
-
-    private void settle() {
-        if (!endOffsets.isEmpty()
-                && endOffsets.entrySet().stream().allMatch(end -> end.getKey().consumedOffset() >= end.getValue())) {
-            endOffsets.clear();
-            caughtUpAtMs = notedAtMs;
-        }
-    }
-
-    @Override
-    public void rewound() {
-        endOffsets.clear();
-        caughtUpAtMs = Long.MIN_VALUE;
     }
 }

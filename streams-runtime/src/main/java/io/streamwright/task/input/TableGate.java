@@ -3,6 +3,8 @@ package io.streamwright.task.input;
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ListMultimap;
 import io.streamwright.task.rollback.TransactionalState;
+import io.streamwright.topology.OperatorWork;
+import io.streamwright.topology.SubTopology;
 import io.streamwright.topology.TableJoins;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -38,14 +40,14 @@ public final class TableGate implements TransactionalState {
     /** What the earliest record waited for when it was last examined. */
     private @Nullable Link blocking;
 
-    private boolean hasLoaded;
-
     /**
      * Creates the gate of a task.
      *
      * @param sources by input partition, the name of the node that reads it
      */
-    public TableGate(TableJoins joins, Map<TopicPartition, String> sources, TaskInputs taskInputs, Upstream upstream) {
+    public TableGate(
+            SubTopology subTopology, Map<TopicPartition, String> sources, TaskInputs taskInputs, Upstream upstream) {
+        TableJoins joins = subTopology.tableJoins();
         this.taskInputs = taskInputs;
         this.queues = taskInputs.queues();
         this.upstream = upstream;
@@ -66,7 +68,9 @@ public final class TableGate implements TransactionalState {
                 .flatMap(input -> input.links.stream())
                 .filter(link -> link.pair.loadsFirst())
                 .forEach(loads::add);
-        this.isOpen = loads.isEmpty() && (!joins.waitsForUpstream() || queues.neverWaits());
+        boolean rowsTakeTime = joins.waitsForUpstream()
+                || (subTopology.delaysRecords() && !joins.waits().isEmpty());
+        this.isOpen = loads.isEmpty() && (!rowsTakeTime || queues.neverWaits());
     }
 
     /** Notes the end offsets of the tables to load, as soon as the reader knows them. Call it before each turn. */
@@ -121,18 +125,6 @@ public final class TableGate implements TransactionalState {
         return one == null || (other != null && other.precedes(one)) ? other : one;
     }
 
-    /**
-     * Returns whether a table has finished loading since the last call. The caller must then flush the caches, so that
-     * the tables derived from it are complete too.
-     */
-    public boolean takeLoaded() {
-        if (!hasLoaded) {
-            return false;
-        }
-        hasLoaded = false;
-        return true;
-    }
-
     /** Returns whether the earliest record waits for a table. */
     public boolean isWaiting() {
         return blocking != null;
@@ -141,8 +133,8 @@ public final class TableGate implements TransactionalState {
     /** Returns what the earliest record waits for, if it does. */
     public Optional<TableWait> waiting() {
         return Optional.ofNullable(blocking)
-                .map(link ->
-                        new TableWait(link.stream.queue.partition(), link.table.queue.partition(), !link.isLoaded));
+                .map(link -> new TableWait(
+                        link.stream.queue.partition(), link.table.queue.partition(), !link.loaded.reached()));
     }
 
     /** Returns whether the table of a join has unread rows in an input that is not loaded first. */
@@ -159,17 +151,20 @@ public final class TableGate implements TransactionalState {
 
     @Override
     public void rewound() {
-        loads.forEach(link -> link.isLoaded = false);
+        loads.forEach(link -> link.loaded = new CatchUp<>(false));
         blocking = null;
     }
 
-    /** The progress of the tasks that write a task's repartition topics. */
+    /** The rows that are on their way to a table: in upstream tasks, or in the calls of this one. */
     public interface Upstream {
         /**
          * Returns whether a repartitioned table may lack rows up to a timestamp that existed upstream when the stream's
          * next record arrived.
          */
-        boolean isAhead(InputQueue stream, InputQueue table, long timestamp);
+        boolean mayLackRows(InputQueue stream, InputQueue table, long timestamp);
+
+        /** Returns the calls that the table's records pass and the stream's do not, parents first. */
+        List<OperatorWork> workBefore(InputQueue stream, InputQueue table);
 
         /** Returns whether the tasks that write a table's partition had unread input when they were last seen. */
         boolean hasUnreadInput(InputQueue table);
@@ -201,17 +196,17 @@ public final class TableGate implements TransactionalState {
         /** The offset up to which the table is loaded first; empty until it is known. A rollback keeps it. */
         private OptionalLong endOffset = OptionalLong.empty();
 
-        private boolean isLoaded;
+        private CatchUp<Boolean> loaded;
 
         Link(Input stream, Input table, TableJoins.Pair pair) {
             this.stream = stream;
             this.table = table;
             this.pair = pair;
-            this.isLoaded = !pair.loadsFirst();
+            this.loaded = new CatchUp<>(!pair.loadsFirst());
         }
 
         void findEnd() {
-            if (!isLoaded && !pair.isRepartitioned()) {
+            if (!loaded.reached() && !pair.isRepartitioned()) {
                 // The minimum, because the end of a topic that was truncated or recreated would never be reached.
                 taskInputs
                         .lag(table.queue)
@@ -224,23 +219,29 @@ public final class TableGate implements TransactionalState {
         boolean holds() {
             return isLoading()
                     || (table.queue.size() > 0 && table.precedes(stream))
-                    || (pair.isRepartitioned()
-                            && !queues.neverWaits()
-                            && upstream.isAhead(stream.queue, table.queue, stream.queue.nextTimestamp()));
+                    || (!queues.neverWaits() && expectsRowsUpTo(stream.queue.nextTimestamp()));
+        }
+
+        private boolean expectsRowsUpTo(long timestamp) {
+            for (OperatorWork work : upstream.workBefore(stream.queue, table.queue)) {
+                if (work.pendingCalls() > 0 && work.earliestPendingMs() <= timestamp) {
+                    return true;
+                }
+            }
+            return pair.isRepartitioned() && upstream.mayLackRows(stream.queue, table.queue, timestamp);
         }
 
         private boolean isLoading() {
-            if (isLoaded) {
+            if (loaded.reached()) {
                 return false;
             }
             if (endOffset.isEmpty()
                     && pair.isRepartitioned()
-                    && !upstream.isAhead(stream.queue, table.queue, Long.MAX_VALUE)) {
+                    && !upstream.mayLackRows(stream.queue, table.queue, Long.MAX_VALUE)) {
                 endOffset = OptionalLong.of(table.queue.consumedOffset());
             }
-            isLoaded = endOffset.isPresent() && table.queue.consumedOffset() >= endOffset.getAsLong();
-            hasLoaded |= isLoaded;
-            return !isLoaded;
+            return table.queue.consumedOffset() < endOffset.orElse(Long.MAX_VALUE)
+                    || !loaded.poll(true, () -> true, upstream.workBefore(stream.queue, table.queue));
         }
     }
 }

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.TopicPartition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -100,6 +101,19 @@ public final class TaskInputs {
     /** Returns how many offsets of a partition are not fetched yet; empty if that is not known. */
     public OptionalLong lag(InputQueue queue) {
         return input.lag(queue.partition());
+    }
+
+    /** Returns a check of whether the records that the partitions have now, as far as the reader knows, are consumed. */
+    public BooleanSupplier noteEndOffsets() {
+        Map<InputQueue, Long> endOffsets = new HashMap<>();
+        return () -> {
+            boolean isConsumed = true;
+            for (InputQueue queue : queues.all()) {
+                lag(queue).ifPresent(lag -> endOffsets.putIfAbsent(queue, queue.fetchedOffset() + lag));
+                isConsumed &= queue.consumedOffset() >= endOffsets.getOrDefault(queue, Long.MAX_VALUE);
+            }
+            return isConsumed;
+        };
     }
 
     /** Drops the queued records of a partition and continues reading at an offset. */

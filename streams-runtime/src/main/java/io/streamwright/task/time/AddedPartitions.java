@@ -39,13 +39,10 @@ final class AddedPartitions {
     /**
      * Returns the source topics that have more partitions than the layout reads, and if there are any requests a rebalance.
      *
-     * @param layoutCounts by source topic, the number of partitions that the layout reads
-     * @param unreadable topics that are not to be described
+     * @param read by source topic, the number of partitions that the layout reads
      * @param times the committed partition times
      */
-    Set<String> check(
-            Map<String, Integer> layoutCounts, Set<String> unreadable, Map<TopicPartition, Long> times, long nowMs) {
-        Map<String, Integer> read = Maps.filterKeys(layoutCounts, topic -> !unreadable.contains(topic));
+    Set<String> check(Map<String, Integer> read, Map<TopicPartition, Long> times, long nowMs) {
         if (!read.isEmpty() && isDue(times, nowMs)) {
             counts = topics.partitionCounts(Set.copyOf(read.keySet()));
             checkedTimes = Map.copyOf(times);

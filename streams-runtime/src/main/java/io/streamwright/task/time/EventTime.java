@@ -1,24 +1,32 @@
 package io.streamwright.task.time;
 
+import static io.streamwright.task.time.Watermark.UNKNOWN;
+
+import com.google.common.collect.Maps;
 import com.google.common.math.LongMath;
 import io.streamwright.processor.TaskId;
+import io.streamwright.task.input.CatchUp;
 import io.streamwright.task.input.InputQueue;
 import io.streamwright.task.input.SavedTimes;
 import io.streamwright.task.input.TableGate;
 import io.streamwright.task.input.TaskTime;
 import io.streamwright.task.input.TimeTable;
+import io.streamwright.topology.OperatorWork;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.function.BiConsumer;
-import java.util.function.LongConsumer;
-import java.util.function.LongPredicate;
+import java.util.function.Function;
 import java.util.function.ObjLongConsumer;
+import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
+import org.apache.kafka.common.TopicPartition;
 
 /**
  * Propagates event time through one task: from its input partitions to its operators, and on to the repartition topics
@@ -34,26 +42,34 @@ public final class EventTime implements TableGate.Upstream {
     public static final long POLL_INTERVAL_MS = UpstreamMonitor.INTERVAL_MS / 2;
 
     private static final String STREAM_TIME = "stream-time";
-    private static final String PUNCTUATION_OWED = "punctuation-owed";
 
-    /** The minimum time between commits that only advance event time. A shorter idle time overrides it. */
-    private static final long EMPTY_COMMIT_INTERVAL_MS = 250;
+    /** The minimum time between commits that only run a pass. A shorter idle time overrides it. */
+    private static final long URGENT_PASS_MS = 250;
 
-    /** The same if no result and no other task waits for that time. Most steps of a watermark close no window. */
-    private static final long UNAWAITED_COMMIT_INTERVAL_MS = 5_000;
+    /** The same if no result and no other task waits for the pass. Most steps of a watermark close no window. */
+    private static final long OTHER_PASS_MS = 5_000;
 
     private final TaskId task;
-    private final Map<InputQueue, String> sources;
+    private final Map<TopicPartition, String> sources;
+    private final Collection<InputQueue> queues;
     private final TaskTime taskTime;
     private final OperatorClocks clocks;
     private final UpstreamMonitor monitor;
-    private final TimeFlow flow;
-    private final OutputTimes outputs;
+    private final TimedNodes timed;
+
+    /** The inputs that hold time back until they advance or are idle. */
+    private final Set<InputTime> awaited = new HashSet<>();
 
     private WatermarkLayout layout;
-    private InputTimes inputs;
-    /** Null until the operators are initialized, since only they know what they hold. */
-    private @Nullable Needs needs;
+    private Map<InputQueue, InputTime> inputs = Map.of();
+    private List<OutputTime> outputs = List.of();
+    private CatchUp<Map<InputQueue, Long>> processed = new CatchUp<>(Map.of());
+    private boolean hasWatermark;
+    private boolean hasOneWriter;
+    private boolean advancesWhenIdle;
+    private boolean passes;
+    private boolean isUrgent;
+    private boolean needsReadings;
 
     private Progress progress = Progress.NONE;
     /** The watermark of the last pass, up to which records advance stream time. */
@@ -62,150 +78,167 @@ public final class EventTime implements TableGate.Upstream {
     private long newestMs;
     private long savedOffsetSum;
     private long openedAtMs = Long.MIN_VALUE;
-    private Advance next = Advance.NONE;
+    /** How long after the last transaction a pass is due; empty if it would change nothing. */
+    private OptionalLong passAfterMs = OptionalLong.empty();
+
     private boolean transactionOpen;
-    private boolean punctuationOwed;
 
     /**
      * Creates the event time of a task. Call {@link #rewind} to load the committed times before using it.
      *
-     * @param sources by input queue, the name of the node that reads it
+     * @param sources by input partition, the name of the node that reads it
      */
     public EventTime(
             TaskId task,
-            Map<InputQueue, String> sources,
+            Map<TopicPartition, String> sources,
+            Collection<InputQueue> queues,
             TaskTime taskTime,
             OperatorClocks clocks,
             UpstreamMonitor monitor) {
         this.task = task;
         this.sources = sources;
+        this.queues = queues;
         this.taskTime = taskTime;
         this.clocks = clocks;
         this.monitor = monitor;
         this.layout = monitor.layout();
-        this.flow = layout.flow(task);
-        this.inputs = new InputTimes(task, sources, layout, new SavedTimes());
-        this.outputs = new OutputTimes(layout.outputs(task), flow, clocks);
+        this.timed = layout.timed(task);
+        timed.stores().stream().map(clocks::nodes).forEach(users -> users.forEach(user -> user.sharesStore(users)));
     }
 
-    /** Calls {@code action} with each sink whose progress downstream tasks need, and a receiver of its timestamps. */
-    public void forEachSink(BiConsumer<String, LongConsumer> action) {
-        outputs.forEachSink(action);
-    }
-
-    /** Resets all times to their committed values. The input queues must have been reset first. */
-    public void rewind(SavedTimes saved) {
-        followLayout(saved);
+    /** Resets all times to their committed values, and initializes the operators. The queues must have been reset. */
+    public void rewind(SavedTimes saved, Runnable initOperators) {
         clocks.rewind(saved);
-        outputs.rewind(saved);
-        newestMs = inputs.partitionTimeMs();
+        followLayout(saved);
+        outputs = layout.outputs(task).stream()
+                .map(topic -> new OutputTime(topic, clocks.nodes(timed.sinks().get(topic)), saved))
+                .toList();
+        processed = new CatchUp<>(Map.of());
+        newestMs = partitionTimeMs();
         taskTime.advance(saved.get(STREAM_TIME, newestMs));
-        punctuationOwed = saved.get(PUNCTUATION_OWED) != SavedTimes.NONE;
-        savedOffsetSum = inputs.offsetSum();
+        savedOffsetSum = offsetSum();
         transactionOpen = false;
+        initOperators.run();
+        decideWaits();
     }
 
     private void followLayout(SavedTimes saved) {
         layout = monitor.layout();
-        inputs = new InputTimes(task, sources, layout, saved);
-        clocks.follow(flow, inputs.watermarkedSources(), layout.settings());
-        streamTimeLimitMs = inputs.watermarkMs().isPresent() ? Watermark.UNKNOWN : Long.MAX_VALUE;
+        advancesWhenIdle = layout.settings.advancesWhenIdle()
+                && (timed.usesTime() || !layout.outputs(task).isEmpty());
+        long idleAdvanceMs = advancesWhenIdle ? layout.settings.idleAdvanceMs() : -1;
+        inputs = Maps.toMap(
+                queues,
+                queue -> new InputTime(
+                        queue, layout.hasWatermark(queue.partition().topic()), idleAdvanceMs, saved));
+        clocks.follow(
+                Maps.toMap(inputs.values(), input -> Objects.requireNonNull(sources.get(input.queue.partition()))),
+                layout.settings);
+        hasWatermark = watermarkMs().isPresent();
+        hasOneWriter = watermarked()
+                .allMatch(input -> Objects.requireNonNull(layout.topics.get(input.topic()))
+                                .writers()
+                                .size()
+                        == 1);
+        streamTimeLimitMs = hasWatermark ? UNKNOWN : Long.MAX_VALUE;
         progress = Progress.NONE;
-        needs = null;
-        next = Advance.NONE;
+        passAfterMs = OptionalLong.empty();
     }
 
-    private Needs needs() {
-        if (needs == null) {
-            Set<InputWatermark> awaited = new HashSet<>(inputs.readBy(inputs.watermarkedSources()));
-            Stream.concat(
-                            clocks.waitingNodes().stream().map(flow.sources()::get),
-                            layout.outputs(task).stream().map(flow::sourcesOf))
-                    .map(inputs::readBy)
-                    .filter(merged -> merged.size() > 1)
-                    .forEach(awaited::addAll);
-            boolean needsShifts = !outputs.isEmpty() && !flow.userProcessors().isEmpty();
-            needs = new Needs(
-                    awaited,
-                    outputs.isEmpty() ? Set.of() : awaited,
-                    clocks.sharesNewest() || !clocks.waitingNodes().isEmpty() || inputs.advancesWhenIdle(),
-                    !awaited.isEmpty() || inputs.advancesWhenIdle() || needsShifts,
-                    // Operators that emit every update need time only to drop late records and to expire state on disk.
-                    clocks.holdsResults() || flow.buffersInMemory() || !outputs.isEmpty());
-            if (needs.readings) {
-                sources.keySet().forEach(queue -> monitor.watch(queue.partition()));
-            }
+    /** Decides which parts of the mechanism the task uses. A task without any pays nothing. */
+    private void decideWaits() {
+        List<NodeTime> waiting = clocks.decideWaits();
+        awaited.clear();
+        watermarked().forEach(awaited::add);
+        Stream.concat(waiting.stream().map(List::of), outputs.stream().map(output -> output.sinks))
+                .map(nodes -> Set.copyOf(
+                        nodes.stream().flatMap(node -> node.inputs.stream()).toList()))
+                .filter(merged -> merged.size() > 1)
+                .forEach(awaited::addAll);
+        passes = hasWatermark || !waiting.isEmpty() || advancesWhenIdle;
+        // Operators that emit every update need time only to drop late records and to expire state.
+        isUrgent = clocks.nodes().stream().anyMatch(NodeTime::holdsResults) || !outputs.isEmpty();
+        boolean needsShifts = !outputs.isEmpty() && timed.hasUserProcessor();
+        if (!awaited.isEmpty() || advancesWhenIdle || needsShifts) {
+            requestReadings();
         }
-        return needs;
     }
 
-    /** Returns whether the task depends on the {@link UpstreamMonitor}; false until it has first polled. */
+    private void requestReadings() {
+        needsReadings = true;
+        monitor.watch(sources.keySet());
+    }
+
+    /** Ends the readings for this task until its next {@link #rewind}. */
+    public void close() {
+        needsReadings = false;
+        monitor.unwatch(sources.keySet());
+    }
+
     public boolean needsReadings() {
-        return needs != null && needs.readings;
+        return needsReadings;
     }
 
     /**
      * Picks up the latest progress of the task's inputs without blocking. It takes effect in the next commit.
      *
-     * @param isUrgent whether something else than an operator's clock waits for time, such as a punctuation
+     * @param othersWait whether something else than an operator's clock waits for time, such as a punctuation
      */
-    public void poll(long nowMs, boolean isUrgent) {
+    public void poll(long nowMs, boolean othersWait) {
         if (monitor.layout() != layout) {
             SavedTimes current = new SavedTimes();
-            sources.keySet().forEach(queue -> inputs.of(queue).save(current, true));
+            inputs.values().forEach(input -> input.save(current, true));
             followLayout(current);
+            decideWaits();
         }
-        if (!needs().readings) {
+        if (!needsReadings) {
             return;
         }
-        Progress latest = monitor.latest(nowMs, isUrgent || needs().urgently);
+        Progress latest = monitor.latest(nowMs, othersWait || isUrgent);
         boolean isNew = latest.reading().number() != progress.reading().number();
-        boolean changed = latest.version() != progress.version() || (isNew && inputs.advancesWhenIdle());
+        boolean changed = latest.version() != progress.version() || (isNew && advancesWhenIdle);
         progress = latest;
         if (isNew) {
-            inputs.update(progress);
-            clocks.share(progress.shared());
+            long earlierLeaderMs = highest(input -> input.update(latest));
+            inputs.values().forEach(input -> input.follow(latest, earlierLeaderMs));
+            clocks.share(latest.shared());
         }
-        boolean applied = inputs.apply();
-        if (changed || (applied && hasMovedOffsets())) {
-            next = previewPass(isUrgent);
+        if ((applyReadings() && hasMovedOffsets()) || changed) {
+            passAfterMs = previewPass(othersWait);
         }
     }
 
-    private Advance previewPass(boolean isUrgent) {
-        inputs.feed(clocks);
-        clocks.readSources();
-        if (outputs.canAdvance(progress) || needs().confirmed.stream().anyMatch(InputWatermark::canConfirm)) {
-            return Advance.AWAITED;
+    private boolean applyReadings() {
+        boolean found = false;
+        for (InputTime input : inputs.values()) {
+            found |= input.apply();
         }
-        if (!(needs().passes && clocks.canAdvance()) && inputs.streamTimeMs() <= taskTime.streamTime()) {
-            return Advance.NONE;
+        return found;
+    }
+
+    private OptionalLong previewPass(boolean othersWait) {
+        clocks.readInputs();
+        boolean readersWait = outputs.stream().anyMatch(output -> output.canAdvance(sharedNewestMs(output)))
+                || (!outputs.isEmpty() && awaited.stream().anyMatch(InputTime::isNewlyIdle));
+        boolean advances = nextStreamTimeMs() > taskTime.streamTime()
+                || (passes && clocks.nodes().stream().anyMatch(NodeTime::canAdvance));
+        if (!readersWait && !advances) {
+            return OptionalLong.empty();
         }
-        boolean isAwaited = isUrgent || clocks.wouldReleaseResults() || inputs.areSettled(needs().awaited);
-        return isAwaited ? Advance.AWAITED : Advance.UNAWAITED;
+        boolean resultsWait = clocks.clocks().stream().anyMatch(SharedClock::wouldReleaseResults);
+        return OptionalLong.of(
+                readersWait || othersWait || resultsWait || !canInputsAdvance() ? URGENT_PASS_MS : OTHER_PASS_MS);
     }
 
-    @Override
-    public boolean isAhead(InputQueue stream, InputQueue table, long timestamp) {
-        WatermarkLayout.Topic topic = layout.topics().get(table.partition().topic());
-        return topic != null
-                && !(topic.isOrdered() && table.size() > 0 && table.nextTimestamp() >= timestamp)
-                && inputs.of(table).mayLackRows(stream, timestamp);
-    }
-
-    @Override
-    public boolean hasUnreadInput(InputQueue table) {
-        return inputs.of(table).topic().writersWithUnreadInput() > 0;
-    }
-
-    /** Returns whether a transaction is needed even without input: to emit results, punctuate or commit progress. */
+    /** Returns whether a transaction is needed even without input: to run a pass, or to commit moved offsets. */
     public boolean hasWork(long nowMs) {
-        long elapsedMs = LongMath.saturatedSubtract(nowMs, openedAtMs);
-        long idleMs = layout.settings().pacesCommits() ? layout.settings().idleMs() : 0;
-        boolean isDue = next == Advance.AWAITED
-                || (next == Advance.UNAWAITED && (idleMs == 0 || elapsedMs >= UNAWAITED_COMMIT_INTERVAL_MS));
-        boolean mayCommit = !transactionOpen && elapsedMs >= Math.min(EMPTY_COMMIT_INTERVAL_MS, idleMs);
-        return clocks.isPaused() || punctuationOwed || (mayCommit && (isDue || hasMovedOffsets()));
+        if (transactionOpen || (passAfterMs.isEmpty() && !hasMovedOffsets())) {
+            return clocks.isPaused();
+        }
+        long idleMs = layout.settings.pacesCommits() ? layout.settings.idleMs() : 0;
+        boolean canWait = idleMs > 0 && !hasMovedOffsets() && passAfterMs.getAsLong() == OTHER_PASS_MS;
+        long afterMs = canWait ? OTHER_PASS_MS : Math.min(URGENT_PASS_MS, idleMs);
+        return clocks.isPaused() || LongMath.saturatedSubtract(nowMs, openedAtMs) >= afterMs;
     }
 
     /**
@@ -214,13 +247,21 @@ public final class EventTime implements TableGate.Upstream {
      * restart would take them for lost input once retention has deleted them.
      */
     public boolean hasMovedOffsets() {
-        return inputs.offsetSum() != savedOffsetSum;
+        return offsetSum() != savedOffsetSum;
+    }
+
+    private long offsetSum() {
+        long sum = 0;
+        for (InputQueue queue : queues) { // no stream: every idle task calls this in each round
+            sum += queue.consumedOffset();
+        }
+        return sum;
     }
 
     /** Notes that a transaction is open, whose commit will advance time. */
     public void transactionOpened(long nowMs) {
         if (!transactionOpen) {
-            monitor.noteActivity(nowMs);
+            monitor.noteActivity();
         }
         transactionOpen = true;
         openedAtMs = nowMs;
@@ -229,9 +270,7 @@ public final class EventTime implements TableGate.Upstream {
     /** Advances the task's stream time for a record that was just taken. */
     public void onRecord(long timestamp) {
         if (timestamp > streamTimeLimitMs) {
-            if (timestamp > taskTime.inOrderTime()
-                    && inputs.isInOrder(newestMs <= taskTime.streamTime()
-                            && !progress.topics().isEmpty())) {
+            if (timestamp > taskTime.inOrderTime() && isInOrder()) {
                 taskTime.advanceInOrder(timestamp);
             }
             newestMs = Math.max(newestMs, timestamp);
@@ -239,16 +278,23 @@ public final class EventTime implements TableGate.Upstream {
         taskTime.advance(Math.min(timestamp, streamTimeLimitMs));
     }
 
-    /** Advances the task's stream time to just before the next record, so that the timers up to there fire first. */
-    public void approach(long timestamp) {
-        taskTime.advance(Math.min(timestamp - 1, streamTimeLimitMs));
+    /**
+     * Returns whether no older record is expected behind one that is ahead of the watermark: it has the only writer, or it
+     * is live. A live record arrives alone after the watermark has caught up, and only its own writer had unread input.
+     */
+    private boolean isInOrder() {
+        return hasOneWriter
+                || (newestMs <= taskTime.streamTime()
+                        && !progress.topics().isEmpty()
+                        && watermarked()
+                                .allMatch(input -> input.queue.size() == 0
+                                        && progress.topic(input.topic()).writersWithUnreadInput() <= 1));
     }
 
-    /** Returns whether the last commit made a punctuation due that has not run yet, and clears that flag. */
-    public boolean takeOwedPunctuation() {
-        boolean owed = punctuationOwed;
-        punctuationOwed = false;
-        return owed;
+    /** Advances the task's stream time to just before the next record, so that the timers up to there fire first. */
+    public void approach(InputQueue queue) {
+        input(queue).approach(queue.nextTimestamp());
+        taskTime.advance(Math.min(queue.nextTimestamp() - 1, streamTimeLimitMs));
     }
 
     /**
@@ -257,32 +303,47 @@ public final class EventTime implements TableGate.Upstream {
      *
      * @param visitNodes advances each node's event time and flushes its cache, parents first
      * @param punctuateNode runs the named processor's punctuations that are due at a stream time
-     * @param isPunctuationDue tells whether a punctuation is due at a stream time
      */
-    public void advance(Runnable visitNodes, ObjLongConsumer<String> punctuateNode, LongPredicate isPunctuationDue) {
-        inputs.apply();
-        if (needs().passes || clocks.isPaused()) {
-            inputs.feed(clocks);
-            long nextMs = Math.max(taskTime.streamTime(), inputs.streamTimeMs());
-            clocks.pass(nextMs, visitNodes, node -> punctuateNode.accept(node, nextMs));
+    public void advance(Runnable visitNodes, ObjLongConsumer<String> punctuateNode) {
+        applyReadings();
+        if (passes || clocks.isPaused()) {
+            long nextMs = Math.max(taskTime.streamTime(), nextStreamTimeMs());
+            clocks.pass(visitNodes, node -> node.takeStreamTime(nextMs, punctuateNode));
             if (!clocks.isPaused()) {
                 // Only now, or tables with a time to live would drop the results of the pass.
                 taskTime.advance(nextMs);
-                streamTimeLimitMs = inputs.watermarkMs().orElse(Long.MAX_VALUE);
+                streamTimeLimitMs = watermarkMs().orElse(Long.MAX_VALUE);
             }
-            punctuationOwed = isPunctuationDue.test(taskTime.streamTime());
         } else {
             visitNodes.run();
         }
-        if (!clocks.isPaused() && !outputs.isEmpty()) {
-            inputs.feed(clocks);
-            clocks.readSources();
-            outputs.advance(progress);
-            needs().confirmed.forEach(InputWatermark::confirm);
+        if (!outputs.isEmpty()) {
+            clocks.readInputs();
+            long number = lastOutputNumber() + 1;
+            outputs.forEach(output -> output.advance(number, sharedNewestMs(output), clocks.isPaused()));
+            awaited.stream().filter(any -> !clocks.isPaused()).forEach(InputTime::passed);
+            processed.poll(Maps.toMap(queues, InputQueue::consumedOffset), () -> true, clocks.work(any -> true));
         }
-        next = Advance.NONE;
-        savedOffsetSum = inputs.offsetSum();
+        passAfterMs = OptionalLong.empty();
+        savedOffsetSum = offsetSum();
         transactionOpen = false;
+    }
+
+    /** Returns the stream time after a pass: it follows the records up to the watermark, and all inputs without records. */
+    private long nextStreamTimeMs() {
+        long slowestMs =
+                inputs.values().stream().mapToLong(InputTime::timeMs).min().orElse(UNKNOWN);
+        return Math.max(
+                Math.min(partitionTimeMs(), watermarkMs().orElse(Long.MAX_VALUE)),
+                Math.min(highest(InputTime::floorMs), slowestMs));
+    }
+
+    private long sharedNewestMs(OutputTime output) {
+        return hasWatermark ? progress.topic(output.topic).input().newestMs() : UNKNOWN;
+    }
+
+    private long lastOutputNumber() {
+        return outputs.stream().mapToLong(output -> output.last().number()).reduce(0, Math::max);
     }
 
     /**
@@ -292,76 +353,126 @@ public final class EventTime implements TableGate.Upstream {
      */
     public SavedTimes save(InputQueue queue, boolean compact) {
         SavedTimes saved = new SavedTimes();
-        inputs.of(queue).save(saved, needs().confirmed.contains(inputs.of(queue)));
-        clocks.save(saved, !compact, needs().passes || !outputs.isEmpty());
-        long latest = outputs.save(saved, compact ? OptionalLong.empty() : inputs.watermarkMs());
+        input(queue).save(saved, !outputs.isEmpty() && awaited.contains(input(queue)));
+        if (passes || !outputs.isEmpty()) {
+            clocks.nodes().forEach(node -> node.save(saved));
+        }
+        clocks.clocks().forEach(clock -> clock.save(saved, !compact, hasWatermark));
+        outputs.forEach(
+                output -> output.last().save(output.topic, saved, compact ? OptionalLong.empty() : watermarkMs()));
         if (compact) {
-            saved.put(WriterProgress.LATEST, latest);
+            OperatorClocks.markTimesOmitted(saved);
+            saved.put(WriterProgress.LAST_NUMBER, lastOutputNumber());
         }
-        if (taskTime.streamTime() != inputs.partitionTimeMs()) {
+        if (clocks.isPaused()) {
+            saved.put(OperatorClocks.PAUSED, 1);
+        }
+        if (!outputs.isEmpty() && isBusy()) {
+            saved.put(Reading.PROCESSED, processed.reached().getOrDefault(queue, 0L));
+        }
+        if (taskTime.streamTime() != partitionTimeMs()) {
             saved.put(STREAM_TIME, taskTime.streamTime());
-        }
-        if (punctuationOwed) {
-            saved.put(PUNCTUATION_OWED, 1);
         }
         return saved;
     }
 
     public TimeTable table() {
-        return flow.table();
+        return timed.table();
     }
+
+    // ---- what waits for complete readings
+
+    @Override
+    public boolean mayLackRows(InputQueue stream, InputQueue table, long timestamp) {
+        WatermarkLayout.Topic topic = layout.topics.get(table.partition().topic());
+        if (topic == null || (topic.isOrdered() && table.size() > 0 && table.nextTimestamp() >= timestamp)) {
+            return false;
+        }
+        long completeOffset = input(table).complete().endOffsets().getOrDefault(stream.partition(), 0L);
+        return input(table).timeMs() < timestamp && stream.consumedOffset() >= completeOffset;
+    }
+
+    @Override
+    public List<OperatorWork> workBefore(InputQueue stream, InputQueue table) {
+        return clocks.work(node -> node.inputs.contains(input(table)) && !node.inputs.contains(input(stream)));
+    }
+
+    @Override
+    public boolean hasUnreadInput(InputQueue table) {
+        return progress.topic(table.partition().topic()).writersWithUnreadInput() > 0;
+    }
+
+    /** Returns the wall-clock time up to which the source records of upstream tasks have arrived, and reads on. */
+    public long completeAtMs(long nowMs) {
+        long completeAtMs = Long.MAX_VALUE;
+        for (InputTime input : inputs.values()) {
+            if (layout.topics.containsKey(input.topic())) {
+                requestReadings();
+                monitor.noteActivity();
+                monitor.latest(nowMs, true);
+                completeAtMs = Math.min(completeAtMs, input.complete().wallClockMs());
+            }
+        }
+        return completeAtMs;
+    }
+
+    // ---- status
 
     /** Returns whether, as of {@link #progressVersion}, nothing is due and time cannot advance without new records. */
     public boolean isSettled() {
-        return !clocks.isPaused()
-                && !clocks.isBusy()
-                && !punctuationOwed
-                && next == Advance.NONE
-                && inputs.areSettled(needs().awaited);
+        return !clocks.isPaused() && !isBusy() && passAfterMs.isEmpty() && !canInputsAdvance();
     }
 
     /** Returns the version of the last progress that this task has seen; {@link Long#MAX_VALUE} if its time needs none. */
     public long progressVersion() {
-        return needs().awaited.isEmpty() ? Long.MAX_VALUE : progress.version();
+        return awaited.isEmpty() ? Long.MAX_VALUE : progress.version();
     }
 
     /** Returns the current times and what holds them back, with the names that {@code labels} gives to nodes. */
     public TimeStatus status(UnaryOperator<String> labels) {
-        Comparator<TimeStatus.Writer> byTime = Comparator.comparingLong(TimeStatus.Writer::timeMs);
+        List<TopicProgress> topics =
+                watermarked().map(input -> progress.topic(input.topic())).toList();
         return new TimeStatus(
                 taskTime.streamTime(),
-                inputs.watermarkMs().orElse(Watermark.UNKNOWN),
-                clocks.firstPending(labels),
-                inputs.topics().flatMap(topic -> topic.lagging().stream()).min(byTime),
-                inputs.topics()
-                        .flatMap(topic -> topic.silent().stream())
-                        .min(byTime)
-                        .filter(writer -> !inputs.areSettled(needs().awaited)),
-                progress.failure()
-                        .or(() -> inputs.topics()
-                                .flatMap(topic -> topic.failure().stream())
-                                .findFirst()));
+                watermarkMs().orElse(UNKNOWN),
+                first(clocks.clocks(), clock -> clock.pending(labels), TimeStatus.Pending::dueMs),
+                first(topics, TopicProgress::lagging, TimeStatus.Writer::timeMs),
+                first(topics, TopicProgress::silent, TimeStatus.Writer::timeMs).filter(any -> canInputsAdvance()),
+                progress.failure().or(() -> first(topics, TopicProgress::failure, any -> 0)));
     }
 
-    /** Whether a pass would advance a time, and whether a result, a punctuation or another task waits for that. */
-    private enum Advance {
-        NONE,
-        UNAWAITED,
-        AWAITED
+    private static <T, R> Optional<R> first(Collection<T> all, Function<T, Optional<R>> find, ToLongFunction<R> order) {
+        return all.stream().map(find).flatMap(Optional::stream).min(Comparator.comparingLong(order));
     }
 
-    /**
-     * The parts of the mechanism that a task uses. A task without any pays nothing.
-     *
-     * @param awaited the inputs that hold time back until they advance or are idle
-     * @param confirmed the inputs whose idleness the task must confirm before downstream tasks stop waiting for it
-     * @param passes whether each commit runs a pass
-     * @param urgently whether results, memory or downstream tasks wait for the readings
-     */
-    private record Needs(
-            Set<InputWatermark> awaited,
-            Set<InputWatermark> confirmed,
-            boolean passes,
-            boolean readings,
-            boolean urgently) {}
+    // ---- all inputs and nodes
+
+    private InputTime input(InputQueue queue) {
+        return Objects.requireNonNull(inputs.get(queue));
+    }
+
+    private Stream<InputTime> watermarked() {
+        return inputs.values().stream().filter(input -> input.hasWatermark);
+    }
+
+    private OptionalLong watermarkMs() {
+        return watermarked().mapToLong(InputTime::timeMs).min();
+    }
+
+    private long partitionTimeMs() {
+        return highest(input -> input.queue.partitionTime());
+    }
+
+    private long highest(ToLongFunction<InputTime> time) {
+        return inputs.values().stream().mapToLong(time).reduce(UNKNOWN, Math::max);
+    }
+
+    private boolean canInputsAdvance() {
+        long leaderMs = awaited.isEmpty() ? UNKNOWN : highest(InputTime::leaderMs);
+        return awaited.stream().anyMatch(input -> input.canAdvance(leaderMs));
+    }
+
+    private boolean isBusy() {
+        return clocks.work(any -> true).stream().anyMatch(OperatorWork::isBusy);
+    }
 }

@@ -32,7 +32,8 @@ final class IdleAdvance {
         this.advancedMs = saved.get(key());
     }
 
-    void update(Reading reading) {
+    /** Takes a new reading, and returns the time that the partition has reached by the wall clock. */
+    long next(Reading reading) {
         boolean isSilent = silentAtOffset == queue.consumedOffset() && queue.size() == 0;
         boolean hadOutage = reading.outages() != last.outages();
         long nowMs = reading.wallClockMs();
@@ -47,6 +48,7 @@ final class IdleAdvance {
             lastStep = nowMs / STEP_MS;
             advancedMs = Math.max(advancedMs, LongMath.saturatedAdd(baseMs, nowMs - silentSinceMs - delayMs));
         }
+        return advancedMs;
     }
 
     /**
@@ -55,11 +57,6 @@ final class IdleAdvance {
      */
     long timeMs() {
         return Math.max(advancedMs, last.plausible(queue.partitionTime()));
-    }
-
-    /** Returns the time that the partition has reached by the wall clock. */
-    long advancedMs() {
-        return advancedMs;
     }
 
     void save(SavedTimes saved) {

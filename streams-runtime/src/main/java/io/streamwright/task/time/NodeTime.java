@@ -2,13 +2,18 @@ package io.streamwright.task.time;
 
 import static io.streamwright.task.time.Watermark.UNKNOWN;
 
+import com.google.common.primitives.Longs;
 import io.streamwright.task.input.SavedTimes;
 import io.streamwright.topology.OperatorClock;
 import io.streamwright.topology.OperatorWork;
 import io.streamwright.topology.ProcessorNode;
 import io.streamwright.topology.TopologyNode;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.LongUnaryOperator;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,48 +26,45 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to the task's thread.
  */
 public final class NodeTime {
+    final String name;
+    /** The input partitions whose records can reach the node. */
+    final Set<InputTime> inputs = new HashSet<>();
+
     private final OperatorClocks task;
-    private final String name;
     private final List<NodeTime> parents;
     private final boolean builtIn;
     private final boolean hasStores;
-
+    /** The calls and timers that its records have passed, parents first. */
+    private final Set<OperatorWork> workBefore = new LinkedHashSet<>();
     /** The nodes with which this one shares a store that expires entries by time, itself included. */
-    private List<NodeTime> storeUsers = List.of();
-
+    private final Set<NodeTime> storeUsers = new HashSet<>();
     /** The earlier nodes that write those stores. The node's clock waits for them as for its parents. */
-    private List<NodeTime> storeWriters = List.of();
+    private final Set<NodeTime> storeWriters = new HashSet<>();
 
     private @Nullable SharedClock clock;
     private @Nullable OperatorWork work;
-    private boolean hasWatermark;
     private boolean waits;
     private boolean storeWaits;
     private boolean punctuates;
-
+    private boolean hasForwarded;
     /** Null if no input partition of the task reaches the node. */
     private @Nullable Watermark input;
+    /** The time of that watermark in the last pass. */
+    private long passedMs = UNKNOWN;
 
     private long newestMs = UNKNOWN;
     private long newestForwardedMs = UNKNOWN;
-    /** The time of the watermark before the node at its last turn. */
-    private long passedMs = UNKNOWN;
-
     private long shiftMs;
-    private long storeLimitMs = UNKNOWN;
+    private long storeTimeMs = UNKNOWN;
+    private long streamTimeMs = UNKNOWN;
 
     NodeTime(OperatorClocks task, TopologyNode node, List<NodeTime> parents) {
         this.task = task;
         this.name = node.name();
         this.parents = parents;
-        this.builtIn =
-                !(node instanceof ProcessorNode processor) || processor.work().isBuiltIn();
-        this.hasStores =
-                node instanceof ProcessorNode processor && !processor.stores().isEmpty();
-    }
-
-    String name() {
-        return name;
+        ProcessorNode processor = node instanceof ProcessorNode found ? found : null;
+        this.builtIn = processor == null || processor.work().isBuiltIn();
+        this.hasStores = processor != null && !processor.stores().isEmpty();
     }
 
     /** Returns whether the node is a source, a sink or a DSL operator, as opposed to a user's processor. */
@@ -76,15 +78,27 @@ public final class NodeTime {
     }
 
     /**
-     * Notes a record that the node forwards, to learn by how much a user's processor shifts timestamps.
+     * Notes a record that the node forwards or writes, from which the shift of a user's processor is learnt.
      *
      * @param causeMs the timestamp of the record being processed, or the time of the punctuation
      */
     public void forwarded(long timestamp, long causeMs) {
-        if (!builtIn && timestamp >= newestForwardedMs) {
+        hasForwarded = true;
+        if (timestamp >= newestForwardedMs) {
             newestForwardedMs = timestamp;
-            shiftMs = timestamp - Math.min(causeMs, newestMs);
+            shiftMs = builtIn ? 0 : timestamp - Math.min(causeMs, newestMs);
         }
+    }
+
+    /** Returns whether the node has forwarded a record since the last call. */
+    boolean takeForwarded() {
+        boolean result = hasForwarded;
+        hasForwarded = false;
+        return result;
+    }
+
+    long newestForwardedMs() {
+        return newestForwardedMs;
     }
 
     /** Notes that the node's processor has scheduled a punctuation, from which it may forward records that it held. */
@@ -93,54 +107,66 @@ public final class NodeTime {
     }
 
     /**
-     * Returns the named clock for this node's operator, creating it on first use. Backs {@link
-     * io.streamwright.topology.OperatorNotes#clock}.
+     * Backs {@link io.streamwright.topology.OperatorNotes#clock}.
      *
      * @param loggedMs a time that the clock has reached according to its store, in case the offsets do not have it
      */
     public OperatorClock open(
-            String clockName, long observedMs, long loggedMs, LongUnaryOperator earliestResult, Runnable listener) {
-        SharedClock opened = task.clock(clockName, observedMs, loggedMs, earliestResult);
-        opened.addUser(this, listener);
-        clock = opened;
-        return opened;
+            String clockName, long newestMs, long loggedMs, LongUnaryOperator earliestResult, Runnable listener) {
+        clock = task.clock(clockName, newestMs, loggedMs, earliestResult).usedBy(this, listener);
+        return clock;
+    }
+
+    /** Makes the nodes behind this one wait for its calls or timers; null once its processor is closed. */
+    public void waitFor(@Nullable OperatorWork newWork) {
+        work = newWork;
+        task.operatorsChanged();
+    }
+
+    @Nullable
+    OperatorWork work() {
+        return work;
+    }
+
+    /** Returns the calls and timers between the task's inputs and this node, parents first. */
+    public Set<OperatorWork> workBefore() {
+        task.decideWaits();
+        return workBefore;
     }
 
     /** Returns the time beyond which the node's stores must not advance when they expire entries. */
     public long expiryLimitMs() {
-        task.link();
-        return task.standsStill() ? UNKNOWN : storeWaits ? storeLimitMs : Long.MAX_VALUE;
+        task.decideWaits();
+        return task.standsStill() ? UNKNOWN : storeWaits ? storeTimeMs : Long.MAX_VALUE;
     }
 
     /**
-     * Returns the stream time for this node's operator. During its turn in a pass, that is already the time to which the
-     * task advances, so that it expires rows before the operators behind it close their windows.
+     * Returns the time up to which the node's timers are due. Its own inputs count beside the task's stream time, which may
+     * wait for a repartition topic that those timers write.
+     */
+    public long timerTimeMs(long taskTimeMs) {
+        task.decideWaits();
+        long timeMs = taskTimeMs;
+        for (InputTime source : inputs) {
+            timeMs = Math.max(timeMs, source.newestMs());
+        }
+        return waits ? Math.min(timeMs, passedMs) : timeMs;
+    }
+
+    /**
+     * Returns the stream time for this node's operator, which in a pass advances before that of the task. With timers it is
+     * at least the time of the nodes behind it, so that a record with this timestamp is not late there.
      */
     public long streamTimeMs(long taskTimeMs) {
-        return task.streamTimeMs(this, taskTimeMs);
+        return Longs.max(taskTimeMs, streamTimeMs, work == null ? UNKNOWN : passedMs);
     }
 
-    /** Returns the time up to which the node has received its records; unlimited unless it waits. */
-    public long receivedUpToMs() {
-        task.link();
-        return waits ? passedMs : Long.MAX_VALUE;
-    }
-
-    void waitFor(@Nullable OperatorWork newWork) {
-        work = newWork;
-    }
-
-    boolean isBusy() {
-        return work != null && work.isBusy();
-    }
-
-    /** Returns whether a pass would bring the node to the time of its next timer. */
-    boolean wouldFireTimer() {
-        return waits
-                && work != null
-                && input != null
-                && passedMs < work.dueEventTimeMs()
-                && work.dueEventTimeMs() <= input.timeMs();
+    /** Lets the node expire rows or run its punctuations before the operators behind it close their windows. */
+    void takeStreamTime(long timeMs, ObjLongConsumer<String> punctuateNode) {
+        streamTimeMs = Math.max(streamTimeMs, timeMs);
+        if (!builtIn) {
+            punctuateNode.accept(name, timeMs);
+        }
     }
 
     /** Takes the node's turn in a pass, if one is running: advances its time, and lets it emit what is due. */
@@ -155,16 +181,18 @@ public final class NodeTime {
         }
     }
 
-    // ---- the rule
-
-    /** Sets the watermark of a source node's partitions. */
-    void setInput(@Nullable Watermark watermark) {
-        input = watermark;
+    /** Returns whether a pass would advance the node's clock, or bring it to the time of its next timer. */
+    boolean canAdvance() {
+        long dueMs = waits && work != null ? work.dueEventTimeMs() : UNKNOWN;
+        return (clock != null && clock.nextMs() > clock.timeMs())
+                || (input != null && passedMs < dueMs && dueMs <= input.timeMs());
     }
 
     /** Recomputes the watermark before this node. The parents must have done so. Changes no time. */
     void readParents() {
-        input = parents.isEmpty() ? input : Watermark.of(parents, NodeTime::output);
+        input = parents.isEmpty()
+                ? Watermark.of(inputs, InputTime::watermark)
+                : Watermark.of(parents, NodeTime::output);
     }
 
     @Nullable
@@ -178,11 +206,11 @@ public final class NodeTime {
         }
         Watermark held = work == null ? input : input.heldAt(work.earliestPendingMs(), work.isBusy());
         if (builtIn) {
-            return clock == null ? held.withParent(UNKNOWN) : clock.behind(held);
+            return clock == null ? held.withParentFloor(UNKNOWN) : clock.behind(held);
         }
         boolean hasShift = newestForwardedMs != UNKNOWN || shiftMs != 0;
         return held.behindProcessor(
-                hasShift ? shiftMs : task.shared(TimeFlow.shiftKey(name), 0), hasStores, punctuates);
+                hasShift ? shiftMs : task.shared(TimedNodes.shiftKey(name), 0), hasStores, punctuates);
     }
 
     /** Returns whether the node's time can only be derived from the newest timestamp that it got in any task. */
@@ -191,7 +219,7 @@ public final class NodeTime {
                 .anyMatch(parent -> !parent.parents.isEmpty() && (parent.clock == null || parent.holdsResults()));
     }
 
-    private boolean holdsResults() {
+    boolean holdsResults() {
         return clock != null && clock.holdsResults();
     }
 
@@ -200,74 +228,76 @@ public final class NodeTime {
         return lowestInputMs(storeWriters);
     }
 
-    private static long lowestInputMs(List<NodeTime> nodes) {
-        long lowestMs = Long.MAX_VALUE;
-        for (NodeTime node : nodes) {
-            if (node.waits && node.input != null) {
-                lowestMs = Math.min(lowestMs, node.input.timeMs());
-            }
-        }
-        return lowestMs;
+    private static long lowestInputMs(Set<NodeTime> nodes) {
+        return nodes.stream()
+                .mapToLong(node -> node.waits && node.input != null ? node.input.timeMs() : Long.MAX_VALUE)
+                .reduce(Long.MAX_VALUE, Math::min);
     }
 
     /** Lets the node's stores expire what no record still to come and no pending result needs. Call it after a pass. */
-    void releaseStores() {
+    void advanceStores() {
         if (storeWaits) {
-            long ownMs = clock != null && clock.observedMs() != UNKNOWN
+            long ownMs = clock != null && clock.newestMs() != UNKNOWN
                     ? clock.timeMs()
                     : newestMs - (input == null ? 0 : input.leadMs());
-            storeLimitMs = Math.max(storeLimitMs, Math.min(ownMs, lowestInputMs(storeUsers)));
+            storeTimeMs = Math.max(storeTimeMs, Math.min(ownMs, lowestInputMs(storeUsers)));
         }
     }
 
-    // ---- which nodes wait
-
-    void shareStores(List<NodeTime> users, List<NodeTime> writers) {
-        storeUsers = users;
-        storeWriters = writers;
+    /** Notes a store of this node that expires entries by time. The first of its users writes it. */
+    void sharesStore(List<NodeTime> users) {
+        storeUsers.addAll(users);
+        storeWriters.add(users.get(0));
+        storeWriters.remove(this);
     }
 
     /** Decides whether the node waits. The parents must have done so. */
-    void link(boolean isWatermarkedSource, boolean waitsForHeldResults) {
-        hasWatermark = isWatermarkedSource || parents.stream().anyMatch(NodeTime::hasWatermark);
-        waits = hasWatermark
-                || parents.stream()
-                        .anyMatch(parent ->
-                                parent.waits || parent.work != null || (waitsForHeldResults && parent.holdsResults()));
+    void decideWait(boolean waitsForHeldResults) {
+        waits = false;
+        workBefore.clear();
+        for (NodeTime parent : parents) {
+            inputs.addAll(parent.inputs);
+            workBefore.addAll(parent.workBefore);
+            if (parent.work != null) {
+                workBefore.add(parent.work);
+            }
+            waits |= parent.waits || (waitsForHeldResults && parent.holdsResults());
+        }
+        waits |= hasWatermark() || !workBefore.isEmpty();
     }
 
-    /** Decides whether the node's stores wait, and returns whether they, its clock or its timers do. Call it after all links. */
-    boolean linkStores() {
+    /** Decides whether the node's stores wait, and returns whether they, its clock or its timers do. */
+    boolean decideStoreWait() {
         storeWaits = storeUsers.stream().anyMatch(user -> user.waits);
-        return storeWaits || (clock != null && clockWaits()) || (work != null && waits);
+        return storeWaits || (waits && (clock != null || work != null));
     }
 
     boolean hasWatermark() {
-        return hasWatermark;
+        return inputs.stream().anyMatch(source -> source.hasWatermark);
     }
 
     boolean clockWaits() {
         return waits || storeWriters.stream().anyMatch(writer -> writer.waits);
     }
 
-    // ---- committed state
-
     void save(SavedTimes saved) {
-        if (waits && work != null && work.dueEventTimeMs() <= passedMs) {
-            saved.put("passed/" + name, passedMs); // its due timers must fire after a restart too
+        if (work != null && (punctuates || (waits && work.dueEventTimeMs() <= passedMs))) {
+            saved.put("passed/" + name, passedMs); // its timers need that before the first pass after a restart
         }
         if (shiftMs != 0) {
-            saved.put(TimeFlow.shiftKey(name), shiftMs);
+            saved.put(TimedNodes.shiftKey(name), shiftMs);
         }
     }
 
     void rewind(SavedTimes saved) {
         clock = null;
         punctuates = false;
+        hasForwarded = false;
         newestMs = UNKNOWN;
         newestForwardedMs = UNKNOWN;
-        shiftMs = builtIn ? 0 : saved.get(TimeFlow.shiftKey(name), 0);
-        storeLimitMs = UNKNOWN;
+        shiftMs = builtIn ? 0 : saved.get(TimedNodes.shiftKey(name), 0);
+        storeTimeMs = UNKNOWN;
+        streamTimeMs = UNKNOWN;
         passedMs = saved.get("passed/" + name);
     }
 }

@@ -7,6 +7,7 @@ import io.streamwright.log.LogTopics;
 import io.streamwright.log.OffsetQuery;
 import io.streamwright.loop.Clock;
 import io.streamwright.task.input.CommittedTime;
+import io.streamwright.task.time.Reading.Position;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
@@ -32,7 +33,7 @@ final class OffsetReader {
     private static final Logger LOG = LoggerFactory.getLogger(OffsetReader.class);
 
     /** The most that one wait between readings counts as silence. It is a little more than the longest planned wait. */
-    private static final long MAX_OBSERVED_MS = 600;
+    private static final long MAX_SILENCE_MS = 600;
 
     /** The duration from which a reading is slow, and how long one partition's result may trail the first. */
     private static final long SLOW_MS = 1_000;
@@ -47,9 +48,6 @@ final class OffsetReader {
 
     /** Why the last request for a topic failed. Each such topic is asked separately, so that it cannot fail the others. */
     private Map<String, String> failures = Map.of();
-
-    /** The start offsets of partitions that were empty and had no committed offset in the last reading. */
-    private Map<TopicPartition, Long> emptyAt = Map.of();
 
     private Reading last = Reading.NONE;
     private boolean lastFailed = true;
@@ -69,54 +67,34 @@ final class OffsetReader {
      */
     Reading read(WatermarkLayout layout, Set<TopicPartition> partitions) {
         long startMs = clock.monotonicMs();
-        long waitedMs = lastFailed ? 0 : Math.min(MAX_OBSERVED_MS, startMs - last.monotonicMs());
-        boolean followsFailure = lastFailed;
+        long waitedMs = last.waitedMs() + (lastFailed ? 0 : Math.min(MAX_SILENCE_MS, startMs - last.monotonicMs()));
+        long wallClockMs = clock.nowMs();
+        outages += lastFailed ? 1 : 0;
         lastFailed = true;
 
         Map<String, String> newFailures = new HashMap<>();
-        Map<TopicPartition, Reading.Position> positions = new HashMap<>();
+        Map<TopicPartition, Position> positions = new HashMap<>();
         topics.lastCommittedOffsets(group, partitions)
                 .forEach((partition, committed) -> positions.put(
-                        partition, new Reading.Position(committed.offset(), layout.decode(committed.metadata()))));
-        Map<TopicPartition, Long> starts =
-                startOffsets(Set.copyOf(Sets.difference(partitions, positions.keySet())), newFailures);
-        starts.forEach(
-                (partition, offset) -> positions.put(partition, new Reading.Position(offset, CommittedTime.NONE)));
+                        partition, new Position(committed.offset(), layout.decode(committed.metadata()))));
         Map<TopicPartition, Long> ends = offsets(partitions, OffsetQuery.END, newFailures);
-        emptyAt =
-                Map.copyOf(Maps.filterEntries(starts, start -> start.getValue().equals(ends.get(start.getKey()))));
+        var uncommitted =
+                Sets.difference(Maps.filterValues(ends, end -> end > 0).keySet(), positions.keySet());
+        offsets(Set.copyOf(uncommitted), OffsetQuery.START, newFailures)
+                .forEach((partition, start) -> positions.put(partition, new Position(start, CommittedTime.NONE)));
         Maps.filterKeys(newFailures, topic -> !failures.containsKey(topic))
-                .forEach((topic, cause) ->
-                        LOG.warn("event time waits behind topic {} until its offsets can be read: {}", topic, cause));
+                .forEach((topic, cause) -> LOG.warn("event time waits for the offsets of {}", cause));
         failures = newFailures;
         Set<String> grown = addedPartitions.check(
-                layout.sourcePartitionCounts(),
-                failures.keySet(),
+                Maps.filterKeys(layout.sourcePartitionCounts, topic -> !failures.containsKey(topic)),
                 Maps.transformValues(positions, position -> position.time().partitionTime()),
                 startMs);
 
         long endMs = clock.monotonicMs();
-        outages += followsFailure || endMs - startMs > SLOW_MS ? 1 : 0;
-        last = new Reading(
-                last.number() + 1,
-                endMs,
-                last.observedMs() + waitedMs,
-                outages,
-                clock.nowMs(),
-                positions,
-                ends,
-                failures,
-                grown);
+        outages += endMs - startMs > SLOW_MS ? 1 : 0;
+        last = new Reading(last.number() + 1, endMs, waitedMs, outages, wallClockMs, positions, ends, failures, grown);
         lastFailed = false;
         return last;
-    }
-
-    /** If a known start offset has risen, its partition seems to have unread records for one more reading. */
-    private Map<TopicPartition, Long> startOffsets(
-            Set<TopicPartition> neverCommitted, Map<String, String> newFailures) {
-        Map<TopicPartition, Long> starts = new HashMap<>(Maps.filterKeys(emptyAt, neverCommitted::contains));
-        starts.putAll(offsets(Sets.difference(neverCommitted, emptyAt.keySet()), OffsetQuery.START, newFailures));
-        return starts;
     }
 
     private Map<TopicPartition, Long> offsets(
@@ -139,12 +117,12 @@ final class OffsetReader {
             try {
                 offsets.put(partition, result.join());
             } catch (CompletionException e) {
-                newFailures.put(partition.topic(), String.valueOf(e.getCause()));
+                newFailures.put(partition.topic(), "topic " + partition.topic() + ": " + e.getCause());
             }
         });
-        outstanding
-                .keySet()
-                .forEach(partition -> newFailures.putIfAbsent(partition.topic(), "no response for " + partition));
+        for (TopicPartition late : outstanding.keySet()) {
+            newFailures.putIfAbsent(late.topic(), "topic " + late.topic() + ": no response for " + late);
+        }
         return offsets;
     }
 

@@ -5,6 +5,7 @@ import io.streamwright.task.input.SavedTimes;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.ToLongFunction;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -13,10 +14,11 @@ import org.apache.kafka.common.TopicPartition;
  *
  * @param number counts the readings of an instance
  * @param monotonicMs when the reading ended
- * @param observedMs the sum of the waits between successful readings so far. Only this measures silence, so that a slow
+ * @param waitedMs the sum of the waits between successful readings so far. Only this measures silence, so that a slow
  *     request, an outage or a pause of the process counts as none.
+ * @param wallClockMs when it began
  * @param outages how many readings have failed or been slow so far
- * @param positions the committed offset of each partition, or its start offset if none is committed
+ * @param positions the committed offset of each partition, or its start offset if it has records and none is committed
  * @param endOffsets lacks the partitions that could not be read
  * @param failures by topic, why a partition could not be read
  * @param grownTopics the source topics with partitions that no task reads yet
@@ -24,15 +26,18 @@ import org.apache.kafka.common.TopicPartition;
 record Reading(
         long number,
         long monotonicMs,
-        long observedMs,
+        long waitedMs,
         long outages,
         long wallClockMs,
         Map<TopicPartition, Position> positions,
         Map<TopicPartition, Long> endOffsets,
         Map<String, String> failures,
         Set<String> grownTopics) {
-    /** Has no partitions, and so is evidence of nothing. */
+    /** Has no partitions, and so proves nothing. */
     static final Reading NONE = new Reading(0, Long.MIN_VALUE, 0, 0, 0, Map.of(), Map.of(), Map.of(), Set.of());
+
+    /** The name under which a task with pending calls or due timers commits its {@link Position#processedOffset}. */
+    static final String PROCESSED = "busy";
 
     /** Far enough for simulations and for tests with a clock at the epoch, but not for microseconds. */
     private static final long PLAUSIBLE_AHEAD_MS = Duration.ofDays(100 * 365).toMillis();
@@ -59,24 +64,23 @@ record Reading(
         return endOffsets.keySet().containsAll(partitions);
     }
 
-    /** Returns whether all records that the partitions had in this or an earlier reading are committed. */
-    boolean hasConsumed(Set<TopicPartition> partitions, Reading until) {
+    /** Returns whether an offset of each partition has reached the end offset in this or an earlier reading. */
+    boolean hasReached(Set<TopicPartition> partitions, Reading until, ToLongFunction<Position> offset) {
         return partitions.stream().allMatch(partition -> {
             Position position = position(partition);
-            return position.offset + (position.isForeign() ? 1 : 0) >= until.endOffset(partition);
+            return offset.applyAsLong(position) + (position.mayLackMarker() ? 1 : 0) >= until.endOffset(partition);
         });
+    }
+
+    boolean hasOffsetsOf(Reading other) {
+        return endOffsets.equals(other.endOffsets)
+                && endOffsets.keySet().stream().allMatch(one -> position(one).offset == other.position(one).offset);
     }
 
     /** Returns the times that are committed with the partitions' offsets. */
     SavedTimes saved(Set<TopicPartition> partitions) {
         return SavedTimes.union(
                 partitions.stream().map(one -> position(one).time.saved()).toList());
-    }
-
-    long partitionTimeMs(Set<TopicPartition> partitions) {
-        return partitions.stream()
-                .mapToLong(one -> position(one).time.partitionTime())
-                .reduce(Watermark.UNKNOWN, Math::max);
     }
 
     /** Returns whether a partition has had no record since an earlier reading. */
@@ -97,8 +101,13 @@ record Reading(
     record Position(long offset, CommittedTime time) {
         static final Position NONE = new Position(0, CommittedTime.NONE);
 
+        /** Returns the offset below which no record waits for a call. */
+        long processedOffset() {
+            return time.saved().get(PROCESSED, offset);
+        }
+
         /** Returns whether Kafka Streams may have committed it, which leaves a final transaction marker uncommitted. */
-        boolean isForeign() {
+        boolean mayLackMarker() {
             return time.partitionTime() != CommittedTime.UNKNOWN && time.saved().equals(CommittedTime.NONE.saved());
         }
     }

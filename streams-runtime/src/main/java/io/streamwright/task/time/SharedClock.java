@@ -9,7 +9,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.LongUnaryOperator;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,14 +34,14 @@ final class SharedClock implements OperatorClock {
     private boolean acceptsOld;
     private boolean mayBeOverdue;
     private boolean waits;
-    private long observedMs;
+    private long newestMs;
     private long timeMs;
 
     /** Creates a clock at its committed time, or else at {@code unsavedMs}. */
     SharedClock(
             OperatorClocks task,
             String name,
-            long observedMs,
+            long newestMs,
             long unsavedMs,
             LongUnaryOperator earliestResult,
             SavedTimes committed) {
@@ -47,20 +49,21 @@ final class SharedClock implements OperatorClock {
         this.key = "clock/" + name;
         this.earliestResult = earliestResult;
         this.committed = committed;
-        this.observedMs = observedMs;
+        this.newestMs = newestMs;
         this.timeMs = committed.get(key, unsavedMs);
     }
 
-    void addUser(NodeTime user, Runnable newListener) {
+    SharedClock usedBy(NodeTime user, Runnable newListener) {
         users.add(user);
         listener = newListener;
+        return this;
     }
 
     NodeTime lastUser() {
         return users.get(users.size() - 1);
     }
 
-    void link() {
+    void decideWait() {
         waits = users.stream().anyMatch(acceptsOld ? NodeTime::hasWatermark : NodeTime::clockWaits);
     }
 
@@ -69,23 +72,23 @@ final class SharedClock implements OperatorClock {
         return timeMs;
     }
 
-    long observedMs() {
-        return observedMs;
+    long newestMs() {
+        return newestMs;
     }
 
     @Override
     public long observe(long timestamp) {
-        observedMs = Math.max(observedMs, timestamp);
-        task.link();
+        newestMs = Math.max(newestMs, timestamp);
+        task.decideWaits();
         if (!waits && !task.standsStill()) {
-            timeMs = Math.max(timeMs, observedMs);
+            timeMs = Math.max(timeMs, newestMs);
         }
         return timeMs;
     }
 
     /** Advances the time as far as the watermark allows, and lets the operator emit. */
     void advance() {
-        long nextMs = task.continuesPause() ? timeMs : nextMs();
+        long nextMs = nextMs();
         checkState(nextMs >= timeMs, "the time of %s would go back from %s to %s", key, timeMs, nextMs);
         timeMs = nextMs;
         listener.run();
@@ -93,13 +96,13 @@ final class SharedClock implements OperatorClock {
 
     /** Returns the time that the current watermark allows; never less than the current time. */
     long nextMs() {
-        long nextMs = waits ? timeMs : Math.max(timeMs, observedMs);
+        long nextMs = waits ? timeMs : Math.max(timeMs, newestMs);
         Watermark input = Watermark.of(users, NodeTime::input);
         if (input == null || !(waits || task.advancesWhenIdle())) {
             return nextMs;
         }
         long storesMs = users.stream().mapToLong(NodeTime::storeWritersMs).reduce(Long.MAX_VALUE, Math::min);
-        return Math.max(nextMs, Math.min(storesMs, input.timeOf(observedMs, sharedNewestMs())));
+        return Math.max(nextMs, Math.min(storesMs, input.timeOf(newestMs, sharedNewestMs())));
     }
 
     /** Returns whether {@link #nextMs} changes the operator's earliest possible result, or reaches an announced one. */
@@ -115,7 +118,7 @@ final class SharedClock implements OperatorClock {
     }
 
     private long sharedNewestMs() {
-        return task.shared(TimeFlow.newestKey(lastUser().name()), NONE);
+        return task.shared(TimedNodes.newestKey(lastUser().name), NONE);
     }
 
     /**
@@ -127,16 +130,16 @@ final class SharedClock implements OperatorClock {
         long ownMs = isOverdue ? dueMs() - 1 : timeMs == NONE ? input.timeMs() : timeMs;
         long earliestMs = dueMs == null || ownMs < 0 ? Long.MIN_VALUE : earliestResult.applyAsLong(ownMs);
         if (earliestMs == Long.MIN_VALUE) {
-            return input.withParent(dueMs == null ? nextMs() : NONE);
+            return input.withParentFloor(dueMs == null ? nextMs() : NONE);
         }
-        boolean blocks = isOverdue || (!input.idle() && dueMs() > timeMs);
-        long passedMs = blocks || input.timeMs() < 0 ? earliestMs : earliestResult.applyAsLong(input.timeMs());
+        boolean holds = isOverdue || (!input.idle() && dueMs() > timeMs);
+        long passedMs = holds || input.timeMs() < 0 ? earliestMs : earliestResult.applyAsLong(input.timeMs());
         return new Watermark(
                 Math.min(input.timeMs(), passedMs),
                 timeMs == NONE ? NONE : Math.max(NONE, earliestMs),
                 NONE,
-                Math.max(input.leadMs(), observedMs - earliestMs),
-                Math.max(input.sharedLeadMs(), Longs.max(ownMs, observedMs, sharedNewestMs()) - earliestMs),
+                Math.max(input.leadMs(), newestMs - earliestMs),
+                Math.max(input.sharedLeadMs(), Longs.max(ownMs, newestMs, sharedNewestMs()) - earliestMs),
                 Math.max(input.delayMs(), ownMs - earliestMs),
                 input.idle());
     }
@@ -165,9 +168,16 @@ final class SharedClock implements OperatorClock {
         return dueMs != null;
     }
 
+    /** Returns the result that the operator has announced, if it is not due yet. */
+    Optional<TimeStatus.Pending> pending(UnaryOperator<String> labels) {
+        return dueMs() > timeMs && dueMs() < Long.MAX_VALUE
+                ? Optional.of(new TimeStatus.Pending(labels.apply(lastUser().name), timeMs, dueMs()))
+                : Optional.empty();
+    }
+
     /** Returns the time at which a held result is due; {@link #NONE} if there is none. */
-    long dueMs() {
-        return observedMs < 0 || dueMs == null ? NONE : dueMs.applyAsLong(observedMs);
+    private long dueMs() {
+        return newestMs < 0 || dueMs == null ? NONE : dueMs.applyAsLong(newestMs);
     }
 
     @Override
@@ -181,12 +191,12 @@ final class SharedClock implements OperatorClock {
     }
 
     /** Saves the notes, the newest timestamp if other tasks need it, and the time unless the operator's store has it. */
-    void save(SavedTimes saved, boolean withTime) {
-        if (withTime && timeMs != observedMs) {
+    void save(SavedTimes saved, boolean withTime, boolean sharesNewest) {
+        if (withTime && timeMs != newestMs) {
             saved.put(key, timeMs);
         }
-        if (task.sharesNewest() && observedMs != NONE && users.stream().anyMatch(NodeTime::needsSharedNewest)) {
-            saved.put(TimeFlow.newestKey(lastUser().name()), observedMs);
+        if (sharesNewest && newestMs != NONE && users.stream().anyMatch(NodeTime::needsSharedNewest)) {
+            saved.put(TimedNodes.newestKey(lastUser().name), newestMs);
         }
         notes.forEach((name, value) -> {
             if (value != NONE) {

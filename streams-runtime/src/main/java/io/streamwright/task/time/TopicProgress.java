@@ -1,5 +1,6 @@
 package io.streamwright.task.time;
 
+import static io.streamwright.task.time.InputProgress.LIVE;
 import static io.streamwright.task.time.InputProgress.following;
 import static io.streamwright.task.time.Watermark.UNKNOWN;
 import static java.util.Optional.empty;
@@ -13,12 +14,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
@@ -31,8 +30,8 @@ import org.apache.kafka.common.TopicPartition;
  * or failing has unread input, and so holds time back.
  *
  * @param complete the latest reading whose source records have all been processed into the topic
- * @param pending once the writers have consumed this reading, {@code nextComplete} is complete. Busy writers never reach
- *     the current end offsets.
+ * @param pending once the writers have processed this reading, {@code nextComplete} is complete. Under steady traffic they
+ *     never reach the current end offsets.
  * @param advancedAtMs when the topic's time last changed, by a monotonic clock
  * @param failure why the offsets of a topic upstream cannot be read
  * @param lagging the slowest writer that has been behind its input for a while
@@ -82,9 +81,8 @@ record TopicProgress(
                 .map(TopicProgress::complete)
                 .min(Comparator.comparingLong(Reading::number))
                 .orElse(now);
-        boolean isBusy = writers.stream().anyMatch(writer -> OperatorClocks.isBusy(now.saved(writer.spec.inputs())));
-        boolean hasAll = !isBusy && now.hasConsumed(topic.inputs(), now);
-        boolean hasPending = !isBusy && now.hasConsumed(topic.inputs(), pending);
+        boolean hasAll = now.hasReached(topic.inputs(), now, Reading.Position::processedOffset);
+        boolean hasPending = now.hasReached(topic.inputs(), pending, Reading.Position::processedOffset);
         boolean startsOver = hasAll || hasPending || !pending.covers(topic.inputs());
         Reading newComplete = hasAll ? sourcesComplete : hasPending ? nextComplete : complete;
 
@@ -92,8 +90,9 @@ record TopicProgress(
         boolean stands = !hasAdvanced && now.monotonicMs() - advancedAtMs > NOTICEABLE_MS;
         // The committed offsets of a task that keeps up trail its input by up to two commits.
         long behindMs = LongMath.saturatedSubtract(now.monotonicMs() - NOTICEABLE_MS, newComplete.monotonicMs());
-        boolean lags = behindMs / 2 > layout.settings().commitIntervalMs() || newComplete.number() == 0;
+        boolean lags = behindMs / 2 > layout.settings.commitIntervalMs();
         boolean sourcesLag = sources.stream().anyMatch(source -> source.lagging.isPresent());
+        Stream<String> failures = Maps.filterKeys(now.failures(), inputTopics::contains).values().stream();
         return new TopicProgress(
                 combined,
                 newComplete,
@@ -101,12 +100,7 @@ record TopicProgress(
                 startsOver ? sourcesComplete : nextComplete,
                 writers.stream().filter(writer -> writer.lag > 0).count(),
                 hasAdvanced ? now.monotonicMs() : advancedAtMs,
-                Stream.concat(
-                                inputTopics.stream()
-                                        .filter(now.failures()::containsKey)
-                                        .map(name -> "topic " + name + ": "
-                                                + now.failures().get(name)),
-                                sources.stream().flatMap(source -> source.failure.stream()))
+                Stream.concat(failures, sources.stream().flatMap(source -> source.failure.stream()))
                         .findFirst(),
                 slowest(writers, writer -> lags && (sourcesLag || writer.lag > 0), now),
                 slowest(writers, writer -> stands && !writer.isSilent && writer.lag == 0, now));
@@ -115,30 +109,20 @@ record TopicProgress(
     private static InputProgress combine(
             List<Writer> writers, Set<TopicPartition> partitions, Reading now, Reading earlier) {
         long delayMs = Math.max(0, highest(writers, writer -> writer.now.delayMs()));
-        long earlierLeaderMs = highest(writers, writer -> leaderMs(writer.earlier, delayMs, earlier));
-        long timeMs = lowest(writers, writer -> following(writer.now.timeMs(), writer.limitMs, earlierLeaderMs));
-        boolean idle =
-                writers.stream().allMatch(writer -> writer.idleAt.isPresent()) && now.hasConsumed(partitions, now);
-        LongStream endOffsets = LongStream.concat(
-                partitions.stream().mapToLong(now::endOffset),
-                writers.stream().flatMapToLong(writer -> writer.idleAt.stream()));
+        long earlierLeaderMs = highest(writers, writer -> writer.earlier.leaderMs(delayMs, earlier));
+        long timeMs = lowest(writers, writer -> following(writer.now.timeMs(), writer.limitMs(), earlierLeaderMs));
+        boolean idle = writers.stream().allMatch(writer -> writer.idleAt != LIVE)
+                && now.hasReached(partitions, now, Reading.Position::offset);
+        long endOffsets = partitions.stream().mapToLong(now::endOffset).sum();
         return new InputProgress(
                 timeMs,
-                Math.min(timeMs, highest(writers, writer -> writer.reachedMs)),
-                lowest(writers, writer -> Math.max(writer.now.timeMs(), writer.limitMs)),
+                Math.min(timeMs, highest(writers, Writer::floorMs)),
+                lowest(writers, writer -> Math.max(writer.now.timeMs(), writer.limitMs())),
                 highest(writers, writer -> now.plausible(writer.now.newestMs())),
-                highest(writers, writer -> leaderMs(writer.now, delayMs, now)),
+                highest(writers, writer -> writer.now.leaderMs(delayMs, now)),
                 earlierLeaderMs,
                 delayMs,
-                idle ? OptionalLong.of(endOffsets.sum()) : OptionalLong.empty());
-    }
-
-    /**
-     * A writer's time may still wait for idle tasks further upstream. Its timestamps do not, so with those the idle times of
-     * successive repartitions run together instead of adding up.
-     */
-    private static long leaderMs(WriterProgress writer, long delayMs, Reading reading) {
-        return Math.max(reading.plausible(writer.timeMs()), reading.plausible(writer.newestMs()) - delayMs);
+                idle ? endOffsets + writers.stream().mapToLong(Writer::idleAt).sum() : LIVE);
     }
 
     private static long highest(List<Writer> writers, ToLongFunction<Writer> value) {
@@ -160,22 +144,15 @@ record TopicProgress(
                 });
     }
 
-    /**
-     * One writer in two readings.
-     *
-     * @param reachedMs the highest time that it is known to have written or emitted up to
-     * @param limitMs the time up to which it may be assumed to follow the leader
-     * @param idleAt see {@link InputProgress#idleAt}
-     */
+    /** One writer in two readings. {@link InputProgress} explains the floor and {@code idleAt}. */
     private record Writer(
             WatermarkLayout.Writer spec,
             WriterProgress now,
             WriterProgress earlier,
-            long reachedMs,
+            long floorMs,
             long lag,
             boolean isSilent,
-            long limitMs,
-            OptionalLong idleAt) {
+            long idleAt) {
 
         static Writer of(
                 WatermarkLayout.Writer spec,
@@ -185,60 +162,35 @@ record TopicProgress(
                 Map<String, TopicProgress> upstream) {
             Set<TopicPartition> inputs = spec.inputs();
             SavedTimes saved = now.saved(inputs);
-            Optional<WriterProgress> committed = committed(spec, now);
-            WriterProgress current = committed.orElseGet(() -> assumed(spec, now));
-            WriterProgress before = committed(spec, earlier).orElseGet(() -> assumed(spec, earlier));
-            long latest = earlier.saved(inputs).get(WriterProgress.LATEST);
-            boolean hasWritten = current.records() != before.records()
-                    && (current.records() > latest || latest > saved.get(WriterProgress.LATEST));
+            WriterProgress current = WriterProgress.of(spec, now);
+            WriterProgress before = WriterProgress.of(spec, earlier);
+            long lastNumber = earlier.saved(inputs).get(WriterProgress.LAST_NUMBER);
+            boolean hasWritten = current.number() != before.number()
+                    && (current.number() > lastNumber || lastNumber > saved.get(WriterProgress.LAST_NUMBER));
             boolean isSilent = !hasWritten
-                    && !OperatorClocks.isPaused(saved)
+                    && saved.get(OperatorClocks.PAUSED) == SavedTimes.NONE
                     && now.covers(inputs)
-                    && now.hasConsumed(inputs, earlier);
-            boolean idle = isSilent && !OperatorClocks.isBusy(saved);
-            long idleAt = 0;
+                    && now.hasReached(inputs, earlier, Reading.Position::offset);
+            long idleAt = isSilent && saved.get(Reading.PROCESSED) == SavedTimes.NONE ? 0 : LIVE;
             for (TopicPartition input : inputs) {
                 TopicProgress topic = upstream.get(input.topic());
-                OptionalLong inputIdleAt =
-                        (topic == null ? InputProgress.ofSource(input, now, earlier) : topic.input).idleAt();
+                long inputIdleAt = (topic == null ? InputProgress.ofSource(input, now, earlier) : topic.input).idleAt();
                 // A task that waits for an input may have results to emit when that becomes idle.
-                boolean mustConfirm = layout.hasWatermark(input.topic())
-                        && !now.position(input).isForeign();
-                long confirmed = now.saved(Set.of(input))
-                        .get(
-                                InputProgress.idleKey(input.topic()),
-                                mustConfirm ? SavedTimes.NONE : inputIdleAt.orElse(0));
-                idle &= inputIdleAt.equals(OptionalLong.of(confirmed));
-                idleAt += confirmed;
+                boolean waits = layout.hasWatermark(input.topic())
+                        && !now.position(input).mayLackMarker();
+                long passedAt =
+                        now.saved(Set.of(input)).get(InputProgress.idleKey(input.topic()), waits ? LIVE : inputIdleAt);
+                idleAt = idleAt == LIVE || passedAt == LIVE || passedAt != inputIdleAt ? LIVE : idleAt + passedAt;
             }
-            return new Writer(
-                    spec,
-                    current,
-                    before,
-                    committed.map(own -> Math.max(own.timeMs(), own.newestMs())).orElse(UNKNOWN),
-                    now.lag(inputs),
-                    isSilent,
-                    idle ? Long.MAX_VALUE : isSilent ? current.limitMs() : UNKNOWN,
-                    idle ? OptionalLong.of(idleAt) : OptionalLong.empty());
+            long floorMs = WriterProgress.load(spec.topic(), saved, UNKNOWN)
+                    .map(own -> Math.max(own.timeMs(), own.newestMs()))
+                    .orElse(UNKNOWN);
+            return new Writer(spec, current, before, floorMs, now.lag(inputs), isSilent, idleAt);
         }
 
-        private static Optional<WriterProgress> committed(WatermarkLayout.Writer writer, Reading reading) {
-            return WriterProgress.load(
-                    writer.topic(), reading.saved(writer.inputs()), reading.partitionTimeMs(writer.inputs()));
-        }
-
-        /**
-         * Kafka Streams and the first release commit no progress, and their partition time stands in for it. Progress that
-         * another version of the topology has packed is unknown, but may be behind that time.
-         */
-        private static WriterProgress assumed(WatermarkLayout.Writer writer, Reading reading) {
-            long partitionTimeMs = reading.partitionTimeMs(writer.inputs());
-            boolean isPacked = reading.saved(writer.inputs()).get(WriterProgress.LATEST) != SavedTimes.NONE;
-            long timeMs = isPacked ? UNKNOWN : partitionTimeMs;
-            long offsets = writer.inputs().stream()
-                    .mapToLong(input -> reading.position(input).offset())
-                    .sum();
-            return new WriterProgress(partitionTimeMs == UNKNOWN ? 0 : offsets, timeMs, timeMs, timeMs, 0);
+        /** Returns the time up to which it follows the leader. */
+        long limitMs() {
+            return idleAt != LIVE ? Long.MAX_VALUE : isSilent ? now.limitMs() : UNKNOWN;
         }
     }
 }

@@ -1,13 +1,13 @@
 package io.streamwright.task.time;
 
 import com.google.common.collect.Sets;
-import com.google.common.math.LongMath;
 import com.google.common.primitives.Longs;
+import com.google.common.util.concurrent.Futures;
 import io.streamwright.assign.TaskSpec;
-import io.streamwright.errors.StreamsException;
 import io.streamwright.log.LogTopics;
 import io.streamwright.loop.Clock;
 import io.streamwright.topology.Blueprint;
+import io.streamwright.topology.SubTopology;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -15,9 +15,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Function;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InterruptException;
@@ -38,16 +40,14 @@ public final class UpstreamMonitor {
     static final long INTERVAL_MS = 100;
 
     private static final Logger LOG = LoggerFactory.getLogger(UpstreamMonitor.class);
-    private static final long QUIET_INTERVAL_MS = 500;
+    private static final long SLOW_INTERVAL_MS = 500;
+    private static final long IDLE_INTERVAL_MS = 5_000;
 
     /** With more partitions than this, the shortest interval grows in proportion, since each reading covers them all. */
     private static final int PARTITIONS_PER_INTERVAL = 128;
 
-    /** The time without a change after which the application is quiet. It covers the default idle time. */
-    private static final long QUIET_AFTER_MS = 1_500;
-
-    /** While the application is idle, the interval grows to a quarter of the time since it fell idle, up to this. */
-    private static final long MAX_IDLE_INTERVAL_MS = 5_000;
+    /** Without a change for this long, which covers the default idle time, the interval grows by a quarter of the rest. */
+    private static final long GROWS_AFTER_MS = 1_500;
 
     /** How many readings are kept for one idle time. Silence is noticed up to one such step late. */
     private static final int READINGS_PER_IDLE_TIME = 20;
@@ -59,30 +59,25 @@ public final class UpstreamMonitor {
     private static final long CATCH_UP_RECORDS = 200_000;
 
     private final Supplier<List<TaskSpec>> tasks;
-    private final Function<List<TaskSpec>, WatermarkLayout> layOut;
+    private final Map<Integer, TimedNodes> timedNodes;
     private final String applicationId;
-    private final TimeSettings settings;
     private final Clock clock;
     private final OffsetReader reader;
     private final @Nullable Executor background;
-    private final AtomicBoolean isReading = new AtomicBoolean();
+    private final AtomicReference<Future<Long>> lastRefresh = new AtomicReference<>(Futures.immediateFuture(0L));
 
-    /** The inputs of the local tasks that have asked for progress. */
+    /** The inputs of the local tasks that need readings. */
     private final Set<TopicPartition> watched = ConcurrentHashMap.newKeySet();
 
-    /** The readings of the last idle time and the one before, by {@link Reading#observedMs}. */
+    /** The readings of the last idle time and the one before, by {@link Reading#waitedMs}. */
     private final NavigableMap<Long, Reading> history = new TreeMap<>();
 
     private volatile WatermarkLayout layout;
     private volatile Progress latest = Progress.NONE;
     private volatile long readAtMs = Long.MIN_VALUE;
-    private volatile long urgentIntervalMs = INTERVAL_MS;
-    private volatile @Nullable Throwable defect;
-    /** From when no time can advance without new input; {@link Long#MAX_VALUE} unless all inputs are idle. */
-    private volatile long idleFromMs = Long.MAX_VALUE;
-
-    private volatile long locallyActiveAtMs = Long.MIN_VALUE;
-    private long changedAtMs;
+    private volatile long changedAtMs;
+    private volatile long shortestIntervalMs = INTERVAL_MS;
+    private volatile long longestIntervalMs = SLOW_INTERVAL_MS;
 
     /**
      * Creates a monitor of the event-time progress that the application's tasks commit.
@@ -100,70 +95,62 @@ public final class UpstreamMonitor {
             Clock clock,
             Runnable requestRebalance,
             @Nullable Executor background) {
-        this.layOut = all -> new WatermarkLayout(topology, all, applicationId, settings);
         this.tasks = tasks;
         this.applicationId = applicationId;
-        this.settings = settings;
         this.clock = clock;
         this.reader = new OffsetReader(topics, applicationId, clock, requestRebalance);
         this.background = background;
-        this.layout = layOut.apply(tasks.get());
+        this.timedNodes = topology.subTopologies().stream()
+                .collect(Collectors.toMap(SubTopology::id, part -> TimedNodes.of(part, topology, applicationId)));
+        this.layout = new WatermarkLayout(timedNodes, tasks.get(), settings);
     }
 
     WatermarkLayout layout() {
-        List<TaskSpec> current = tasks.get();
-        if (!layout.isFor(current)) {
-            layout = layOut.apply(current);
+        if (!layout.isFor(tasks.get())) {
+            layout = new WatermarkLayout(timedNodes, tasks.get(), layout.settings);
         }
         return layout;
     }
 
-    /** Includes a task's input in all later readings. */
-    void watch(TopicPartition input) {
-        watched.add(input);
+    /** Includes a task's inputs in the readings. */
+    void watch(Set<TopicPartition> inputs) {
+        watched.addAll(inputs);
+    }
+
+    void unwatch(Set<TopicPartition> inputs) {
+        watched.removeAll(inputs);
     }
 
     /**
      * Returns the last known progress without waiting, and starts reading it again if that is due.
      *
-     * @param isUrgent whether a later watermark would delay results or fill memory; otherwise the progress is read less
+     * @param isUrgent whether a later watermark would delay results; otherwise the progress is read less
      *     often, which spares the brokers
-     * @throws StreamsException if reading failed for a reason other than the log
      */
     Progress latest(long nowMs, boolean isUrgent) {
-        long idleMs = LongMath.saturatedSubtract(nowMs, Math.max(idleFromMs, locallyActiveAtMs));
-        long idleIntervalMs = Math.min(MAX_IDLE_INTERVAL_MS, idleMs / 4);
-        long dueMs = readAtMs + Math.max(idleIntervalMs, isUrgent ? urgentIntervalMs : QUIET_INTERVAL_MS);
-        if (background != null && nowMs >= dueMs && isReading.compareAndSet(false, true)) {
-            background.execute(this::readInBackground);
-        }
-        Throwable cause = defect;
-        if (cause != null) {
-            throw new StreamsException("cannot derive watermarks from the offsets of group " + applicationId, cause);
+        long shortestMs = isUrgent ? shortestIntervalMs : SLOW_INTERVAL_MS;
+        long grownMs = (nowMs - changedAtMs - GROWS_AFTER_MS) / 4;
+        long dueMs = readAtMs + Longs.constrainToRange(grownMs, shortestMs, longestIntervalMs);
+        Future<Long> last = lastRefresh.get();
+        if (background != null && nowMs >= dueMs && last.isDone()) {
+            var next = new FutureTask<>(this::refresh);
+            if (lastRefresh.compareAndSet(last, next)) {
+                background.execute(next);
+                Futures.getUnchecked(last); // a failure that is not the log's fails the task
+            }
         }
         return latest;
     }
 
     /** Notes that a local task has work, so that the application is not idle whatever the last reading showed. */
-    void noteActivity(long nowMs) {
-        locallyActiveAtMs = nowMs;
-    }
-
-    private void readInBackground() {
-        try {
-            refresh();
-            defect = null;
-        } catch (Throwable e) {
-            defect = e;
-        } finally {
-            isReading.set(false);
-        }
+    void noteActivity() {
+        longestIntervalMs = SLOW_INTERVAL_MS;
     }
 
     /**
      * Reads the progress on the calling thread.
      *
-     * @return the version that a task must have seen to be up to date; 0, without reading, if no task has ever asked
+     * @return the version that a task must have seen to be up to date; 0, without reading, if no task needs readings
      */
     public synchronized long refresh() {
         if (watched.isEmpty()) {
@@ -171,7 +158,7 @@ public final class UpstreamMonitor {
         }
         try {
             WatermarkLayout current = layout();
-            Reading now = reader.read(current, Set.copyOf(Sets.union(current.partitions(), watched)));
+            Reading now = reader.read(current, Set.copyOf(Sets.union(current.partitions, watched)));
             Reading earlier = remember(now);
             Progress progress = latest.next(current, now, earlier);
             pace(progress, earlier);
@@ -182,8 +169,8 @@ public final class UpstreamMonitor {
                 LOG.warn("event time waits until the offsets of group {} can be read: {}", applicationId, e.toString());
             }
             latest = latest.failed("group " + applicationId + ": " + e);
-            idleFromMs = Long.MAX_VALUE;
-            urgentIntervalMs = QUIET_INTERVAL_MS;
+            shortestIntervalMs = SLOW_INTERVAL_MS;
+            longestIntervalMs = SLOW_INTERVAL_MS;
             return latest.version() + 1;
         } finally {
             readAtMs = clock.monotonicMs();
@@ -193,11 +180,11 @@ public final class UpstreamMonitor {
     /** Adds a reading to the history, and returns the latest one that is at least the idle time older. */
     private Reading remember(Reading now) {
         if (history.isEmpty()
-                || history.containsKey(now.observedMs())
-                || now.observedMs() - history.lastKey() >= settings.idleMs() / READINGS_PER_IDLE_TIME) {
-            history.put(now.observedMs(), now);
+                || history.containsKey(now.waitedMs())
+                || now.waitedMs() - history.lastKey() >= layout.settings.idleMs() / READINGS_PER_IDLE_TIME) {
+            history.put(now.waitedMs(), now);
         }
-        Map.Entry<Long, Reading> earlier = history.floorEntry(now.observedMs() - settings.idleMs());
+        Map.Entry<Long, Reading> earlier = history.floorEntry(now.waitedMs() - layout.settings.idleMs());
         if (earlier == null) {
             return Reading.NONE;
         }
@@ -207,15 +194,17 @@ public final class UpstreamMonitor {
 
     private void pace(Progress progress, Reading earlier) {
         Reading now = progress.reading();
-        changedAtMs = progress.version() == latest.version() ? changedAtMs : now.observedMs();
-        boolean quiet = now.observedMs() - changedAtMs > QUIET_AFTER_MS;
-        long lag = now.lag(now.endOffsets().keySet());
-        long shortestMs = Longs.constrainToRange(
-                INTERVAL_MS * now.positions().size() / PARTITIONS_PER_INTERVAL, INTERVAL_MS, QUIET_INTERVAL_MS);
-        urgentIntervalMs = quiet || lag > CATCH_UP_RECORDS ? QUIET_INTERVAL_MS : shortestMs;
-        boolean idle = quiet
-                && lag == 0
-                && now.positions().keySet().stream().allMatch(partition -> now.isSilent(partition, earlier));
-        idleFromMs = idle && !settings.advancesWhenIdle() ? Math.min(idleFromMs, now.monotonicMs()) : Long.MAX_VALUE;
+        if (progress.version() != latest.version()
+                || now.outages() != latest.reading().outages()) {
+            changedAtMs = now.monotonicMs();
+        }
+        Set<TopicPartition> partitions = now.endOffsets().keySet();
+        long lag = now.lag(partitions);
+        long scaledMs = Math.max(INTERVAL_MS, INTERVAL_MS * partitions.size() / PARTITIONS_PER_INTERVAL);
+        shortestIntervalMs = lag > CATCH_UP_RECORDS ? SLOW_INTERVAL_MS : Math.min(SLOW_INTERVAL_MS, scaledMs);
+        boolean idle = lag == 0
+                && now.failures().isEmpty()
+                && partitions.stream().allMatch(partition -> now.isSilent(partition, earlier));
+        longestIntervalMs = idle && !layout.settings.advancesWhenIdle() ? IDLE_INTERVAL_MS : SLOW_INTERVAL_MS;
     }
 }

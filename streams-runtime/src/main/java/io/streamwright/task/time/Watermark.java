@@ -2,7 +2,7 @@ package io.streamwright.task.time;
 
 import com.google.common.math.LongMath;
 import com.google.common.primitives.Longs;
-import java.util.List;
+import java.util.Collection;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -11,19 +11,20 @@ import org.jspecify.annotations.Nullable;
  *
  * @param timeMs the time that the slowest input has reached; no node behind the edge may pass it
  * @param floorMs the time that nodes behind the edge may take even if no record reaches them
- * @param parentMs the same for the next node only: the time of a source or window, all of whose records it receives
+ * @param parentFloorMs the same for the next node only: the time of a source or window, all of whose records it receives
  * @param leadMs how far the task's records may be ahead of those still to come
  * @param sharedLeadMs the same for the records of all tasks of the sub-topology; negative if the inputs' time has passed
  *     their records
  * @param delayMs how far operators upstream emit their held results behind their own time
  * @param idle whether all inputs are idle
  */
-record Watermark(long timeMs, long floorMs, long parentMs, long leadMs, long sharedLeadMs, long delayMs, boolean idle) {
+record Watermark(
+        long timeMs, long floorMs, long parentFloorMs, long leadMs, long sharedLeadMs, long delayMs, boolean idle) {
     /** The event time before the first record. It is less than every timestamp. */
     static final long UNKNOWN = -1;
 
     /** Returns the watermark of several edges taken together; null if no input of the task reaches any. */
-    static <T> @Nullable Watermark of(List<T> edges, Function<T, @Nullable Watermark> ofEdge) {
+    static <T> @Nullable Watermark of(Collection<T> edges, Function<T, @Nullable Watermark> ofEdge) {
         Watermark all = null;
         for (T edge : edges) {
             Watermark one = ofEdge.apply(edge);
@@ -36,7 +37,7 @@ record Watermark(long timeMs, long floorMs, long parentMs, long leadMs, long sha
         return new Watermark(
                 Math.min(timeMs, other.timeMs),
                 Math.min(floorMs, other.floorMs),
-                Math.max(parentMs, other.parentMs),
+                Math.max(parentFloorMs, other.parentFloorMs),
                 Math.max(leadMs, other.leadMs),
                 Math.max(sharedLeadMs, other.sharedLeadMs),
                 Math.max(delayMs, other.delayMs),
@@ -52,17 +53,17 @@ record Watermark(long timeMs, long floorMs, long parentMs, long leadMs, long sha
      */
     long timeOf(long newestMs, long sharedNewestMs) {
         long sharedMs = sharedNewestMs == UNKNOWN ? UNKNOWN : LongMath.saturatedSubtract(sharedNewestMs, sharedLeadMs);
-        return Math.max(UNKNOWN, Math.min(timeMs, Longs.max(floorMs, parentMs, newestMs - leadMs, sharedMs)));
+        return Math.max(UNKNOWN, Math.min(timeMs, Longs.max(floorMs, parentFloorMs, newestMs - leadMs, sharedMs)));
     }
 
     /** Returns the watermark behind a node that holds records from a time on. While it is busy, it is not idle. */
     Watermark heldAt(long earliestMs, boolean isBusy) {
         return new Watermark(
-                Math.min(timeMs, earliestMs), floorMs, parentMs, leadMs, sharedLeadMs, delayMs, idle && !isBusy);
+                Math.min(timeMs, earliestMs), floorMs, parentFloorMs, leadMs, sharedLeadMs, delayMs, idle && !isBusy);
     }
 
-    Watermark withParent(long newParentMs) {
-        return new Watermark(timeMs, floorMs, newParentMs, leadMs, sharedLeadMs, delayMs, idle);
+    Watermark withParentFloor(long newMs) {
+        return new Watermark(timeMs, floorMs, newMs, leadMs, sharedLeadMs, delayMs, idle);
     }
 
     /**

@@ -1,15 +1,13 @@
 package io.streamwright.task.time;
 
-import static java.util.stream.Collectors.toSet;
-
-import com.google.common.collect.ArrayListMultimap;
-import com.google.common.collect.ListMultimap;
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.Maps;
+import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Sets;
 import io.streamwright.assign.TaskSpec;
 import io.streamwright.processor.TaskId;
 import io.streamwright.task.input.CommittedTime;
-import io.streamwright.topology.Blueprint;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -17,46 +15,58 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
-/** Decides which repartition topics have a watermark, and which tasks write them. Immutable. */
+/** Decides which repartition topics have a watermark, and which tasks write them. Nothing changes after construction. */
 final class WatermarkLayout {
-    private final Map<Integer, TimeFlow> flows = new HashMap<>();
-    private final ListMultimap<String, Writer> writers = ArrayListMultimap.create();
-    private final ListMultimap<String, TaskSpec> readers = ArrayListMultimap.create();
-    private final Map<String, Topic> topics = new LinkedHashMap<>();
-    private final Set<String> sharedKeys = new HashSet<>();
-    private final Set<TopicPartition> partitions = new HashSet<>();
-    private final List<TaskSpec> tasks;
-    private final TimeSettings settings;
+    /** The repartition topics on whose time a node depends, upstream first, whatever the partition counts. */
+    final Map<String, Topic> topics = new LinkedHashMap<>();
+    /** The partitions that each reading must cover. */
+    final Set<TopicPartition> partitions = new HashSet<>();
+    /** The partition count of each source topic among those. */
+    final Map<String, Integer> sourcePartitionCounts = new HashMap<>();
+    /** The {@link TimedNodes#sharedKeys} of the tasks that read them. */
+    final Set<String> sharedKeys = new HashSet<>();
 
-    WatermarkLayout(Blueprint topology, List<TaskSpec> tasks, String applicationId, TimeSettings settings) {
+    final TimeSettings settings;
+
+    private final Map<Integer, TimedNodes> timedNodes;
+    private final List<TaskSpec> tasks;
+    private final SetMultimap<String, Writer> writers = LinkedHashMultimap.create();
+    private final SetMultimap<String, TopicPartition> partitionsByTopic = HashMultimap.create();
+    private final Set<String> readBesideOthers = new HashSet<>();
+
+    WatermarkLayout(Map<Integer, TimedNodes> timedNodes, List<TaskSpec> tasks, TimeSettings settings) {
+        this.timedNodes = timedNodes;
         this.tasks = tasks;
         this.settings = settings;
-        topology.subTopologies().forEach(part -> flows.put(part.id(), TimeFlow.of(part, topology, applicationId)));
         for (TaskSpec task : tasks) {
-            TimeFlow flow = flow(task.id());
-            task.inputs().keySet().forEach(input -> readers.put(input.topic(), task));
-            for (String topic : flow.sinks().keySet()) {
-                Set<TopicPartition> inputs = Maps.filterValues(task.inputs(), flow.sourcesOf(topic)::contains)
-                        .keySet();
-                if (!inputs.isEmpty()) {
-                    writers.put(topic, new Writer(task.id(), topic, Set.copyOf(inputs)));
+            for (TopicPartition input : task.inputs().keySet()) {
+                partitionsByTopic.put(input.topic(), input);
+                if (task.inputs().size() > 1) {
+                    readBesideOthers.add(input.topic());
                 }
             }
+            timed(task.id()).sources().asMap().forEach((topic, sources) -> {
+                var inputs = Set.copyOf(
+                        Maps.filterValues(task.inputs(), sources::contains).keySet());
+                if (!inputs.isEmpty()) {
+                    writers.put(topic, new Writer(task.id(), topic, inputs));
+                }
+            });
         }
         tasks.stream()
-                .filter(task -> settings.watermarks() && flow(task.id()).usesTime())
+                .filter(task -> settings.watermarks() && timed(task.id()).usesTime())
                 .forEach(task -> task.inputs().keySet().forEach(input -> add(input.topic())));
         for (TaskSpec task : tasks) {
             Set<TopicPartition> inputs = task.inputs().keySet();
             if (!outputs(task.id()).isEmpty() || inputs.stream().anyMatch(input -> topics.containsKey(input.topic()))) {
                 partitions.addAll(inputs);
-                flow(task.id()).storeUsers().keySet().forEach(node -> sharedKeys.add(TimeFlow.newestKey(node)));
-                flow(task.id()).userProcessors().forEach(node -> sharedKeys.add(TimeFlow.shiftKey(node)));
+                sharedKeys.addAll(timed(task.id()).sharedKeys());
             }
         }
+        partitions.forEach(one -> sourcePartitionCounts.merge(one.topic(), one.partition() + 1, Math::max));
+        sourcePartitionCounts.keySet().removeAll(writers.keySet());
     }
 
     private void add(String topic) {
@@ -64,73 +74,41 @@ final class WatermarkLayout {
             return;
         }
         List<Writer> all = List.copyOf(writers.get(topic));
-        Set<TopicPartition> inputs =
-                all.stream().flatMap(writer -> writer.inputs.stream()).collect(toSet());
+        Set<TopicPartition> inputs = new HashSet<>();
+        all.forEach(writer -> inputs.addAll(writer.inputs));
         inputs.forEach(input -> add(input.topic()));
         boolean isOrdered = all.size() == 1
                 && inputs.size() == 1
-                && !flow(all.get(0).task).usesTime()
+                && !timed(all.get(0).task).usesTime()
                 && inputs.stream().noneMatch(input -> hasWatermark(input.topic()));
-        boolean isMerged =
-                readers.get(topic).stream().anyMatch(reader -> reader.inputs().size() > 1);
-        Set<TopicPartition> own = readers.get(topic).stream()
-                .flatMap(reader -> reader.inputs().keySet().stream())
-                .filter(input -> input.topic().equals(topic))
-                .collect(toSet());
-        topics.put(
-                topic, new Topic(own, all, inputs, isOrdered, settings.advancesWhenIdle() || !isOrdered || isMerged));
+        boolean hasWatermark = !isOrdered || settings.advancesWhenIdle() || readBesideOthers.contains(topic);
+        topics.put(topic, new Topic(partitionsByTopic.get(topic), all, inputs, isOrdered, hasWatermark));
     }
 
-    @SuppressWarnings("ReferenceEquality") // a layout's list is replaced as a whole, and comparing it would be slow
+    @SuppressWarnings("ReferenceEquality") // the list is replaced as a whole, and comparing it would be slow
     boolean isFor(List<TaskSpec> current) {
-        return tasks == current;
-    }
-
-    TimeSettings settings() {
-        return settings;
+        return current == tasks;
     }
 
     /** Decodes the offset metadata of any task. */
     CommittedTime decode(String metadata) {
         CommittedTime time = CommittedTime.decode(metadata);
-        flows.values().forEach(flow -> flow.table().unpack(time.saved()));
+        timedNodes.values().forEach(timed -> timed.table().unpack(time.saved()));
         return time;
     }
 
-    TimeFlow flow(TaskId task) {
-        return Objects.requireNonNull(flows.get(task.subtopology()));
-    }
-
-    /** Returns the repartition topics on whose time a node depends, upstream first, whatever the partition counts. */
-    Map<String, Topic> topics() {
-        return topics;
+    TimedNodes timed(TaskId task) {
+        return Objects.requireNonNull(timedNodes.get(task.subtopology()));
     }
 
     /** Returns those of the {@link #topics} that a task writes. */
     Set<String> outputs(TaskId task) {
-        return Sets.intersection(flow(task).sinks().keySet(), topics.keySet());
+        return Sets.intersection(timed(task).sinks().keySet(), topics.keySet());
     }
 
     boolean hasWatermark(String topic) {
         Topic found = topics.get(topic);
         return found != null && found.hasWatermark;
-    }
-
-    /** Returns the names of the numbers that the tasks of a sub-topology commit for each other. */
-    Set<String> sharedKeys() {
-        return sharedKeys;
-    }
-
-    /** Returns the partitions that each reading must cover. */
-    Set<TopicPartition> partitions() {
-        return partitions;
-    }
-
-    /** Returns the partition count of each topic among the {@link #partitions} that is not a repartition topic. */
-    Map<String, Integer> sourcePartitionCounts() {
-        return partitions.stream()
-                .filter(partition -> !writers.containsKey(partition.topic()))
-                .collect(Collectors.toMap(TopicPartition::topic, partition -> partition.partition() + 1, Math::max));
     }
 
     /**

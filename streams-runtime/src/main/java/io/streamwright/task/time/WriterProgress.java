@@ -9,21 +9,23 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
 
 /**
  * How far in event time a task has written one repartition topic, as it commits that with its offsets.
  *
- * @param records a number that grows whenever it has written
+ * @param number grows whenever it has written, to more than that of any output of the task so far. Readers can then tell
+ *     even from a rounded number that it has not written, by comparing that with an earlier {@link #LAST_NUMBER}.
  * @param newestMs the highest timestamp written
  * @param timeMs the time up to which the topic is written. Only records that were out of order in a source are older.
  * @param limitMs the time of the task's input, beyond which it must not be assumed to be while that input is live
  * @param delayMs how far operators in the task or upstream of it emit their held results behind their own time
  */
-record WriterProgress(long records, long newestMs, long timeMs, long limitMs, long delayMs) {
+record WriterProgress(long number, long newestMs, long timeMs, long limitMs, long delayMs) {
     static final WriterProgress NONE = new WriterProgress(0, UNKNOWN, UNKNOWN, UNKNOWN, 0);
 
-    /** The name under which compact metadata has the exact highest {@link #records} of all the task's outputs. */
-    static final String LATEST = "output/records";
+    /** The name under which compact metadata has the exact highest {@link #number} of all the task's outputs. */
+    static final String LAST_NUMBER = "output/records";
 
     private static String key(String topic, String name) {
         return "output/" + topic + "/" + name;
@@ -39,19 +41,45 @@ record WriterProgress(long records, long newestMs, long timeMs, long limitMs, lo
                 TimeTable.Column.of(topics, topic -> key(topic, "held"), Rounding.UP));
     }
 
+    /**
+     * Returns a writer's progress in a reading. Kafka Streams and the first release commit none, and their partition time
+     * stands in for it. Progress that another version of the topology has packed is unknown, but may be behind that time.
+     */
+    static WriterProgress of(WatermarkLayout.Writer writer, Reading reading) {
+        SavedTimes saved = reading.saved(writer.inputs());
+        long partitionTimeMs = UNKNOWN;
+        long offsets = 0;
+        for (TopicPartition input : writer.inputs()) {
+            partitionTimeMs =
+                    Math.max(partitionTimeMs, reading.position(input).time().partitionTime());
+            offsets += reading.position(input).offset();
+        }
+        long timeMs = saved.get(LAST_NUMBER) == SavedTimes.NONE ? partitionTimeMs : UNKNOWN;
+        return load(writer.topic(), saved, partitionTimeMs)
+                .orElse(new WriterProgress(partitionTimeMs == UNKNOWN ? 0 : offsets, timeMs, timeMs, timeMs, 0));
+    }
+
     /** Returns the committed progress, if there is any. Earlier releases commit no limit, but their input's time. */
     static Optional<WriterProgress> load(String topic, SavedTimes saved, long partitionTimeMs) {
-        long records = saved.get(key(topic, "records"));
+        long number = saved.get(key(topic, "records"));
         long delayMs = saved.get(key(topic, "held"), 0);
         long limitMs = saved.get(key(topic, "limit"), saved.get(key(topic, "input"), partitionTimeMs) - delayMs);
         var progress = new WriterProgress(
-                records, saved.get(key(topic, "max")), saved.get(key(topic, "watermark")), limitMs, delayMs);
-        return records == SavedTimes.NONE ? Optional.empty() : Optional.of(progress);
+                number, saved.get(key(topic, "max")), saved.get(key(topic, "watermark")), limitMs, delayMs);
+        return number == SavedTimes.NONE ? Optional.empty() : Optional.of(progress);
+    }
+
+    /**
+     * Returns its time as a leader. That may still wait for idle tasks further upstream. Its timestamps do not, so with
+     * those the idle times of successive repartitions run together instead of adding up.
+     */
+    long leaderMs(long topicDelayMs, Reading reading) {
+        return Math.max(reading.plausible(timeMs), reading.plausible(newestMs) - topicDelayMs);
     }
 
     /** Adds this to offset metadata. Only earlier releases read {@code inputMs}, the watermark of the task's inputs. */
     void save(String topic, SavedTimes saved, OptionalLong inputMs) {
-        saved.put(key(topic, "records"), records);
+        saved.put(key(topic, "records"), number);
         saved.put(key(topic, "max"), newestMs);
         saved.put(key(topic, "watermark"), timeMs);
         saved.put(key(topic, "limit"), limitMs);

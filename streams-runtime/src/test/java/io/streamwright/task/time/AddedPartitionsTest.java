@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.reflect.Reflection;
 import io.streamwright.log.LogTopics;
 import java.util.Map;
-import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -26,7 +25,7 @@ class AddedPartitionsTest {
 
         for (long nowMs = 0; nowMs < 60_000; nowMs += 100) {
             var times = Map.of(new TopicPartition("in", 0), eventMsPerMs * nowMs);
-            assertThat(added.check(COUNTS, Set.of(), times, nowMs)).isEmpty();
+            assertThat(added.check(COUNTS, times, nowMs)).isEmpty();
         }
 
         assertThat(descriptions).isEqualTo(expected);

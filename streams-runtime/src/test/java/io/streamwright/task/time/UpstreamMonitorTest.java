@@ -2,6 +2,7 @@ package io.streamwright.task.time;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import com.google.common.reflect.Reflection;
 import io.streamwright.StreamsBuilder;
@@ -22,6 +23,7 @@ import io.streamwright.task.input.InputQueue;
 import io.streamwright.task.input.SavedTimes;
 import io.streamwright.task.input.TaskTime;
 import io.streamwright.topology.Blueprint;
+import io.streamwright.topology.OperatorClock;
 import io.streamwright.topology.SubTopology;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -56,7 +58,7 @@ class UpstreamMonitorTest implements Clock {
     private final Map<TopicPartition, Long> endOffsets = new HashMap<>();
     private final Map<TopicPartition, Long> startOffsets = new HashMap<>();
     private final InputQueue queue = new InputQueue(SHUFFLED, null);
-    private final InputWatermark watermark = new InputWatermark(queue, true, null, new SavedTimes());
+    private final InputTime watermark = new InputTime(queue, true, -1, new SavedTimes());
 
     private Blueprint topology;
     private List<TaskSpec> tasks;
@@ -73,6 +75,7 @@ class UpstreamMonitorTest implements Clock {
     private int startOffsetRequests;
     private Object requestedPartitions;
     private long nowMs;
+    private boolean holdsResults;
 
     @BeforeEach
     void createMonitor() {
@@ -80,6 +83,7 @@ class UpstreamMonitorTest implements Clock {
     }
 
     private void monitor(boolean suppresses) {
+        holdsResults = suppresses;
         var builder = new StreamsBuilder();
         var counts = builder.stream(
                         "in", Consumed.with(Serdes.String(), Serdes.String()).withName("source"))
@@ -106,7 +110,7 @@ class UpstreamMonitorTest implements Clock {
                 this,
                 () -> rebalances++,
                 Runnable::run);
-        monitor.watch(SHUFFLED);
+        monitor.watch(Set.of(SHUFFLED));
     }
 
     @Test
@@ -335,7 +339,7 @@ class UpstreamMonitorTest implements Clock {
 
     @Test
     void deletedTopicOfAnotherPipeline_delaysNothing() {
-        monitor.watch(new TopicPartition("other", 0));
+        monitor.watch(Set.of(new TopicPartition("other", 0)));
         deletedTopic = "other";
         commit(0, 1, 900);
         commit(1, 1, 300);
@@ -364,13 +368,13 @@ class UpstreamMonitorTest implements Clock {
         commit(0, 4, 900);
         endOffsets.put(source(0), 9L);
         watermarkAfter(100);
-        assertThat(watermark.topic().complete()).isSameAs(Reading.NONE);
+        assertThat(watermark.complete()).isSameAs(Reading.NONE);
 
         commit(0, 5, 900);
         endOffsets.put(source(0), 12L);
         watermarkAfter(100);
 
-        assertThat(watermark.topic().complete()).isSameAs(first);
+        assertThat(watermark.complete()).isSameAs(first);
     }
 
     @ParameterizedTest
@@ -397,9 +401,9 @@ class UpstreamMonitorTest implements Clock {
     }
 
     @Test
-    void startOffsetOfAnUncommittedPartition_isReadAgainOnlyWhileItHasRecords() {
+    void startOffsetOfAnUncommittedPartition_isReadOnlyIfItHasHadRecords() {
         samplesDuring(10_000);
-        assertThat(startOffsetRequests).isEqualTo(1);
+        assertThat(startOffsetRequests).isZero();
 
         commit(0, 1, 900);
         endOffsets.put(source(1), 5L);
@@ -433,6 +437,21 @@ class UpstreamMonitorTest implements Clock {
         assertThat(requestedPartitions).isEqualTo(Set.of(source(0), source(1), SHUFFLED));
     }
 
+    @Test
+    void closedTask_hasNoMoreOffsetsRead() {
+        var other = Set.of(new TopicPartition("other", 0));
+        EventTime time = downstreamTime(new TaskTime());
+        monitor.watch(other);
+        monitor.unwatch(other);
+        monitor.refresh();
+        assertThat(requestedPartitions).isEqualTo(Set.of(source(0), source(1), SHUFFLED));
+
+        time.close();
+        monitor.refresh();
+
+        assertThat(samples).isEqualTo(1);
+    }
+
     private int samplesDuring(long durationMs) {
         int before = samples;
         for (long endMs = nowMs + durationMs; nowMs < endMs; nowMs += EventTime.POLL_INTERVAL_MS) {
@@ -445,13 +464,14 @@ class UpstreamMonitorTest implements Clock {
         TaskSpec reader = tasks.get(tasks.size() - 1);
         SubTopology subTopology = topology.subTopologies().get(1);
         queue.reset(0, TaskTime.UNKNOWN);
-        var time = new EventTime(
-                reader.id(),
-                Map.of(queue, reader.inputs().get(SHUFFLED)),
-                taskTime,
-                new OperatorClocks(subTopology),
-                monitor);
-        time.rewind(new SavedTimes());
+        var clocks = new OperatorClocks(subTopology);
+        var time = new EventTime(reader.id(), reader.inputs(), List.of(queue), taskTime, clocks, monitor);
+        time.rewind(new SavedTimes(), () -> {
+            OperatorClock clock = Iterables.getLast(clocks.nodes()).open("store", -1, -1, timeMs -> timeMs, () -> {});
+            if (holdsResults) {
+                clock.holdsResultsUntil(newestMs -> newestMs + 1);
+            }
+        });
         return time;
     }
 
@@ -463,7 +483,7 @@ class UpstreamMonitorTest implements Clock {
             leftMs -= UpstreamMonitor.INTERVAL_MS;
             Progress sample = monitor.latest(nowMs, true);
             watermark.update(sample);
-            watermark.follow(sample.reading(), Watermark.UNKNOWN);
+            watermark.follow(sample, Watermark.UNKNOWN);
             watermark.apply();
         } while (leftMs > 0);
         return watermark.timeMs();

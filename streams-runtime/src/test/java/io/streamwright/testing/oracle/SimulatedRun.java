@@ -143,7 +143,7 @@ final class SimulatedRun implements AutoCloseable {
                 }
             }
             case SLOW_COMMIT -> app.delayNextCommit(durationMs);
-            case SLOW_FETCH -> app.holdFetches(partition, durationMs);
+            case SLOW_FETCH -> app.holdFetches(held -> held.partition() == partition, durationMs);
             case SLOW_REQUEST -> app.delayNextRequest(durationMs, 0);
             case SLOW_RESPONSE -> {
                 for (int earlier = dice.between(0, 2); earlier > 0; earlier--) { // a reading has several requests

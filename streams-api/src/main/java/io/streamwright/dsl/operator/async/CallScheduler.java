@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.utils.Bytes;
@@ -257,6 +258,12 @@ final class CallScheduler<K extends @Nullable Object, V extends @Nullable Object
     @Override
     public boolean isBusy() {
         return pending.size() > 0;
+    }
+
+    @Override
+    public BooleanSupplier notePendingCalls() {
+        long next = pending.nextSequence();
+        return () -> pending.oldest().filter(entry -> entry.sequence < next).isEmpty();
     }
 
     @Override

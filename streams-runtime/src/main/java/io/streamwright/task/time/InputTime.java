@@ -1,0 +1,165 @@
+package io.streamwright.task.time;
+
+import static io.streamwright.task.time.Watermark.UNKNOWN;
+
+import com.google.common.primitives.Longs;
+import io.streamwright.task.input.InputQueue;
+import io.streamwright.task.input.SavedTimes;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The event time of one input partition of a task. For a repartition topic that is the time of the slowest writer, and for
+ * a source its partition time. A reading applies once the task has consumed up to the end offset that was read with it.
+ *
+ * <p>Confined to the task's thread.
+ */
+final class InputTime {
+    /** The most readings that wait for their end offset. Beyond that the last is replaced, which only delays time. */
+    private static final int MAX_PENDING = 4_096;
+
+    final InputQueue queue;
+    final boolean hasWatermark;
+
+    private final boolean advancesWhenIdle;
+    private final @Nullable IdleAdvance idleAdvance;
+    private final Deque<AtOffset> pending = new ArrayDeque<>();
+
+    private InputProgress latest = InputProgress.NONE;
+    private AtOffset applied;
+    private long approachedMs = UNKNOWN;
+    /** The {@link InputProgress#idleAt} of the last pass that did not pause. */
+    private long passedIdleAt;
+
+    /** Restores the time from committed offset metadata. */
+    InputTime(InputQueue queue, boolean hasWatermark, long idleAdvanceMs, SavedTimes saved) {
+        this.queue = queue;
+        this.hasWatermark = hasWatermark;
+        this.advancesWhenIdle = idleAdvanceMs >= 0;
+        this.idleAdvance = advancesWhenIdle && !hasWatermark ? new IdleAdvance(queue, idleAdvanceMs, saved) : null;
+        this.passedIdleAt = saved.get(InputProgress.idleKey(topic()));
+        long timeMs = saved.get(timeKey());
+        this.applied = new AtOffset(0, timeMs, saved.get(floorKey()), timeMs, InputProgress.LIVE, Reading.NONE);
+    }
+
+    String topic() {
+        return queue.partition().topic();
+    }
+
+    /** Takes the input's progress from a new reading, and returns its earlier leader. Call {@link #follow} next. */
+    long update(Progress progress) {
+        latest = progress.inputs().getOrDefault(queue.partition(), InputProgress.NONE);
+        return Math.max(latest.earlierLeaderMs(), idleAdvance == null ? UNKNOWN : idleAdvance.next(progress.reading()));
+    }
+
+    /** Queues the reading for its end offset. If this input is silent, it follows the task's leading input. */
+    void follow(Progress progress, long earlierLeaderMs) {
+        Long endOffset = progress.reading().endOffsets().get(queue.partition());
+        if (endOffset == null) {
+            return;
+        }
+        AtOffset last = pending.isEmpty() ? applied : pending.getLast();
+        if (!pending.isEmpty() && (pending.size() == MAX_PENDING || last.endOffset == endOffset)) {
+            pending.removeLast();
+        }
+        long ownMs = Math.max(last.ownMs, latest.timeMs());
+        long timeMs = InputProgress.following(ownMs, latest.limitMs(), earlierLeaderMs - latest.delayMs());
+        long floorMs = Math.max(last.floorMs, latest.floorMs());
+        Reading complete = progress.topic(topic()).complete();
+        pending.add(new AtOffset(endOffset, ownMs, floorMs, Math.max(last.timeMs, timeMs), latest.idleAt(), complete));
+    }
+
+    /** Applies the readings whose end offset is consumed, and returns whether there were any. */
+    boolean apply() {
+        int before = pending.size();
+        while (!pending.isEmpty() && pending.element().endOffset <= queue.consumedOffset()) {
+            applied = pending.remove();
+        }
+        return pending.size() < before;
+    }
+
+    /** Returns the time that the input has reached, by itself or by following the leader. */
+    long timeMs() {
+        return hasWatermark ? applied.timeMs : Longs.max(applied.timeMs, queue.partitionTime(), floorMs());
+    }
+
+    /** Returns the time that a node has if it receives all records of the input. */
+    long floorMs() {
+        return hasWatermark ? applied.floorMs : idleAdvance == null ? queue.partitionTime() : idleAdvance.timeMs();
+    }
+
+    /** Returns the highest time that the task has taken from this input, or knows that it has reached. */
+    long newestMs() {
+        return Longs.max(queue.partitionTime(), approachedMs, applied.floorMs);
+    }
+
+    /** Notes that the task is about to take a record. */
+    void approach(long timestamp) {
+        approachedMs = Math.max(approachedMs, timestamp - 1);
+    }
+
+    long leaderMs() {
+        return latest.leaderMs();
+    }
+
+    /** Returns the latest reading whose source records have all passed through this repartition topic into the task. */
+    Reading complete() {
+        apply();
+        return applied.complete;
+    }
+
+    /** Returns the watermark behind the input's source node. With idle advance, nodes follow its time without records. */
+    Watermark watermark() {
+        return new Watermark(
+                timeMs(),
+                !advancesWhenIdle ? UNKNOWN : isIdle() && floorMs() == UNKNOWN ? timeMs() : floorMs(),
+                floorMs(),
+                hasWatermark ? Math.max(0, queue.partitionTime() - applied.ownMs) : 0,
+                hasWatermark ? latest.newestMs() - applied.ownMs : 0,
+                latest.delayMs(),
+                isIdle());
+    }
+
+    private boolean isIdle() {
+        return applied.idleAt != InputProgress.LIVE && pending.isEmpty() && applied.endOffset == queue.consumedOffset();
+    }
+
+    /** Returns whether the input has become idle since the last pass. */
+    boolean isNewlyIdle() {
+        return isIdle() && applied.idleAt != passedIdleAt;
+    }
+
+    /** Notes that a pass has emitted all that is due. */
+    void passed() {
+        passedIdleAt = isIdle() ? applied.idleAt : InputProgress.LIVE;
+    }
+
+    /** Returns whether the time can advance without new records, given the time of the task's leading input. */
+    boolean canAdvance(long leaderMs) {
+        return !pending.isEmpty() || (!isIdle() && timeMs() < Math.max(latest.leaderMs(), leaderMs - latest.delayMs()));
+    }
+
+    void save(SavedTimes saved, boolean withIdleAt) {
+        if (withIdleAt) {
+            saved.put(InputProgress.idleKey(topic()), passedIdleAt);
+        }
+        if (hasWatermark) {
+            saved.put(timeKey(), applied.ownMs);
+            saved.put(floorKey(), applied.floorMs);
+        } else if (idleAdvance != null) {
+            idleAdvance.save(saved);
+        }
+    }
+
+    private String floorKey() {
+        return "floor/" + topic();
+    }
+
+    private String timeKey() {
+        return "limit/" + topic() + "/" + topic();
+    }
+
+    /** A reading's values for this partition. {@code ownMs} is its time without following. No time ever decreases. */
+    private record AtOffset(long endOffset, long ownMs, long floorMs, long timeMs, long idleAt, Reading complete) {}
+}

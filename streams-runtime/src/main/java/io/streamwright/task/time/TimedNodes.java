@@ -1,0 +1,91 @@
+package io.streamwright.task.time;
+
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
+import com.google.common.collect.SetMultimap;
+import com.google.common.collect.Sets;
+import io.streamwright.state.KeyValueStoreSpec;
+import io.streamwright.state.SpecifiedStoreBuilder;
+import io.streamwright.task.input.TimeTable;
+import io.streamwright.topology.Blueprint;
+import io.streamwright.topology.ProcessorNode;
+import io.streamwright.topology.SinkNode;
+import io.streamwright.topology.SourceNode;
+import io.streamwright.topology.StoreNode;
+import io.streamwright.topology.SubTopology;
+import io.streamwright.topology.TopologyNode;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The nodes, stores and repartition topics of a sub-topology that depend on event time.
+ *
+ * @param sources by repartition topic, the source nodes whose records can reach it. Edges to earlier nodes are ignored, so
+ *     that this relation has no cycle, although a foreign-key join makes sub-topologies feed each other.
+ * @param sinks by repartition topic, the nodes that write it
+ * @param stores for each store that expires or buffers entries by time, the nodes that use it, parents first
+ * @param usesTime whether there is such a store, a stream that waits for a repartitioned table, a call, a timer or a
+ *     user's processor
+ * @param sharedKeys the names of the numbers that its tasks commit for each other
+ * @param table the names of the times that a task saves for each of its nodes and outputs
+ */
+record TimedNodes(
+        SetMultimap<String, String> sources,
+        SetMultimap<String, String> sinks,
+        List<List<String>> stores,
+        boolean hasUserProcessor,
+        boolean usesTime,
+        List<String> sharedKeys,
+        TimeTable table) {
+
+    static TimedNodes of(SubTopology subTopology, Blueprint topology, String applicationId) {
+        SetMultimap<String, String> ofNode = HashMultimap.create();
+        SetMultimap<String, String> sources = HashMultimap.create();
+        SetMultimap<String, String> sinks = HashMultimap.create();
+        Set<String> processors = new HashSet<>();
+        for (TopologyNode node : subTopology.nodes()) {
+            node.parents().forEach(parent -> ofNode.putAll(node.name(), List.copyOf(ofNode.get(parent))));
+            if (node instanceof SourceNode) {
+                ofNode.put(node.name(), node.name());
+            } else if (node instanceof ProcessorNode processor
+                    && !processor.work().isBuiltIn()) {
+                processors.add(node.name());
+            } else if (node instanceof SinkNode sink
+                    && sink.target() instanceof SinkNode.FixedTopic fixed
+                    && fixed.topic().internal()) {
+                sinks.put(fixed.topic().resolve(applicationId), node.name());
+                sources.putAll(fixed.topic().resolve(applicationId), ofNode.get(node.name()));
+            }
+        }
+        List<String> names = Lists.transform(subTopology.nodes(), TopologyNode::name);
+        List<List<String>> stores = new ArrayList<>();
+        for (StoreNode store : topology.stores().values()) {
+            if (subTopology.stores().contains(store.name())
+                    && store.builder() instanceof SpecifiedStoreBuilder<?> builder
+                    && (!(builder.spec() instanceof KeyValueStoreSpec<?, ?> spec) || spec.rowsByTime())) {
+                stores.add(names.stream().filter(store.processors()::contains).toList());
+            }
+        }
+        Set<String> users = Sets.newHashSet(Iterables.concat(stores));
+        var newest = TimeTable.Column.of(users, TimedNodes::newestKey, TimeTable.Rounding.DOWN);
+        var shifts = TimeTable.Column.of(processors, TimedNodes::shiftKey, TimeTable.Rounding.DOWN);
+        List<TimeTable.Column> columns = new ArrayList<>(WriterProgress.columns(sinks.keySet()));
+        columns.addAll(List.of(newest, shifts));
+        List<String> shared = Lists.newArrayList(Iterables.concat(newest.names(), shifts.names()));
+        boolean usesTime = !shared.isEmpty()
+                || subTopology.delaysRecords()
+                || subTopology.tableJoins().waitsForUpstream();
+        return new TimedNodes(sources, sinks, stores, !processors.isEmpty(), usesTime, shared, new TimeTable(columns));
+    }
+
+    static String shiftKey(String node) {
+        return "shift/" + node;
+    }
+
+    static String newestKey(String node) {
+        return "received/" + node;
+    }
+}
