@@ -129,6 +129,12 @@ final class Batch {
         return results;
     }
 
+    static List<Event> unanswered(List<Event> asked, List<Event> answers, long withinMs) {
+        return asked.stream()
+                .filter(one -> near(one, answers, withinMs).stream().allMatch(other -> other.timestamp < one.timestamp))
+                .toList();
+    }
+
     private static List<Event> near(Event event, List<Event> others, long withinMs) {
         return others.stream()
                 .filter(other -> other.key.equals(event.key) && Math.abs(other.timestamp - event.timestamp) <= withinMs)

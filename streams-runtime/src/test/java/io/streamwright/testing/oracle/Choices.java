@@ -14,6 +14,8 @@ import java.util.function.Predicate;
  * its own, so that omitting one changes the others as little as possible.
  */
 final class Choices {
+    private static final Set<Feature> ALWAYS = Feature.parse(System.getProperty("oracle.always", ""));
+
     private final long seed;
     private final Predicate<String> keeps;
     private final Set<String> taken = new LinkedHashSet<>();
@@ -23,7 +25,8 @@ final class Choices {
         this.seed = seed;
         this.keeps = keeps;
         for (Feature feature : allowed) {
-            if (dice(feature.name()).oneIn(feature.oneSeedIn()) && takes(feature.name())) {
+            if ((ALWAYS.contains(feature) || dice(feature.name()).oneIn(feature.oneSeedIn()))
+                    && takes(feature.name())) {
                 features.add(feature);
             }
         }

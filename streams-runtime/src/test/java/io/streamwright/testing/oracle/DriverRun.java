@@ -118,11 +118,19 @@ final class DriverRun implements AutoCloseable {
         settle();
     }
 
-    /** Lets all partitions become idle. */
+    /** Lets all calls end and all partitions become idle. */
     void settle() {
         driver.commitEachRecord();
-        driver.advanceWallClockTime(Duration.ofMinutes(10));
+        do { // a jump of the clock ends only one backoff of each key
+            driver.advanceWallClockTime(Duration.ofMinutes(10));
+        } while (hasPendingCalls());
         driver.commitByHand();
+    }
+
+    private boolean hasPendingCalls() {
+        return driver.metrics().values().stream()
+                .anyMatch(metric -> metric.metricName().name().equals("pending-calls")
+                        && ((Number) metric.metricValue()).longValue() > 0);
     }
 
     /** Returns all committed output so far. */

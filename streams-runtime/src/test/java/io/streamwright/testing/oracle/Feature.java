@@ -14,8 +14,10 @@ enum Feature {
     HELD_RESULTS_IN_ONE_TASK(2),
     /** Processors that forward each record unchanged. */
     PROCESSORS(3),
-    /** Asynchronous calls that return their input, some only at a later attempt. The driver's runs would not wait for those. */
+    /** Asynchronous calls that return their input, some only at a later attempt. */
     CALLS(5),
+    /** {@code delay}, {@code unanswered} or a processor with event-time timers, and a window directly behind it. */
+    TIMERS(3),
     SHIFTED_TIMESTAMPS(4),
     /** Processors whose stream-time punctuations must never overtake a record that is on time. */
     PUNCTUATIONS(2),

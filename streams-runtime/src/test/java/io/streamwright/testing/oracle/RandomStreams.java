@@ -1,15 +1,18 @@
 package io.streamwright.testing.oracle;
 
 import io.streamwright.kstream.Async;
+import io.streamwright.kstream.Delayed;
 import io.streamwright.kstream.JoinWindows;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Repartitioned;
+import io.streamwright.kstream.StreamJoined;
 import io.streamwright.kstream.Suppressed;
 import io.streamwright.kstream.TimeWindows;
 import io.streamwright.processor.api.ContextualProcessor;
 import io.streamwright.processor.api.ProcessorSupplier;
 import io.streamwright.processor.api.Record;
+import io.streamwright.state.TimerStore;
 import io.streamwright.testing.oracle.Batch.Event;
 import io.streamwright.testing.oracle.Batch.Join;
 import io.streamwright.testing.oracle.Lineage.Trait;
@@ -205,6 +208,68 @@ final class RandomStreams {
                         .map(event -> new Event(event.key(), event.value(), event.timestamp() - SHIFT_MS)),
                 from.lineage.rekeyed().with(Trait.SHIFTED, Trait.PROCESSED),
                 from.shiftMs + SHIFT_MS);
+    }
+
+    void addTimers(Node from) {
+        int delayMs = draft.dice().pick(List.of(0, 1, 5, 30));
+        Stream<Event> delayed =
+                from.expected.stream().map(event -> new Event(event.key(), event.value(), event.timestamp() + delayMs));
+        Lineage held = from.lineage.held().with(Trait.SHIFTED);
+        switch (draft.dice().between(0, 3)) {
+            case 0 -> {
+                draft.addDelay();
+                add(
+                        "delay of " + from.name + " by " + delayMs,
+                        from.stream.delay(Delayed.inEventTime(Duration.ofMillis(delayMs))),
+                        delayed,
+                        held,
+                        from.shiftMs - delayMs);
+            }
+            case 1 -> {
+                var store = new TimerStore<>("timers-" + draft.nextName(), Serdes.String(), Serdes.Long());
+                draft.builder().addStateStore(store.builder());
+                draft.addDelay();
+                add(
+                        "process of " + from.name + ", forwarding from a timer after " + delayMs,
+                        from.stream.process(() -> new UserCode.Postpone(store, delayMs), store.name()),
+                        delayed,
+                        held.rekeyed().with(Trait.PROCESSED),
+                        from.shiftMs - delayMs);
+            }
+            case 2 -> unanswered(from, pickRecent(), delayMs);
+            default -> delayInWallClockTime(from);
+        }
+    }
+
+    /** It has no grace period, and so needs input without disorder. */
+    private void unanswered(Node asked, Node answers, int withinMs) {
+        Lineage both = combined(asked, answers);
+        if (draft.isOnTime(both) && draft.workload().disorderMs() == 0) {
+            draft.addWindow(both);
+            draft.addDelay();
+            add(
+                    "records of " + asked.name + " unanswered in " + answers.name + " within " + withinMs,
+                    asked.stream.unanswered(
+                            answers.stream.filterNot((key, value) -> Workload.isTick(key)),
+                            Duration.ofMillis(withinMs),
+                            StreamJoined.as("asked-" + draft.nextName())),
+                    Batch.unanswered(asked.expected, answers.expected, withinMs).stream(),
+                    both.held().with(Trait.JOINED),
+                    asked.shiftMs);
+        }
+    }
+
+    /** Its timestamps depend on timing, so the window has no output. It must drop nothing. */
+    private void delayInWallClockTime(Node from) {
+        if (draft.isOnTime(from.lineage)) {
+            draft.addWindow(from.lineage);
+            draft.add("windowed count of " + from.name + ", delayed in wall-clock time");
+            from.stream
+                    .delay(Delayed.inWallClockTime(Duration.ofMillis(300)))
+                    .groupByKey()
+                    .windowedBy(TimeWindows.ofSizeAndGrace(Duration.ofMillis(2), grace()))
+                    .count();
+        }
     }
 
     /** Multiplies one round of heartbeats in the partitions whose clock is right, before a suppression. */

@@ -12,6 +12,7 @@ import io.streamwright.testing.TestRecord;
 import io.streamwright.testing.oracle.Batch.Event;
 import io.streamwright.testing.oracle.Batch.RowKey;
 import io.streamwright.testing.oracle.Lineage.Trait;
+import io.streamwright.topology.SubTopology;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -71,6 +72,9 @@ final class RandomTopology {
         step(Feature.SHIFTED_TIMESTAMPS, "shift", () -> streams.shift(streams.pickRecent()));
         step(Feature.WINDOWS_BEHIND_JOINS, "join", () -> streams.join(streams.pickRecent(), streams.pickRecent()));
         step(Feature.TABLE_JOINS, "lookup", () -> streams.joinTable(streams.pickRecent()));
+        if (choices.has(Feature.TIMERS)) {
+            addTimers();
+        }
         repeat("s", focus.streamOperators, streams::grow);
         repeat(
                 "a",
@@ -97,6 +101,15 @@ final class RandomTopology {
         results.addAll(0, tables.nodes());
         streams.nodes().forEach(node -> draft.write(node.name(), node.stream()));
         results.forEach(node -> draft.write(node.name(), node.table().toStream()));
+    }
+
+    private void addTimers() {
+        int before = streams.nodes().size();
+        repeat("timer", 2, () -> streams.addTimers(streams.pickRecent()));
+        for (RandomStreams.Node node :
+                List.copyOf(streams.nodes().subList(before, streams.nodes().size()))) {
+            draft.step(node.name() + "w", () -> tables.aggregate(node, true));
+        }
     }
 
     private void addWindowsBehindWindows() {
@@ -188,6 +201,11 @@ final class RandomTopology {
     /** Returns whether records would be late if a source partition were idle as soon as it is read. */
     boolean needsIdleTime() {
         return needsLiveSources() || draft.needsIdleTime();
+    }
+
+    /** Returns whether there is a call or a {@code delay}, for which the driver has watermarks even with one partition. */
+    boolean delaysRecords() {
+        return topology.blueprint().subTopologies().stream().anyMatch(SubTopology::delaysRecords);
     }
 
     boolean needsWatermarks() {

@@ -85,16 +85,14 @@ final class Trial {
         if (emitted.isPresent() && choices.has(Feature.PROCESSORS) && choices.has(Feature.SAME_WITHOUT_PROCESSORS)) {
             compareWithoutProcessors(emitted.get());
         }
-        if (choices.has(Feature.CALLS)) {
-            return;
-        }
         if (choices.has(Feature.SAME_IN_DRIVER)) {
             checkDriver(DriverRun.Mode.AS_IN_PRODUCTION, emitted);
         }
         if (choices.has(Feature.PLAIN_DRIVER)) {
-            if (generated.workload().partitions() == 1 && !generated.needsWatermarks()) {
+            boolean hasWatermarks = generated.workload().partitions() > 1 || generated.delaysRecords();
+            if (!hasWatermarks && !generated.needsWatermarks()) {
                 checkDriver(DriverRun.Mode.WITHOUT_WATERMARKS, Optional.empty());
-            } else if (generated.workload().partitions() > 1 && !generated.needsIdleTime()) {
+            } else if (hasWatermarks && !generated.needsIdleTime()) {
                 checkDriver(DriverRun.Mode.WITHOUT_IDLE_TIME, emitted);
             }
         }

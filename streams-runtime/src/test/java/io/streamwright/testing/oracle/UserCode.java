@@ -2,7 +2,12 @@ package io.streamwright.testing.oracle;
 
 import io.streamwright.kstream.ValueTransformerWithKey;
 import io.streamwright.processor.api.ContextualFixedKeyProcessor;
+import io.streamwright.processor.api.ContextualProcessor;
 import io.streamwright.processor.api.FixedKeyRecord;
+import io.streamwright.processor.api.ProcessorContext;
+import io.streamwright.processor.api.Record;
+import io.streamwright.processor.api.Timers;
+import io.streamwright.state.TimerStore;
 import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.serialization.Serde;
@@ -71,6 +76,35 @@ final class UserCode {
         @Override
         public void process(FixedKeyRecord<String, Long> record) {
             context().forward(record);
+        }
+    }
+
+    /** Forwards each record from an event-time timer. */
+    static final class Postpone extends ContextualProcessor<String, Long, String, Long> {
+        private final TimerStore<String, Long> store;
+        private final long delayMs;
+
+        private Timers<String, Long> timers;
+
+        Postpone(TimerStore<String, Long> store, long delayMs) {
+            this.store = store;
+            this.delayMs = delayMs;
+        }
+
+        @Override
+        public void init(ProcessorContext<String, Long> context) {
+            super.init(context);
+            timers = context.timers(
+                    store, timer -> context.forward(new Record<>(timer.key(), timer.payload(), timer.dueMs())));
+        }
+
+        @Override
+        public void process(Record<String, Long> record) {
+            String name = "+";
+            while (timers.get(record.key(), name).isPresent()) {
+                name += "+";
+            }
+            timers.setInEventTime(record.key(), name, record.timestamp() + delayMs, record.value());
         }
     }
 
