@@ -104,6 +104,7 @@ final class CommandsTest {
                         "f.txt:2: the text is not valid UTF-8; name its encoding, for example with --encoding"),
                 Arguments.of("f.json", "[\n{},\n{\"k\": \"wörld\"}]", "f.json:3: the text is not valid UTF-8"),
                 Arguments.of("f.json", "[\n{},\n{", "f.json:3: invalid JSON: Unexpected end-of-input"),
+                Arguments.of("f.json", "[NaN]", "Non-standard token 'NaN'" + System.lineSeparator()),
                 Arguments.of("f.jsonl", "[\n{}]", "use --format json"));
     }
 

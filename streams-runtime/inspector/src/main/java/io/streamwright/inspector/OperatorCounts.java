@@ -23,7 +23,7 @@ record OperatorCounts(long records, long forwarded, long busyNanos, Map<String, 
         metrics.forEach((name, metric) -> {
             String node = name.group().equals(GROUP) ? name.tags().get("processor-node-id") : null;
             OperatorCounts part = node == null ? null : partOf(name, metric);
-            if (part != null) {
+            if (node != null && part != null) {
                 operators.merge(node, part, OperatorCounts::plus);
             }
         });

@@ -52,8 +52,8 @@ final class JsonInput {
         return value.toString();
     }
 
-    /** Returns the parser's message without its description of the source. */
+    /** Returns the parser's message without its description of the source, and its advice to programmers. */
     static String reason(JsonProcessingException invalid) {
-        return String.valueOf(invalid.getOriginalMessage()).replaceAll(" \\([^()]*\\[Source: .*", "");
+        return String.valueOf(invalid.getOriginalMessage()).replaceAll("( \\([^()]*\\[Source: |: enable `| \\(not recognized as one).*", "");
     }
 }
