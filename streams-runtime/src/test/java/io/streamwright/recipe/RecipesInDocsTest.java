@@ -33,7 +33,7 @@ class RecipesInDocsTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @CsvSource({"error-recipes.md, .", "testing.md, testing", "processors.md, processors"})
+    @CsvSource({"error-recipes.md, .", "testing.md, testing", "dsl.md, dsl", "calls.md, calls", "processors.md, processors"})
     void firstBlock_importsWhatTheRecipesUse(String document, String recipes) throws IOException {
         String shown = found(BLOCK, text(DOCUMENTS.resolve(document))).get(0);
         try (Stream<Path> files = Files.list(RECIPES.resolve(recipes))) {
