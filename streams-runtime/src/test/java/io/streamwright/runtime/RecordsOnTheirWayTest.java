@@ -3,11 +3,14 @@ package io.streamwright.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.StreamsBuilder;
+import io.streamwright.StreamsConfig;
 import io.streamwright.kstream.Async;
 import io.streamwright.kstream.Consumed;
+import io.streamwright.kstream.Delayed;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Materialized;
+import io.streamwright.kstream.TimeWindows;
 import io.streamwright.processor.api.ContextualProcessor;
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.Record;
@@ -32,8 +35,10 @@ final class RecordsOnTheirWayTest {
     private static final TimerStore<String, Long> TIMERS = new TimerStore<>("timers", Serdes.String(), Serdes.Long());
     private static final long ANSWER = 0;
     private static final long TIMEOUT_MS = 2_000;
+    private static final Duration TICK = Duration.ofMillis(10);
 
     private final StreamsBuilder builder = new StreamsBuilder();
+    private final Properties settings = new Properties();
 
     @TempDir
     private Path directory;
@@ -117,6 +122,43 @@ final class RecordsOnTheirWayTest {
         assertThat(output()).containsExactly("b");
     }
 
+    @Test
+    void delayFeedsItsOwnTaskThroughARepartition_releasesRecordsBeforeTheSourceIsIdle() {
+        KStream<String, Long> delayed = builder.<String, Long>stream("in").delay(Delayed.inEventTime(TICK));
+        delayed.repartition().merge(delayed).to("out");
+        settings.put(StreamsConfig.WATERMARK_IDLE_MS_CONFIG, "60000");
+        createTopics(1);
+        write("in", "a", 1, 100);
+        write("in", "b", 1, 200);
+
+        app.start();
+        app.runUntilQuiet(1_000);
+
+        assertThat(output()).containsExactly("a", "a");
+    }
+
+    @Test
+    void anotherInputHoldsStreamTimeBack_wallClockDelayMakesNoRecordLate() {
+        KStream<String, Long> in = builder.stream("in");
+        in.merge(builder.<String, Long>stream("orders").repartition());
+        in.delay(Delayed.inWallClockTime(TICK))
+                .groupByKey()
+                .windowedBy(TimeWindows.ofSizeWithNoGrace(TICK))
+                .count()
+                .toStream((window, count) -> window.key())
+                .to("out");
+        settings.put(StreamsConfig.WATERMARK_IDLE_MS_CONFIG, "60000");
+        settings.put(StreamsConfig.COMMIT_INTERVAL_MS_CONFIG, "0");
+        createTopics(1);
+        write("in", "b", 1, 100);
+        write("in", "a", 1, 200); // timers of one millisecond fire in the order of their keys
+
+        app.start();
+        app.runUntilQuiet(1_000);
+
+        assertThat(output()).containsExactlyInAnyOrder("a", "b");
+    }
+
     /** Each call returns its value after that many milliseconds, whatever the sign. */
     private KStream<String, Long> call(KStream<String, Long> stream, int times) {
         if (times == 0) {
@@ -142,7 +184,7 @@ final class RecordsOnTheirWayTest {
     }
 
     private void createTopics(int partitions) {
-        app = new SimulatedApp(builder.build(), new Properties(), directory, 0);
+        app = new SimulatedApp(builder.build(), settings, directory, 0);
         app.createTopic("in", partitions);
         app.createTopic("orders", partitions);
         app.createTopic("out", 1);

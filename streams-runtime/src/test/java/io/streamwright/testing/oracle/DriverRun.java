@@ -121,9 +121,10 @@ final class DriverRun implements AutoCloseable {
     /** Lets all calls end and all partitions become idle. */
     void settle() {
         driver.commitEachRecord();
-        do { // a jump of the clock ends only one backoff of each key
-            driver.advanceWallClockTime(Duration.ofMinutes(10));
-        } while (hasPendingCalls());
+        while (hasPendingCalls()) {
+            driver.advanceWallClockTime(RandomStreams.MAX_BACKOFF);
+        }
+        driver.advanceWallClockTime(Duration.ofMinutes(10));
         driver.commitByHand();
     }
 

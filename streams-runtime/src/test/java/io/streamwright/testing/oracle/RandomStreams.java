@@ -30,6 +30,8 @@ import org.apache.kafka.common.serialization.Serdes;
 
 /** Adds random stream operators to a topology, each with the records that it must produce. */
 final class RandomStreams {
+    static final Duration MAX_BACKOFF = Duration.ofMillis(400);
+
     private static final int MAX_JOINED_RECORDS = 60;
     private static final int SHIFT_MS = 20;
     private static final int FLOOD_RECORDS = 220_000;
@@ -210,11 +212,19 @@ final class RandomStreams {
                 from.shiftMs + SHIFT_MS);
     }
 
-    void addTimers(Node from) {
+    void addTimers(Node before) {
+        // Timers do not repartition a stream whose key has changed, so without this they may be in its source's task.
+        boolean repartitions = draft.dice().oneIn(2);
+        if (repartitions) {
+            repartition(before);
+        }
+        Node from = repartitions ? nodes.get(nodes.size() - 1) : before;
         int delayMs = draft.dice().pick(List.of(0, 1, 5, 30));
         Stream<Event> delayed =
                 from.expected.stream().map(event -> new Event(event.key(), event.value(), event.timestamp() + delayMs));
-        Lineage held = from.lineage.held().with(Trait.SHIFTED);
+        Lineage held = (repartitions ? from.lineage : from.lineage.with(Trait.DIRECT))
+                .held()
+                .with(Trait.SHIFTED, Trait.DELAYED);
         switch (draft.dice().between(0, 3)) {
             case 0 -> {
                 draft.addDelay();
@@ -237,7 +247,7 @@ final class RandomStreams {
                         from.shiftMs - delayMs);
             }
             case 2 -> unanswered(from, pickRecent(), delayMs);
-            default -> delayInWallClockTime(from);
+            default -> delayInWallClockTime(from, held);
         }
     }
 
@@ -260,9 +270,9 @@ final class RandomStreams {
     }
 
     /** Its timestamps depend on timing, so the window has no output. It must drop nothing. */
-    private void delayInWallClockTime(Node from) {
+    private void delayInWallClockTime(Node from, Lineage held) {
         if (draft.isOnTime(from.lineage)) {
-            draft.addWindow(from.lineage);
+            draft.addWindow(held);
             draft.add("windowed count of " + from.name + ", delayed in wall-clock time");
             from.stream
                     .delay(Delayed.inWallClockTime(Duration.ofMillis(300)))
@@ -302,7 +312,7 @@ final class RandomStreams {
                 (key, value, call) -> !Workload.isTick(key) && call.attempt() <= Objects.hash(key, value) % 4
                         ? CompletableFuture.<Long>failedFuture(new ConnectException())
                         : CompletableFuture.completedFuture(value),
-                Async.with(Serdes.String(), Serdes.Long()).withBackoff(Duration.ofMillis(200), Duration.ofMillis(400)));
+                Async.with(Serdes.String(), Serdes.Long()).withBackoff(Duration.ofMillis(200), MAX_BACKOFF));
     }
 
     void add(String operator, KStream<String, Long> stream, Stream<Event> expected, Lineage lineage, int shiftMs) {

@@ -342,8 +342,9 @@ final class RandomTables {
 
     private void join(Node left, Node right) {
         // A tick is in different windows on a shifted and an unshifted side, so it would not pass an inner join.
-        boolean matchesTicks =
-                left.kind == Kind.UNWINDOWED || left.lineage.is(Trait.SHIFTED) == right.lineage.is(Trait.SHIFTED);
+        boolean matchesTicks = left.kind == Kind.UNWINDOWED
+                || (left.lineage.is(Trait.SHIFTED) == right.lineage.is(Trait.SHIFTED)
+                        && !left.lineage.and(right.lineage).is(Trait.DELAYED));
         Join type = dice().pick(matchesTicks ? List.of(Join.values()) : List.of(Join.LEFT, Join.OUTER));
         boolean stored = dice().oneIn(3);
         KTable<Object, Long> joined = switch (type) {
