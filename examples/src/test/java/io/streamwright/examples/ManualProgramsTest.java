@@ -55,7 +55,8 @@ final class ManualProgramsTest {
     void readmeAndTutorial_compile() throws IOException {
         String imports = blocks("docs/topics.md").get(0).split("public class", -1)[0];
         List<String> sources = new ArrayList<>(blocks("docs/getting-started.md"));
-        sources.add(imports + "class Readme { void main() {" + blocks("README.md").get(0) + "}}");
+        sources.add(
+                imports + "class Readme { void main() {" + blocks("README.md").get(0) + "}}");
 
         compile(sources);
     }
@@ -71,7 +72,12 @@ final class ManualProgramsTest {
     private void compile(List<String> sources) throws IOException {
         List<Path> paths = new ArrayList<>();
         for (String source : sources) {
-            String name = CLASS_NAME.matcher(source).results().findFirst().orElseThrow().group(1);
+            String name = CLASS_NAME
+                    .matcher(source)
+                    .results()
+                    .findFirst()
+                    .orElseThrow()
+                    .group(1);
             paths.add(Files.writeString(directory.resolve(name + ".java"), source, UTF_8));
         }
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();

@@ -24,7 +24,13 @@ class RecipesInDocsTest {
             Pattern.compile("^ *// recipe: begin\\n(.*?)^ *// recipe: end$", Pattern.DOTALL | Pattern.MULTILINE);
 
     @ParameterizedTest(name = "{0}")
-    @CsvSource({"error-recipes.md, .", "testing.md, testing", "dsl.md, dsl", "calls.md, calls", "processors.md, processors"})
+    @CsvSource({
+        "error-recipes.md, .",
+        "testing.md, testing",
+        "dsl.md, dsl",
+        "calls.md, calls",
+        "processors.md, processors"
+    })
     void everyBlockOfCode_isARecipeThatIsRun(String document, String recipes) throws IOException {
         List<String> blocks = found(BLOCK, Files.readString(DOCUMENTS.resolve(document), UTF_8));
         assertThat(blocks).isNotEmpty();
@@ -33,7 +39,13 @@ class RecipesInDocsTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @CsvSource({"error-recipes.md, .", "testing.md, testing", "dsl.md, dsl", "calls.md, calls", "processors.md, processors"})
+    @CsvSource({
+        "error-recipes.md, .",
+        "testing.md, testing",
+        "dsl.md, dsl",
+        "calls.md, calls",
+        "processors.md, processors"
+    })
     void firstBlock_importsWhatTheRecipesUse(String document, String recipes) throws IOException {
         String shown = found(BLOCK, text(DOCUMENTS.resolve(document))).get(0);
         try (Stream<Path> files = Files.list(RECIPES.resolve(recipes))) {
@@ -41,7 +53,9 @@ class RecipesInDocsTest {
                 String code = String.join("\n", found(REGION, source));
                 IMPORT.matcher(source)
                         .results()
-                        .filter(used -> Pattern.compile("\\b" + used.group(2) + "\\b").matcher(code).find())
+                        .filter(used -> Pattern.compile("\\b" + used.group(2) + "\\b")
+                                .matcher(code)
+                                .find())
                         .forEach(used -> assertThat(shown).containsAnyOf(used.group(), used.group(1) + "*;"));
             });
         }

@@ -54,6 +54,7 @@ final class JsonInput {
 
     /** Returns the parser's message without its description of the source, and its advice to programmers. */
     static String reason(JsonProcessingException invalid) {
-        return String.valueOf(invalid.getOriginalMessage()).replaceAll("( \\([^()]*\\[Source: |: enable `| \\(not recognized as one).*", "");
+        return String.valueOf(invalid.getOriginalMessage())
+                .replaceAll("( \\([^()]*\\[Source: |: enable `| \\(not recognized as one).*", "");
     }
 }

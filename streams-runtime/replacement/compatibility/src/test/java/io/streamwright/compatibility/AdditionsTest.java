@@ -170,7 +170,11 @@ final class AdditionsTest {
                 .invoke(null, "counts", Serdes.String(), Serdes.Long());
         var builder = new StreamsBuilder();
         var streams = new AtomicReference<KafkaStreams>();
-        builder.stream("in").groupBy((key, value) -> value).count(store).toStream().foreach((key, count) -> streams.get().close());
+        builder.stream("in")
+                .groupBy((key, value) -> value)
+                .count(store)
+                .toStream()
+                .foreach((key, count) -> streams.get().close());
         streams.set(new KafkaStreams(builder.build(), settings));
         write("a");
 
