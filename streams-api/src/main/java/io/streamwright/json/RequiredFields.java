@@ -86,9 +86,9 @@ final class RequiredFields extends BeanDeserializerModifier {
 
         private final HashSet<String> optional;
 
-        Checked(JsonDeserializer<?> standard, HashSet<String> optional) {
+        Checked(JsonDeserializer<?> standard, Set<String> optional) {
             super(standard);
-            this.optional = optional;
+            this.optional = new HashSet<>(optional);
         }
 
         @Override
