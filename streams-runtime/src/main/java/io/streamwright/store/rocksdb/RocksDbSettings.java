@@ -7,6 +7,7 @@ import org.rocksdb.Cache;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
+import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
 import org.rocksdb.WriteBufferManager;
@@ -89,11 +90,17 @@ final class RocksDbSettings {
                 .setTableFormatConfig(tableFormat());
     }
 
-    /** Returns the SST file options. */
+    /**
+     * Returns the SST file options. Filters and indexes are partitioned: a whole filter of a file with millions of keys
+     * exceeds a shard of the cache, and would be read again for every lookup.
+     */
     static BlockBasedTableConfig tableFormat() {
         return new StoreTableConfig(CACHE)
                 .setBlockSize(BLOCK_BYTES)
                 .setFilterPolicy(FILTER)
+                .setIndexType(IndexType.kTwoLevelIndexSearch)
+                .setPartitionFilters(true)
+                .setPinTopLevelIndexAndFilter(true)
                 .setCacheIndexAndFilterBlocks(true)
                 .setPinL0FilterAndIndexBlocksInCache(true);
     }
