@@ -1,7 +1,7 @@
 package io.streamwright.jdbc;
 
-import com.google.common.collect.Multimaps;
 import com.google.common.collect.HashMultimap;
+import com.google.common.collect.Multimaps;
 import com.google.common.collect.SetMultimap;
 import io.streamwright.errors.InvalidConfigurationTransactionException;
 import java.sql.PreparedStatement;
