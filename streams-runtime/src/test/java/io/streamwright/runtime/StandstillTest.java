@@ -196,7 +196,7 @@ final class StandstillTest extends StandstillFixture {
                     app,
                     FIRST,
                     Kind.STREAM_TIME,
-                    "Operator join .* from 1970-01-01T00:00:10Z to 1970-01-01T00:00:15Z, .*");
+                    "The leftJoin .* on " + input + "-0 to reach 1970-01-01T00:00:15Z\\.");
 
             writeAt(input, 14_999);
             awaitCaughtUp(app);
@@ -231,7 +231,7 @@ final class StandstillTest extends StandstillFixture {
         }
         try (StreamsApp restarted = app(join, "disk")) {
             restarted.start();
-            awaitWait(restarted, FIRST, Kind.STREAM_TIME, ".* to 1970-01-01T00:01:25.001Z, .*");
+            awaitWait(restarted, FIRST, Kind.STREAM_TIME, ".* to reach 1970-01-01T00:01:25.001Z\\.");
         }
     }
 
