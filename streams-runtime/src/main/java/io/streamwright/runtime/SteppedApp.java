@@ -125,12 +125,13 @@ public final class SteppedApp {
 
     /** Like {@link #start()}, for a caller that advances the clock while watermarks wait {@code idleMs} for idle tasks. */
     void start(long idleMs) {
-        start(reorders -> settings.task().time().forDriver(reorders, idleMs), null);
+        start(reorders -> settings.task().time().forDriver(reorders, idleMs, true), null);
     }
 
     /** Like {@link #start()}, with the configured watermarks and idle time. Time advances as soon as they allow it. */
     public void startAsInProduction() {
-        start(reorders -> settings.task().time().withoutPacing(), null);
+        TimeSettings time = settings.task().time();
+        start(reorders -> time.forDriver(true, time.idleMs(), false), null);
     }
 
     /**

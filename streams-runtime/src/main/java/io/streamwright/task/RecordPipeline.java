@@ -641,7 +641,7 @@ final class RecordPipeline implements TransactionParticipant {
         if (!committed.isEmpty()
                 && committed.values().stream()
                         .allMatch(offset -> offset.metadata().isEmpty())) {
-            OperatorClocks.markTimesOmitted(saved); // a tool has set the offsets
+            saved.put(OperatorClocks.TIMES_OMITTED, 1); // a tool has set the offsets
         }
         sink.restore(saved);
         time.rewind(saved, () -> context.punctuations().restore(saved, graph::init));

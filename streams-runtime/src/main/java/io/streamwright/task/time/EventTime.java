@@ -136,10 +136,7 @@ public final class EventTime implements TableGate.Upstream {
                 layout.settings);
         hasWatermark = watermarkMs().isPresent();
         hasOneWriter = watermarked()
-                .allMatch(input -> Objects.requireNonNull(layout.topics.get(input.topic()))
-                                .writers()
-                                .size()
-                        == 1);
+                .allMatch(input -> layout.writers.get(input.topic()).size() == 1);
         streamTimeLimitMs = hasWatermark ? UNKNOWN : Long.MAX_VALUE;
         progress = Progress.NONE;
         passAfterMs = OptionalLong.empty();
@@ -158,7 +155,7 @@ public final class EventTime implements TableGate.Upstream {
         passes = hasWatermark || !waiting.isEmpty() || advancesWhenIdle;
         // Operators that emit every update need time only to drop late records and to expire state.
         isUrgent = clocks.nodes().stream().anyMatch(NodeTime::holdsResults) || !outputs.isEmpty();
-        boolean needsShifts = !outputs.isEmpty() && timed.hasUserProcessor();
+        boolean needsShifts = !outputs.isEmpty() && !clocks.nodes().stream().allMatch(NodeTime::isBuiltIn);
         if (!awaited.isEmpty() || advancesWhenIdle || needsShifts) {
             requestReadings();
         }
@@ -361,7 +358,7 @@ public final class EventTime implements TableGate.Upstream {
         outputs.forEach(
                 output -> output.last().save(output.topic, saved, compact ? OptionalLong.empty() : watermarkMs()));
         if (compact) {
-            OperatorClocks.markTimesOmitted(saved);
+            saved.put(OperatorClocks.TIMES_OMITTED, 1);
             saved.put(WriterProgress.LAST_NUMBER, lastOutputNumber());
         }
         if (clocks.isPaused()) {
@@ -468,8 +465,7 @@ public final class EventTime implements TableGate.Upstream {
     }
 
     private boolean canInputsAdvance() {
-        long leaderMs = awaited.isEmpty() ? UNKNOWN : highest(InputTime::leaderMs);
-        return awaited.stream().anyMatch(input -> input.canAdvance(leaderMs));
+        return awaited.stream().anyMatch(input -> input.canAdvance(inputs.values()));
     }
 
     private boolean isBusy() {

@@ -18,6 +18,7 @@ final class IdleAdvance {
 
     private final InputQueue queue;
     private final long delayMs;
+    private final String key;
 
     private Reading last = Reading.NONE;
     private long silentAtOffset = -1;
@@ -29,7 +30,8 @@ final class IdleAdvance {
     IdleAdvance(InputQueue queue, long delayMs, SavedTimes saved) {
         this.queue = queue;
         this.delayMs = delayMs;
-        this.advancedMs = saved.get(key());
+        this.key = "idle/" + queue.partition().topic();
+        this.advancedMs = saved.get(key);
     }
 
     /** Takes a new reading, and returns the time that the partition has reached by the wall clock. */
@@ -61,11 +63,7 @@ final class IdleAdvance {
 
     void save(SavedTimes saved) {
         if (advancedMs > last.plausible(queue.partitionTime())) {
-            saved.put(key(), advancedMs);
+            saved.put(key, advancedMs);
         }
-    }
-
-    private String key() {
-        return "idle/" + queue.partition().topic();
     }
 }

@@ -29,11 +29,6 @@ record InputProgress(
     static final long LIVE = -1;
     static final InputProgress NONE = new InputProgress(UNKNOWN, UNKNOWN, UNKNOWN, UNKNOWN, UNKNOWN, UNKNOWN, 0, LIVE);
 
-    /** The one rule for silence: returns the time of a writer or input that may follow a leader up to a limit. */
-    static long following(long timeMs, long limitMs, long leaderMs) {
-        return Math.max(timeMs, Math.min(limitMs, leaderMs));
-    }
-
     /** Returns the progress of a source partition, whose own time only its task knows. */
     static InputProgress ofSource(TopicPartition partition, Reading now, Reading earlier) {
         long leaderMs = now.plausible(now.position(partition).time().partitionTime());

@@ -6,6 +6,7 @@ import com.google.common.primitives.Longs;
 import io.streamwright.task.input.InputQueue;
 import io.streamwright.task.input.SavedTimes;
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
@@ -24,11 +25,16 @@ final class InputTime {
 
     private final boolean advancesWhenIdle;
     private final @Nullable IdleAdvance idleAdvance;
+    private final String timeKey;
+    private final String floorKey;
     private final Deque<AtOffset> pending = new ArrayDeque<>();
 
     private InputProgress latest = InputProgress.NONE;
     private AtOffset applied;
+    private long earlierLeaderMs = UNKNOWN;
     private long approachedMs = UNKNOWN;
+    /** How far the latest reading lets the input follow the task's leading input. */
+    private long followedMs = UNKNOWN;
     /** The {@link InputProgress#idleAt} of the last pass that did not pause. */
     private long passedIdleAt;
 
@@ -38,9 +44,10 @@ final class InputTime {
         this.hasWatermark = hasWatermark;
         this.advancesWhenIdle = idleAdvanceMs >= 0;
         this.idleAdvance = advancesWhenIdle && !hasWatermark ? new IdleAdvance(queue, idleAdvanceMs, saved) : null;
+        this.timeKey = "limit/" + topic() + "/" + topic();
+        this.floorKey = "floor/" + topic();
         this.passedIdleAt = saved.get(InputProgress.idleKey(topic()));
-        long timeMs = saved.get(timeKey());
-        this.applied = new AtOffset(0, timeMs, saved.get(floorKey()), timeMs, InputProgress.LIVE, Reading.NONE);
+        this.applied = new AtOffset(0, saved.get(timeKey), saved.get(floorKey), Reading.NONE);
     }
 
     String topic() {
@@ -50,11 +57,14 @@ final class InputTime {
     /** Takes the input's progress from a new reading, and returns its earlier leader. Call {@link #follow} next. */
     long update(Progress progress) {
         latest = progress.inputs().getOrDefault(queue.partition(), InputProgress.NONE);
-        return Math.max(latest.earlierLeaderMs(), idleAdvance == null ? UNKNOWN : idleAdvance.next(progress.reading()));
+        long advancedMs = idleAdvance == null ? UNKNOWN : idleAdvance.next(progress.reading());
+        earlierLeaderMs = Math.max(latest.earlierLeaderMs(), advancedMs);
+        return earlierLeaderMs;
     }
 
     /** Queues the reading for its end offset. If this input is silent, it follows the task's leading input. */
-    void follow(Progress progress, long earlierLeaderMs) {
+    void follow(Progress progress, long taskLeaderMs) {
+        followedMs = Watermark.following(UNKNOWN, latest.limitMs(), taskLeaderMs - latest.delayMs());
         Long endOffset = progress.reading().endOffsets().get(queue.partition());
         if (endOffset == null) {
             return;
@@ -64,10 +74,9 @@ final class InputTime {
             pending.removeLast();
         }
         long ownMs = Math.max(last.ownMs, latest.timeMs());
-        long timeMs = InputProgress.following(ownMs, latest.limitMs(), earlierLeaderMs - latest.delayMs());
         long floorMs = Math.max(last.floorMs, latest.floorMs());
         Reading complete = progress.topic(topic()).complete();
-        pending.add(new AtOffset(endOffset, ownMs, floorMs, Math.max(last.timeMs, timeMs), latest.idleAt(), complete));
+        pending.add(new AtOffset(endOffset, ownMs, floorMs, complete));
     }
 
     /** Applies the readings whose end offset is consumed, and returns whether there were any. */
@@ -79,9 +88,13 @@ final class InputTime {
         return pending.size() < before;
     }
 
-    /** Returns the time that the input has reached, by itself or by following the leader. */
+    /** Returns the time that the input has reached, by itself or, only while it stays silent, by following the leader. */
     long timeMs() {
-        return hasWatermark ? applied.timeMs : Longs.max(applied.timeMs, queue.partitionTime(), floorMs());
+        return Math.max(ownMs(), isUnchanged() ? followedMs : UNKNOWN);
+    }
+
+    private long ownMs() {
+        return hasWatermark ? applied.ownMs : Math.max(queue.partitionTime(), floorMs());
     }
 
     /** Returns the time that a node has if it receives all records of the input. */
@@ -99,10 +112,6 @@ final class InputTime {
         approachedMs = Math.max(approachedMs, timestamp - 1);
     }
 
-    long leaderMs() {
-        return latest.leaderMs();
-    }
-
     /** Returns the latest reading whose source records have all passed through this repartition topic into the task. */
     Reading complete() {
         apply();
@@ -111,32 +120,35 @@ final class InputTime {
 
     /** Returns the watermark behind the input's source node. With idle advance, nodes follow its time without records. */
     Watermark watermark() {
+        long floor = !advancesWhenIdle ? UNKNOWN : isIdle() && floorMs() == UNKNOWN ? timeMs() : floorMs();
+        long lead = hasWatermark ? Math.max(0, queue.partitionTime() - applied.ownMs) : 0;
+        long sharedLead = hasWatermark ? latest.newestMs() - applied.ownMs : 0;
         return new Watermark(
-                timeMs(),
-                !advancesWhenIdle ? UNKNOWN : isIdle() && floorMs() == UNKNOWN ? timeMs() : floorMs(),
-                floorMs(),
-                hasWatermark ? Math.max(0, queue.partitionTime() - applied.ownMs) : 0,
-                hasWatermark ? latest.newestMs() - applied.ownMs : 0,
-                latest.delayMs(),
-                isIdle());
+                ownMs(), timeMs(), earlierLeaderMs, floor, floorMs(), lead, sharedLead, latest.delayMs(), isIdle());
     }
 
     private boolean isIdle() {
-        return applied.idleAt != InputProgress.LIVE && pending.isEmpty() && applied.endOffset == queue.consumedOffset();
+        return latest.idleAt() != InputProgress.LIVE && isUnchanged();
+    }
+
+    /** Returns whether the task has consumed just the records in the latest reading. */
+    private boolean isUnchanged() {
+        return pending.isEmpty() && applied.endOffset == queue.consumedOffset();
     }
 
     /** Returns whether the input has become idle since the last pass. */
     boolean isNewlyIdle() {
-        return isIdle() && applied.idleAt != passedIdleAt;
+        return isIdle() && latest.idleAt() != passedIdleAt;
     }
 
     /** Notes that a pass has emitted all that is due. */
     void passed() {
-        passedIdleAt = isIdle() ? applied.idleAt : InputProgress.LIVE;
+        passedIdleAt = isIdle() ? latest.idleAt() : InputProgress.LIVE;
     }
 
-    /** Returns whether the time can advance without new records, given the time of the task's leading input. */
-    boolean canAdvance(long leaderMs) {
+    /** Returns whether the time can advance without new records, given all inputs of the task. */
+    boolean canAdvance(Collection<InputTime> all) {
+        long leaderMs = all.stream().mapToLong(input -> input.latest.leaderMs()).reduce(UNKNOWN, Math::max);
         return !pending.isEmpty() || (!isIdle() && timeMs() < Math.max(latest.leaderMs(), leaderMs - latest.delayMs()));
     }
 
@@ -145,21 +157,13 @@ final class InputTime {
             saved.put(InputProgress.idleKey(topic()), passedIdleAt);
         }
         if (hasWatermark) {
-            saved.put(timeKey(), applied.ownMs);
-            saved.put(floorKey(), applied.floorMs);
+            saved.put(timeKey, applied.ownMs);
+            saved.put(floorKey, applied.floorMs);
         } else if (idleAdvance != null) {
             idleAdvance.save(saved);
         }
     }
 
-    private String floorKey() {
-        return "floor/" + topic();
-    }
-
-    private String timeKey() {
-        return "limit/" + topic() + "/" + topic();
-    }
-
-    /** A reading's values for this partition. {@code ownMs} is its time without following. No time ever decreases. */
-    private record AtOffset(long endOffset, long ownMs, long floorMs, long timeMs, long idleAt, Reading complete) {}
+    /** A reading's values for this partition. {@code ownMs} is its time without following. It never decreases. */
+    private record AtOffset(long endOffset, long ownMs, long floorMs, Reading complete) {}
 }

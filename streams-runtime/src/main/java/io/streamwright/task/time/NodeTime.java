@@ -49,7 +49,7 @@ public final class NodeTime {
     private boolean hasForwarded;
     /** Null if no input partition of the task reaches the node. */
     private @Nullable Watermark input;
-    /** The time of that watermark in the last pass. */
+    /** The limit of that watermark in the last pass. */
     private long passedMs = UNKNOWN;
 
     private long newestMs = UNKNOWN;
@@ -173,7 +173,7 @@ public final class NodeTime {
     public void advance() {
         if (task.startTurn(this)) {
             readParents();
-            passedMs = Math.max(passedMs, input == null ? UNKNOWN : input.timeMs());
+            passedMs = Math.max(passedMs, input == null ? UNKNOWN : input.limitMs());
             // Only at its last node have the parents of all the clock's nodes had their turn.
             if (clock != null && clock.lastUser().equals(this)) {
                 clock.advance();
@@ -185,7 +185,7 @@ public final class NodeTime {
     boolean canAdvance() {
         long dueMs = waits && work != null ? work.dueEventTimeMs() : UNKNOWN;
         return (clock != null && clock.nextMs() > clock.timeMs())
-                || (input != null && passedMs < dueMs && dueMs <= input.timeMs());
+                || (input != null && passedMs < dueMs && dueMs <= input.limitMs());
     }
 
     /** Recomputes the watermark before this node. The parents must have done so. Changes no time. */
@@ -204,9 +204,9 @@ public final class NodeTime {
         if (input == null || parents.isEmpty()) {
             return input;
         }
-        Watermark held = work == null ? input : input.heldAt(work.earliestPendingMs(), work.isBusy());
+        Watermark held = input.behindNode(work, UNKNOWN);
         if (builtIn) {
-            return clock == null ? held.withParentFloor(UNKNOWN) : clock.behind(held);
+            return clock == null ? held : clock.behind(held);
         }
         boolean hasShift = newestForwardedMs != UNKNOWN || shiftMs != 0;
         return held.behindProcessor(
@@ -230,7 +230,7 @@ public final class NodeTime {
 
     private static long lowestInputMs(Set<NodeTime> nodes) {
         return nodes.stream()
-                .mapToLong(node -> node.waits && node.input != null ? node.input.timeMs() : Long.MAX_VALUE)
+                .mapToLong(node -> node.waits && node.input != null ? node.input.limitMs() : Long.MAX_VALUE)
                 .reduce(Long.MAX_VALUE, Math::min);
     }
 

@@ -27,9 +27,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to the task's thread.
  */
 public final class OperatorClocks {
-    static final String PAUSED = "paused";
+    /** Marks saved times that say nothing about the clocks, which then start from what their stores have logged. */
+    public static final String TIMES_OMITTED = "clocks-omitted";
 
-    private static final String TIMES_OMITTED = "clocks-omitted";
+    static final String PAUSED = "paused";
 
     private final Map<String, NodeTime> nodes = new LinkedHashMap<>();
     private final Map<String, SharedClock> clocks = new HashMap<>();
@@ -186,11 +187,6 @@ public final class OperatorClocks {
     /** Returns whether records must advance no time, because results that are older may follow them. */
     boolean standsStill() {
         return paused || pass != null;
-    }
-
-    /** Notes that {@code saved} says nothing about the clocks, which then start from what their stores have logged. */
-    public static void markTimesOmitted(SavedTimes saved) {
-        saved.put(TIMES_OMITTED, 1);
     }
 
     /** Discards the clocks after a rollback. The recreated operators continue from the times in {@code saved}. */

@@ -4,7 +4,6 @@ import static io.streamwright.task.time.Watermark.UNKNOWN;
 
 import io.streamwright.task.input.SavedTimes;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Derives a task's progress as a writer of one repartition topic from the watermarks before its sinks.
@@ -30,7 +29,7 @@ final class OutputTime {
 
     /** Returns whether downstream tasks would learn more from {@link #advance} than they know. */
     boolean canAdvance(long sharedNewestMs) {
-        WriterProgress next = next(Watermark.of(sinks, NodeTime::input), last.number(), sharedNewestMs);
+        WriterProgress next = next(last.number(), sharedNewestMs, false);
         return next.timeMs() > last.timeMs() || next.limitMs() > last.limitMs();
     }
 
@@ -40,11 +39,11 @@ final class OutputTime {
         for (NodeTime sink : sinks) {
             hasWritten |= sink.takeForwarded();
         }
-        Watermark input = isPaused ? null : Watermark.of(sinks, NodeTime::input);
-        last = next(input, hasWritten ? newNumber : last.number(), sharedNewestMs);
+        last = next(hasWritten ? newNumber : last.number(), sharedNewestMs, isPaused);
     }
 
-    private WriterProgress next(@Nullable Watermark input, long number, long sharedNewestMs) {
+    private WriterProgress next(long number, long sharedNewestMs, boolean isPaused) {
+        Watermark input = isPaused ? null : Watermark.of(sinks, NodeTime::input);
         long newestMs = sinks.stream().mapToLong(NodeTime::newestForwardedMs).reduce(last.newestMs(), Math::max);
         if (input == null) {
             return new WriterProgress(number, newestMs, last.timeMs(), last.limitMs(), last.delayMs());

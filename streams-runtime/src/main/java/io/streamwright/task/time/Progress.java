@@ -39,7 +39,8 @@ record Progress(
         SavedTimes all = now.saved(
                 layout.sharedKeys.isEmpty() ? Set.of() : now.positions().keySet());
         Map<String, Long> newShared = Map.copyOf(Maps.filterValues(
-                Maps.asMap(layout.sharedKeys, key -> all.get(key, Long.MAX_VALUE)), now::isPlausible));
+                Maps.asMap(layout.sharedKeys, key -> all.get(key, Long.MAX_VALUE)),
+                value -> now.plausible(value) == value));
         boolean isSame =
                 failure.isEmpty() && newInputs.equals(inputs) && newShared.equals(shared) && now.hasOffsetsOf(reading);
         return new Progress(version + (isSame ? 0 : 1), now, newTopics, newInputs, newShared, Optional.empty());

@@ -90,11 +90,7 @@ record Reading(
 
     /** Ignores an absurd timestamp, so that other writers and partitions do not follow it. */
     long plausible(long timeMs) {
-        return isPlausible(timeMs) ? timeMs : Watermark.UNKNOWN;
-    }
-
-    boolean isPlausible(long timeMs) {
-        return timeMs <= wallClockMs + PLAUSIBLE_AHEAD_MS;
+        return timeMs <= wallClockMs + PLAUSIBLE_AHEAD_MS ? timeMs : Watermark.UNKNOWN;
     }
 
     /** A committed offset with its metadata. */

@@ -122,26 +122,31 @@ final class SharedClock implements OperatorClock {
     }
 
     /**
-     * Returns the watermark behind the operator, which is at most its earliest result. An operator that has nothing
-     * pending, or whose inputs are idle, only delays the time of its inputs: otherwise it would stop all nodes behind it.
+     * Returns the watermark behind the operator, which is at most its earliest result. With nothing pending it only
+     * delays the time of its inputs, and while those are idle their limit: otherwise it would stop all nodes behind it.
      */
     Watermark behind(Watermark input) {
         boolean isOverdue = mayBeOverdue && !input.idle() && dueMs() != NONE && dueMs() <= timeMs;
-        long ownMs = isOverdue ? dueMs() - 1 : timeMs == NONE ? input.timeMs() : timeMs;
+        long ownMs = isOverdue ? dueMs() - 1 : timeMs == NONE ? input.limitMs() : timeMs;
         long earliestMs = dueMs == null || ownMs < 0 ? Long.MIN_VALUE : earliestResult.applyAsLong(ownMs);
         if (earliestMs == Long.MIN_VALUE) {
-            return input.withParentFloor(dueMs == null ? nextMs() : NONE);
+            return dueMs == null ? input.behindNode(null, nextMs()) : input;
         }
-        boolean holds = isOverdue || (!input.idle() && dueMs() > timeMs);
-        long passedMs = holds || input.timeMs() < 0 ? earliestMs : earliestResult.applyAsLong(input.timeMs());
+        boolean holds = isOverdue || dueMs() > timeMs;
         return new Watermark(
-                Math.min(input.timeMs(), passedMs),
+                delayed(input.timeMs(), holds, earliestMs),
+                delayed(input.limitMs(), holds && !input.idle(), earliestMs),
+                input.leaderMs(),
                 timeMs == NONE ? NONE : Math.max(NONE, earliestMs),
                 NONE,
                 Math.max(input.leadMs(), newestMs - earliestMs),
                 Math.max(input.sharedLeadMs(), Longs.max(ownMs, newestMs, sharedNewestMs()) - earliestMs),
                 Math.max(input.delayMs(), ownMs - earliestMs),
                 input.idle());
+    }
+
+    private long delayed(long inputMs, boolean holds, long earliestMs) {
+        return Math.min(inputMs, holds || inputMs < 0 ? earliestMs : earliestResult.applyAsLong(inputMs));
     }
 
     @Override
@@ -171,7 +176,7 @@ final class SharedClock implements OperatorClock {
     /** Returns the result that the operator has announced, if it is not due yet. */
     Optional<TimeStatus.Pending> pending(UnaryOperator<String> labels) {
         return dueMs() > timeMs && dueMs() < Long.MAX_VALUE
-                ? Optional.of(new TimeStatus.Pending(labels.apply(lastUser().name), timeMs, dueMs()))
+                ? Optional.of(new TimeStatus.Pending(labels.apply(lastUser().name), dueMs()))
                 : Optional.empty();
     }
 

@@ -38,20 +38,9 @@ public record TimeSettings(
      * Returns these settings adapted to {@code TopologyTestDriver}. With one partition and no asynchronous operator or delay, watermarks are disabled unless
      * idle sources follow the wall clock, so that output has the same order as in the test driver of Kafka Streams.
      */
-    public TimeSettings forDriver(boolean reordersRecords, long newIdleMs) {
-        return new TimeSettings(
-                watermarks && (reordersRecords || advancesWhenIdle()),
-                newIdleMs,
-                idleAdvanceMs,
-                maxAheadMs,
-                lateRecordsTopic,
-                commitIntervalMs,
-                pacesCommits);
-    }
-
-    public TimeSettings withoutPacing() {
-        return new TimeSettings(
-                watermarks, idleMs, idleAdvanceMs, maxAheadMs, lateRecordsTopic, commitIntervalMs, false);
+    public TimeSettings forDriver(boolean reordersRecords, long idle, boolean paces) {
+        boolean enabled = watermarks && (reordersRecords || advancesWhenIdle());
+        return new TimeSettings(enabled, idle, idleAdvanceMs, maxAheadMs, lateRecordsTopic, commitIntervalMs, paces);
     }
 
     public boolean advancesWhenIdle() {

@@ -26,11 +26,11 @@ public record TimeStatus(
             new TimeStatus(-1, -1, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
 
     /**
-     * An operator that emits a result when its stream time, now {@code timeMs}, reaches {@code dueMs}.
+     * An operator that emits a result when its stream time reaches {@code dueMs}.
      *
      * @param operator the operator's name with its call site
      */
-    public record Pending(String operator, long timeMs, long dueMs) {}
+    public record Pending(String operator, long dueMs) {}
 
     /**
      * A task that writes a repartition topic.

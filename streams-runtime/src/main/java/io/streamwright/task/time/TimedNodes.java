@@ -36,7 +36,6 @@ record TimedNodes(
         SetMultimap<String, String> sources,
         SetMultimap<String, String> sinks,
         List<List<String>> stores,
-        boolean hasUserProcessor,
         boolean usesTime,
         List<String> sharedKeys,
         TimeTable table) {
@@ -78,7 +77,7 @@ record TimedNodes(
         boolean usesTime = !shared.isEmpty()
                 || subTopology.delaysRecords()
                 || subTopology.tableJoins().waitsForUpstream();
-        return new TimedNodes(sources, sinks, stores, !processors.isEmpty(), usesTime, shared, new TimeTable(columns));
+        return new TimedNodes(sources, sinks, stores, usesTime, shared, new TimeTable(columns));
     }
 
     static String shiftKey(String node) {

@@ -1,8 +1,8 @@
 package io.streamwright.task.time;
 
 import static io.streamwright.task.time.InputProgress.LIVE;
-import static io.streamwright.task.time.InputProgress.following;
 import static io.streamwright.task.time.Watermark.UNKNOWN;
+import static io.streamwright.task.time.Watermark.following;
 import static java.util.Optional.empty;
 
 import com.google.common.collect.Maps;

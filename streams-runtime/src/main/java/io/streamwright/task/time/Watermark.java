@@ -2,7 +2,9 @@ package io.streamwright.task.time;
 
 import com.google.common.math.LongMath;
 import com.google.common.primitives.Longs;
+import io.streamwright.topology.OperatorWork;
 import java.util.Collection;
+import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -10,38 +12,55 @@ import org.jspecify.annotations.Nullable;
  * What is known about the timestamps of the records that are still to come on one edge of a task's topology.
  *
  * @param timeMs the time that the slowest input has reached; no node behind the edge may pass it
+ * @param limitMs the time up to which the edge may follow another one, because it is silent
+ * @param leaderMs the time that its fastest input had one idle time ago; silent edges that it meets follow this
  * @param floorMs the time that nodes behind the edge may take even if no record reaches them
  * @param parentFloorMs the same for the next node only: the time of a source or window, all of whose records it receives
  * @param leadMs how far the task's records may be ahead of those still to come
- * @param sharedLeadMs the same for the records of all tasks of the sub-topology; negative if the inputs' time has passed
- *     their records
+ * @param sharedLeadMs the same for the records of all tasks; negative if the inputs' time has passed their records
  * @param delayMs how far operators upstream emit their held results behind their own time
  * @param idle whether all inputs are idle
  */
 record Watermark(
-        long timeMs, long floorMs, long parentFloorMs, long leadMs, long sharedLeadMs, long delayMs, boolean idle) {
+        long timeMs,
+        long limitMs,
+        long leaderMs,
+        long floorMs,
+        long parentFloorMs,
+        long leadMs,
+        long sharedLeadMs,
+        long delayMs,
+        boolean idle) {
     /** The event time before the first record. It is less than every timestamp. */
     static final long UNKNOWN = -1;
 
     /** Returns the watermark of several edges taken together; null if no input of the task reaches any. */
     static <T> @Nullable Watermark of(Collection<T> edges, Function<T, @Nullable Watermark> ofEdge) {
-        Watermark all = null;
-        for (T edge : edges) {
-            Watermark one = ofEdge.apply(edge);
-            all = all == null ? one : one == null ? all : all.and(one);
-        }
-        return all;
+        return edges.stream()
+                .map(ofEdge)
+                .filter(Objects::nonNull)
+                .reduce(Watermark::and)
+                .orElse(null);
     }
 
     private Watermark and(Watermark other) {
+        long bothMs = Math.max(leaderMs, other.leaderMs);
+        long otherMs = following(other.timeMs, other.limitMs, bothMs - other.delayMs);
         return new Watermark(
-                Math.min(timeMs, other.timeMs),
+                Math.min(following(timeMs, limitMs, bothMs - delayMs), otherMs),
+                Math.min(limitMs, other.limitMs),
+                bothMs,
                 Math.min(floorMs, other.floorMs),
                 Math.max(parentFloorMs, other.parentFloorMs),
                 Math.max(leadMs, other.leadMs),
                 Math.max(sharedLeadMs, other.sharedLeadMs),
                 Math.max(delayMs, other.delayMs),
                 idle && other.idle);
+    }
+
+    /** The one rule for silence: returns the time of a writer, input or edge that may follow a leader up to a limit. */
+    static long following(long timeMs, long limitMs, long leaderMs) {
+        return Math.max(timeMs, Math.min(limitMs, leaderMs));
     }
 
     /**
@@ -56,23 +75,26 @@ record Watermark(
         return Math.max(UNKNOWN, Math.min(timeMs, Longs.max(floorMs, parentFloorMs, newestMs - leadMs, sharedMs)));
     }
 
-    /** Returns the watermark behind a node that holds records from a time on. While it is busy, it is not idle. */
-    Watermark heldAt(long earliestMs, boolean isBusy) {
-        return new Watermark(
-                Math.min(timeMs, earliestMs), floorMs, parentFloorMs, leadMs, sharedLeadMs, delayMs, idle && !isBusy);
-    }
-
-    Watermark withParentFloor(long newMs) {
-        return new Watermark(timeMs, floorMs, newMs, leadMs, sharedLeadMs, delayMs, idle);
+    /** Returns the watermark behind a node, whose calls or timers hold time. While it is busy, it is not idle. */
+    Watermark behindNode(@Nullable OperatorWork work, long parentFloor) {
+        long heldMs = work == null ? Long.MAX_VALUE : work.earliestPendingMs();
+        long time = Math.min(timeMs, heldMs);
+        long limit = Math.min(limitMs, heldMs);
+        boolean isIdle = idle && (work == null || !work.isBusy());
+        return new Watermark(time, limit, leaderMs, floorMs, parentFloor, leadMs, sharedLeadMs, delayMs, isIdle);
     }
 
     /**
      * Returns the watermark behind a user's processor that adds {@code shiftMs} to timestamps. If it may hold records,
-     * time advances only with records; if it may forward them from a punctuation, only with those of this task.
+     * time advances only with records; if it may forward them from a punctuation, only with those of this task, which
+     * follow all of its inputs. The leader never rises, because timers may forward to a silent edge after the reading.
      */
     Watermark behindProcessor(long shiftMs, boolean hasStores, boolean punctuates) {
         long floor = hasStores || punctuates || floorMs == UNKNOWN ? UNKNOWN : LongMath.saturatedAdd(floorMs, shiftMs);
         long sharedLead = punctuates ? Long.MAX_VALUE : sharedLeadMs;
-        return new Watermark(LongMath.saturatedAdd(timeMs, shiftMs), floor, UNKNOWN, leadMs, sharedLead, delayMs, idle);
+        long limit = LongMath.saturatedAdd(limitMs, shiftMs);
+        long time = punctuates ? limit : LongMath.saturatedAdd(timeMs, shiftMs);
+        long leader = Math.max(UNKNOWN, LongMath.saturatedAdd(leaderMs, Math.min(0, shiftMs)));
+        return new Watermark(time, limit, leader, floor, UNKNOWN, leadMs, sharedLead, delayMs, idle);
     }
 }

@@ -28,11 +28,11 @@ final class WatermarkLayout {
     /** The {@link TimedNodes#sharedKeys} of the tasks that read them. */
     final Set<String> sharedKeys = new HashSet<>();
 
+    final SetMultimap<String, Writer> writers = LinkedHashMultimap.create();
     final TimeSettings settings;
 
     private final Map<Integer, TimedNodes> timedNodes;
     private final List<TaskSpec> tasks;
-    private final SetMultimap<String, Writer> writers = LinkedHashMultimap.create();
     private final SetMultimap<String, TopicPartition> partitionsByTopic = HashMultimap.create();
     private final Set<String> readBesideOthers = new HashSet<>();
 
