@@ -14,10 +14,13 @@ import io.streamwright.processor.api.ProcessorSupplier;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.StoreBuilder;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
@@ -237,16 +240,18 @@ public class StreamsBuilder {
     /**
      * Builds the topology defined so far.
      *
-     * @param props supplies {@code topology.optimization}; may be null
+     * @param props supplies {@code topology.optimization} and {@code dsl.combine.counts}; may be null
      * @throws TopologyException if names, topics or stores conflict
-     * @throws ConfigException if the setting has an impossible value
+     * @throws ConfigException if a setting has an impossible value
      */
     public Topology build(@Nullable Properties props) {
-        Object setting = props == null ? null : RawSettings.of(props).get(StreamsConfig.TOPOLOGY_OPTIMIZATION_CONFIG);
-        if (setting == null) {
+        Map<String, ?> settings = props == null ? Map.of() : RawSettings.of(props);
+        Object setting = settings.get(StreamsConfig.TOPOLOGY_OPTIMIZATION_CONFIG);
+        Object combines = settings.get(StreamsConfig.DSL_COMBINE_COUNTS_CONFIG);
+        if (setting == null && combines == null) {
             return build();
         }
-        String text = setting.toString();
+        String text = setting == null ? StreamsConfig.NO_OPTIMIZATION : setting.toString();
         String problem = Optimizations.problem(text);
         if (problem != null) {
             throw new ConfigException(
@@ -254,6 +259,11 @@ public class StreamsBuilder {
                     text,
                     "it " + problem + "; allowed is " + Optimizations.ALLOWED);
         }
-        return build(Optimization.named(Optimizations.read(text)));
+        Set<Optimization> optimizations = new HashSet<>(Optimization.named(Optimizations.read(text)));
+        if (Boolean.TRUE.equals(
+                ConfigDef.parseType(StreamsConfig.DSL_COMBINE_COUNTS_CONFIG, combines, ConfigDef.Type.BOOLEAN))) {
+            optimizations.add(Optimization.COMBINE_COUNTS);
+        }
+        return build(optimizations);
     }
 }

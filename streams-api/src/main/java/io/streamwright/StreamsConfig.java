@@ -100,6 +100,13 @@ public class StreamsConfig extends AbstractConfig {
      */
     public static final String TOPOLOGY_OPTIMIZATION_CONFIG = "topology.optimization";
 
+    /**
+     * Whether {@code count} begins before its repartition topic, like a {@link
+     * io.streamwright.kstream.CombinableAggregator}. Read by {@link StreamsBuilder#build(java.util.Properties)}. Default
+     * false.
+     */
+    public static final String DSL_COMBINE_COUNTS_CONFIG = "dsl.combine.counts";
+
     /** How long a task may repeat failed calls without progress before it fails. Milliseconds; default 300000. */
     public static final String TASK_TIMEOUT_MS_CONFIG = "task.timeout.ms";
 

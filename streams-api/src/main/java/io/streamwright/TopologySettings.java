@@ -27,6 +27,11 @@ final class TopologySettings {
                     OPTIMIZATIONS,
                     "The optimizations to apply. Pass the settings to StreamsBuilder.build as well."),
             Setting.flag(
+                    StreamsConfig.DSL_COMBINE_COUNTS_CONFIG,
+                    false,
+                    MEDIUM,
+                    "Whether counts are combined before their repartition topics. Pass the settings to StreamsBuilder.build as well."),
+            Setting.flag(
                     StreamsConfig.ENSURE_EXPLICIT_INTERNAL_RESOURCE_NAMING_CONFIG,
                     false,
                     HIGH,
@@ -36,8 +41,8 @@ final class TopologySettings {
                     LIST,
                     Presence.defaultsTo(List.of()),
                     LOW,
-                    Rule.any("names of stores and sinks"),
-                    "Stores and sinks that may start although they are incompatible with their existing state."),
+                    Rule.any("names of stores, sinks and topics"),
+                    "Stores, sinks and former repartition topics for which an incompatible change is accepted."),
             new Setting(
                     StreamsConfig.PROCESSOR_WRAPPER_CLASS_CONFIG,
                     CLASS,

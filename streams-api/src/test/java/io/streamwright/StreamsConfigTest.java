@@ -98,6 +98,7 @@ final class StreamsConfigTest {
         Set<String> ourOwn = Set.of(
                 "application.id",
                 "deployment.accepted.changes",
+                "dsl.combine.counts",
                 "watermarks.enabled",
                 "watermark.idle.ms",
                 "source.idle.advance.ms",

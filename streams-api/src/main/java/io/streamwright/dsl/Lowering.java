@@ -6,6 +6,8 @@ import io.streamwright.dsl.operator.SourceTable;
 import io.streamwright.dsl.operator.TableOperation;
 import io.streamwright.dsl.operator.TableRole;
 import io.streamwright.dsl.operator.UpstreamWindows;
+import io.streamwright.dsl.operator.combine.CombineRecords;
+import io.streamwright.dsl.operator.combine.CombinedValues;
 import io.streamwright.dsl.operator.join.JoinSharedTable;
 import io.streamwright.dsl.operator.join.JoinStreamTable;
 import io.streamwright.dsl.operator.join.JoinTables;
@@ -19,6 +21,7 @@ import io.streamwright.dsl.operator.suppress.SuppressTable;
 import io.streamwright.dsl.operator.window.WindowedSinkSerializer;
 import io.streamwright.dsl.plan.Aggregation;
 import io.streamwright.dsl.plan.Cogroup;
+import io.streamwright.dsl.plan.Combining;
 import io.streamwright.dsl.plan.ForeignKeyJoin;
 import io.streamwright.dsl.plan.GlobalStore;
 import io.streamwright.dsl.plan.GlobalTableJoin;
@@ -370,24 +373,39 @@ final class Lowering implements PlanNode.Cases {
         }
         Serde<?> key = node.serdes().key();
         Serde<?> value = node.serdes().value();
-        boolean changes = node.payload() == Repartition.Payload.CHANGES;
+        Serializer<?> serializer = serializer(value);
+        Deserializer<?> deserializer = deserializer(value);
+        if (node.payload() == Repartition.Payload.CHANGES) {
+            serializer = new ChangeSerializer<>(topic.name(), serializer);
+            deserializer = new ChangeDeserializer<>(topic.name(), deserializer);
+        } else if (node.payload() == Repartition.Payload.COMBINED) {
+            Aggregation reader = (Aggregation) plan.childrenOf(node.id()).get(0);
+            Combining combining = reader.combining().orElseThrow();
+            var values = new CombinedValues(topic.name(), reader.store().storeName(), value, combining.aggregates());
+            String name = reader.name() + "-combine";
+            graph.addUnwrappedProcessor(
+                    name, CombineRecords.with(combining.combiner(), combining.windows(), key, values), parents);
+            parents = List.of(name);
+            serializer = values;
+            deserializer = values;
+        }
         graph.addSink(new SinkNode(
                 node.route().sink(),
                 parents,
                 new SinkNode.FixedTopic(topic),
                 serializer(key),
-                changes ? new ChangeSerializer<>(topic.name(), serializer(value)) : serializer(value),
+                serializer,
                 node.partitioner()));
         if (node.payload() == Repartition.Payload.FOR_SINK) {
             key = Serdes.ByteArray();
-            value = key;
+            deserializer = key.deserializer();
         }
         graph.addSource(new SourceNode(
                 node.route().source(),
                 List.of(topic),
                 Optional.empty(),
                 deserializer(key),
-                changes ? new ChangeDeserializer<>(topic.name(), deserializer(value)) : deserializer(value),
+                deserializer,
                 new FailOnInvalidTimestamp(),
                 null));
     }

@@ -4,8 +4,10 @@ import static java.util.Objects.requireNonNull;
 
 import io.streamwright.dsl.operator.AggregateStream;
 import io.streamwright.dsl.operator.TableOperation;
+import io.streamwright.dsl.operator.combine.Combiner;
 import io.streamwright.dsl.operator.window.Windowing;
 import io.streamwright.dsl.plan.Aggregation;
+import io.streamwright.dsl.plan.Combining;
 import io.streamwright.dsl.plan.Repartition;
 import io.streamwright.dsl.plan.RepartitionRoute;
 import io.streamwright.dsl.settings.GroupedSettings;
@@ -30,6 +32,7 @@ import io.streamwright.kstream.Window;
 import io.streamwright.kstream.Windows;
 import io.streamwright.state.KeyValueStore;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.utils.Bytes;
@@ -92,14 +95,21 @@ final class PlannedGroupedStream<K extends @Nullable Object, V extends @Nullable
                 named,
                 materialized,
                 new SerdePair<>(serdes.key(), Serdes.Long()),
-                role -> AggregateStream.aggregating(() -> 0L, adder, role));
+                role -> AggregateStream.aggregating(() -> 0L, adder, role),
+                Optional.of(Combiner.COUNT));
     }
 
     @Override
     public KTable<K, V> reduce(
             Reducer<V> reducer, Named named, Materialized<K, V, KeyValueStore<Bytes, byte[]>> materialized) {
         requireNonNull(reducer, "reducer cannot be null");
-        return aggregateIn(REDUCE, named, materialized, serdes, role -> AggregateStream.reducing(reducer, role));
+        return aggregateIn(
+                REDUCE,
+                named,
+                materialized,
+                serdes,
+                role -> AggregateStream.reducing(reducer, role),
+                Combiner.of(reducer));
     }
 
     @Override
@@ -115,7 +125,8 @@ final class PlannedGroupedStream<K extends @Nullable Object, V extends @Nullable
                 named,
                 materialized,
                 new SerdePair<>(serdes.key(), null),
-                role -> AggregateStream.aggregating(initializer, aggregator, role));
+                role -> AggregateStream.aggregating(initializer, aggregator, role),
+                Combiner.of(initializer, aggregator));
     }
 
     private <A extends @Nullable Object> KTable<K, A> aggregateIn(
@@ -123,12 +134,21 @@ final class PlannedGroupedStream<K extends @Nullable Object, V extends @Nullable
             Named named,
             Materialized<K, A, KeyValueStore<Bytes, byte[]>> materialized,
             SerdePair<K, A> fallback,
-            TableOperation operation) {
+            TableOperation operation,
+            Optional<Combiner> combiner) {
         MaterializedSettings<K, A> settings =
                 new MaterializedSettings<>(requireNonNull(materialized, "materialized cannot be null"));
         SerdePair<K, A> known = settings.serdes().or(fallback);
+        Optional<Combining> combining = combiner.map(functions -> new Combining(
+                functions, Optional.empty(), known.value(), role -> AggregateStream.adding(functions.merging(), role)));
         return aggregate(
-                prefix, named, settings.givenName(), storeName -> settings.in(storeName, known), known, operation);
+                prefix,
+                named,
+                settings.givenName(),
+                storeName -> settings.in(storeName, known),
+                known,
+                operation,
+                combining);
     }
 
     /**
@@ -146,13 +166,15 @@ final class PlannedGroupedStream<K extends @Nullable Object, V extends @Nullable
             @Nullable String givenStore,
             Function<String, Materialization> keeping,
             SerdePair<KR, A> known,
-            TableOperation operation) {
+            TableOperation operation,
+            Optional<Combining> combining) {
         String givenName = new NamedSettings(requireNonNull(named, "named cannot be null")).name();
         String storeName = givenStore != null ? givenStore : recorder.storeName(prefix);
         String node = recorder.nodeName(givenName, prefix);
         Materialization store = keeping.apply(storeName);
         int parent = stream.rekeyed() ? repartition(storeName) : stream.origin();
-        Aggregation aggregation = recorder.add(id -> new Aggregation(id, node, List.of(parent), operation, store));
+        Aggregation aggregation =
+                recorder.add(id -> new Aggregation(id, node, List.of(parent), operation, store, combining));
         return new PlannedTable<>(recorder, aggregation.id(), known, givenStore);
     }
 

@@ -108,7 +108,8 @@ final class PlannedGroupedTable<K extends @Nullable Object, V extends @Nullable 
         SerdePair<K, A> known = settings.serdes().or(fallback);
         Materialization store = settings.in(storeName, known);
         int parent = repartition(route);
-        Aggregation aggregation = recorder.add(id -> new Aggregation(id, node, List.of(parent), operation, store));
+        Aggregation aggregation =
+                recorder.add(id -> new Aggregation(id, node, List.of(parent), operation, store, Optional.empty()));
         return new PlannedTable<>(recorder, aggregation.id(), known, settings.givenName());
     }
 

@@ -24,6 +24,7 @@ import io.streamwright.kstream.SessionWindows;
 import io.streamwright.kstream.Windowed;
 import io.streamwright.kstream.WindowedSerdes;
 import io.streamwright.state.SessionStore;
+import java.util.Optional;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.utils.Bytes;
@@ -109,7 +110,8 @@ record PlannedSessions<K extends @Nullable Object, V extends @Nullable Object>(
                 new SerdePair<>(windowed(known.key()), known.value()),
                 TableOperation.inWindows(
                         closing(windows, emission),
-                        role -> AggregateSessions.aggregating(windows, emission, merge, adding, role)));
+                        role -> AggregateSessions.aggregating(windows, emission, merge, adding, role)),
+                Optional.empty());
     }
 
     static WindowClosing closing(SessionWindows windows, EmitStrategy emission) {

@@ -5,10 +5,12 @@ import static java.util.Objects.requireNonNull;
 import io.streamwright.dsl.operator.AggregateStep;
 import io.streamwright.dsl.operator.TableOperation;
 import io.streamwright.dsl.operator.WindowClosing;
+import io.streamwright.dsl.operator.combine.Combiner;
 import io.streamwright.dsl.operator.window.AggregateWindows;
 import io.streamwright.dsl.operator.window.DefaultWindowedSerde;
 import io.streamwright.dsl.operator.window.Windowing;
 import io.streamwright.dsl.operator.window.WindowingDeserializer;
+import io.streamwright.dsl.plan.Combining;
 import io.streamwright.dsl.settings.SerdePair;
 import io.streamwright.dsl.settings.WindowSpan;
 import io.streamwright.dsl.settings.WindowedSettings;
@@ -23,6 +25,7 @@ import io.streamwright.kstream.TimeWindowedKStream;
 import io.streamwright.kstream.TimeWindowedSerializer;
 import io.streamwright.kstream.Windowed;
 import io.streamwright.state.WindowStore;
+import java.util.Optional;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.utils.Bytes;
@@ -53,14 +56,16 @@ record PlannedTimeWindows<K extends @Nullable Object, V extends @Nullable Object
             Named named, Materialized<K, Long, WindowStore<Bytes, byte[]>> materialized) {
         AggregateStep<K, V, Long> adding = AggregateStep.adding(() -> 0L, (key, value, count) -> count + 1);
         SerdePair<K, Long> fallback = new SerdePair<>(grouped.serdes().key(), Serdes.Long());
-        return aggregateIn(PlannedGroupedStream.AGGREGATE, named, materialized, fallback, adding);
+        return aggregateIn(
+                PlannedGroupedStream.AGGREGATE, named, materialized, fallback, adding, Optional.of(Combiner.COUNT));
     }
 
     @Override
     public KTable<Windowed<K>, V> reduce(
             Reducer<V> reducer, Named named, Materialized<K, V, WindowStore<Bytes, byte[]>> materialized) {
         AggregateStep<K, V, V> adding = AggregateStep.adding(requireNonNull(reducer, "reducer cannot be null"));
-        return aggregateIn(PlannedGroupedStream.REDUCE, named, materialized, grouped.serdes(), adding);
+        return aggregateIn(
+                PlannedGroupedStream.REDUCE, named, materialized, grouped.serdes(), adding, Combiner.of(reducer));
     }
 
     @Override
@@ -73,7 +78,13 @@ record PlannedTimeWindows<K extends @Nullable Object, V extends @Nullable Object
                 requireNonNull(initializer, "initializer cannot be null"),
                 requireNonNull(aggregator, "aggregator cannot be null"));
         SerdePair<K, VOut> fallback = new SerdePair<>(grouped.serdes().key(), null);
-        return aggregateIn(PlannedGroupedStream.AGGREGATE, named, materialized, fallback, adding);
+        return aggregateIn(
+                PlannedGroupedStream.AGGREGATE,
+                named,
+                materialized,
+                fallback,
+                adding,
+                Combiner.of(initializer, aggregator));
     }
 
     private <A extends @Nullable Object> KTable<Windowed<K>, A> aggregateIn(
@@ -81,7 +92,8 @@ record PlannedTimeWindows<K extends @Nullable Object, V extends @Nullable Object
             Named named,
             Materialized<K, A, WindowStore<Bytes, byte[]>> materialized,
             SerdePair<K, A> fallback,
-            AggregateStep<K, V, A> adding) {
+            AggregateStep<K, V, A> adding,
+            Optional<Combiner> combiner) {
         WindowedSettings<K, A> settings =
                 new WindowedSettings<>(requireNonNull(materialized, "materialized cannot be null"));
         SerdePair<K, A> known = settings.serdes().or(fallback);
@@ -92,9 +104,16 @@ record PlannedTimeWindows<K extends @Nullable Object, V extends @Nullable Object
                 storeName ->
                         settings.in(storeName, known, span(windowing), emission).inWindows(windowing.definition()),
                 new SerdePair<>(windowed(known.key(), windowing), known.value()),
-                TableOperation.inWindows(
-                        closing(windowing, emission),
-                        role -> AggregateWindows.aggregating(windowing, emission, adding, role)));
+                operation(adding),
+                combiner.flatMap(functions -> windowing
+                        .timeWindows()
+                        .map(windows -> new Combining(
+                                functions, Optional.of(windows), known.value(), operation(functions.merging())))));
+    }
+
+    private TableOperation operation(AggregateStep<?, ?, ?> adding) {
+        return TableOperation.inWindows(
+                closing(windowing, emission), role -> AggregateWindows.aggregating(windowing, emission, adding, role));
     }
 
     static WindowClosing closing(Windowing windowing, EmitStrategy emission) {

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param <K> the keys
  * @param <V> the values
  * @param <VAgg> the aggregates
+ * @see CombinableAggregator
  */
 @FunctionalInterface
 public interface Aggregator<K extends @Nullable Object, V extends @Nullable Object, VAgg extends @Nullable Object> {

@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Must be thread-safe: any worker thread may call it. It may be called again for the same record after an abort.
  *
  * @param <V> the values
+ * @see CombinableReducer
  */
 @FunctionalInterface
 public interface Reducer<V extends @Nullable Object> {

@@ -9,6 +9,8 @@ import java.util.OptionalInt;
  *     writing sub-topology
  */
 public record RepartitionTopic(TopicRef topic, OptionalInt partitions) {
+    private static final String SUFFIX = "-repartition";
+
     public RepartitionTopic {
         if (!topic.internal()) {
             throw new IllegalArgumentException("a repartition topic is internal: " + topic.name());
@@ -17,5 +19,12 @@ public record RepartitionTopic(TopicRef topic, OptionalInt partitions) {
             throw new IllegalArgumentException("repartition topic " + topic.name()
                     + " needs at least one partition, not " + partitions.getAsInt());
         }
+    }
+
+    /** Returns the name that replaces {@code plain} when the topic's aggregation combines; for other names, that name. */
+    public static String combined(String plain) {
+        return plain.endsWith(SUFFIX)
+                ? plain.substring(0, plain.length() - SUFFIX.length()) + "-combined" + SUFFIX
+                : plain;
     }
 }

@@ -12,10 +12,12 @@ import io.streamwright.assign.InternalTopicSettings;
 import io.streamwright.assign.LayoutResolver;
 import io.streamwright.assign.TaskLayout;
 import io.streamwright.errors.IncompatibleDeploymentException;
+import io.streamwright.kstream.CombinableReducer;
 import io.streamwright.kstream.KGroupedStream;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Materialized;
+import io.streamwright.kstream.Reducer;
 import io.streamwright.kstream.SessionWindows;
 import io.streamwright.kstream.SlidingWindows;
 import io.streamwright.kstream.TimeWindows;
@@ -44,10 +46,12 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.errors.RetriableException;
@@ -59,6 +63,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** An application is deployed again after its topology or its topics have changed. */
@@ -190,6 +195,70 @@ final class DeploymentCheckTest {
         harness.write(in, "u", "en");
         run(named);
         assertThat(harness.read(out)).endsWith("u=golden@0");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, false", "true, false", "false, true"})
+    void combiningIsSwitched_isRefusedUntilTheFormerTopicIsRead(boolean combined, boolean onKafka)
+            throws InterruptedException {
+        if (onKafka) {
+            useKafka();
+        }
+        String former = id + (combined ? "-store-combined-repartition" : "-store-repartition");
+        run(concatenation(combined));
+        harness.write(former, "u", "en");
+
+        assertRefused(concatenation(!combined), "topic " + former + ": it has unread records", "Stop the producers");
+
+        run(concatenation(combined));
+        harness.write(in, "u", " ", "u", "age");
+        run(concatenation(!combined));
+        assertThat(harness.read(out)).endsWith("u=golden age@1");
+    }
+
+    @Test
+    void combiningIsSwitchedWhileWindowsWaitForAPartition_isRefusedUntilItIsIdle() throws InterruptedException {
+        String skewed = id + "-skewed";
+        harness.createTopic(skewed, 2);
+        harness.write(
+                skewed,
+                List.of(
+                        new ProducerRecord<>(skewed, 0, 600_000L, "u", "ahead"),
+                        new ProducerRecord<>(skewed, 1, 1L, "u", "behind")));
+        Function<Boolean, Topology> counts = combines -> {
+            StreamsBuilder builder = new StreamsBuilder();
+            builder.<String, String>stream(skewed)
+                    .groupBy((key, value) -> key)
+                    .windowedBy(MINUTES)
+                    .count(Materialized.as("store"))
+                    .toStream((window, count) -> window.key())
+                    .mapValues(String::valueOf)
+                    .to(out);
+            return builder.build(harness.settings(StreamsConfig.DSL_COMBINE_COUNTS_CONFIG, combines.toString()));
+        };
+        try (StreamsApp app =
+                harness.app(counts.apply(false), harness.settings(onEmptyDisk("watermark.idle.ms", "600000")))) {
+            app.start();
+            await().until(() -> harness.read(out).size() == 2);
+        }
+
+        assertRefused(counts.apply(true), "still waits for older records");
+
+        run(counts.apply(false), "watermark.idle.ms", "100");
+        assertThat(report(counts.apply(true)).summary()).contains("new=[topic " + id + "-store-combined-repartition]");
+    }
+
+    @Test
+    void combiningIsSwitchedBack_checksOnlyTheTopicThatWasInUse() throws InterruptedException {
+        String plain = id + "-store-repartition";
+        String combined = id + "-store-combined-repartition";
+        run(concatenation(false));
+        harness.write(plain, "u", "abandoned");
+        run(concatenation(true), StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG, plain);
+        run(concatenation(true));
+        harness.write(combined, "u", "en");
+
+        assertRefused(concatenation(false), "topic " + combined + ": it has unread records");
     }
 
     @Test
@@ -425,6 +494,17 @@ final class DeploymentCheckTest {
         steps.apply(builder.stream(in))
                 .groupBy((key, value) -> key)
                 .reduce(String::concat, store)
+                .toStream()
+                .to(out);
+        return builder.build();
+    }
+
+    private Topology concatenation(boolean combines) {
+        StreamsBuilder builder = new StreamsBuilder();
+        Reducer<String> concat = String::concat;
+        builder.<String, String>stream(in)
+                .groupBy((key, value) -> key)
+                .reduce(combines ? CombinableReducer.of(concat) : concat, Materialized.as("store"))
                 .toStream()
                 .to(out);
         return builder.build();

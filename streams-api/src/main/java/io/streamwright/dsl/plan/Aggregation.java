@@ -7,7 +7,13 @@ import java.util.List;
 import java.util.Optional;
 
 /** Aggregates a stream or table by key. Always materialized. */
-public record Aggregation(int id, String name, List<Integer> parents, TableOperation operation, Materialization store)
+public record Aggregation(
+        int id,
+        String name,
+        List<Integer> parents,
+        TableOperation operation,
+        Materialization store,
+        Optional<Combining> combining)
         implements TableNode {
 
     public Aggregation {
@@ -16,7 +22,12 @@ public record Aggregation(int id, String name, List<Integer> parents, TableOpera
 
     @Override
     public Aggregation withParents(List<Integer> newParents) {
-        return new Aggregation(id, name, newParents, operation, store);
+        return new Aggregation(id, name, newParents, operation, store, combining);
+    }
+
+    /** Returns a copy that reads a combined repartition topic. */
+    public Aggregation merging() {
+        return new Aggregation(id, name, parents, combining.orElseThrow().merging(), store, combining);
     }
 
     @Override

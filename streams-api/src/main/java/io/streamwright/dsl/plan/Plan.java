@@ -58,6 +58,11 @@ public final class Plan {
         return node;
     }
 
+    /** Returns the nodes to which a node forwards. */
+    public List<PlanNode> childrenOf(int id) {
+        return nodes().stream().filter(node -> node.parents().contains(id)).toList();
+    }
+
     /** Returns the topology names of the nodes that forward to {@code node}. */
     public List<String> parentNames(PlanNode node) {
         return node.parents().stream().map(id -> node(id).name()).toList();

@@ -2,6 +2,7 @@ package io.streamwright.dsl.plan;
 
 import io.streamwright.dsl.settings.SerdePair;
 import io.streamwright.processor.StreamPartitioner;
+import io.streamwright.topology.RepartitionTopic;
 import java.util.List;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,8 @@ public record Repartition(
          * also feeds operators which accept null keys.
          */
         STREAM_WITH_NULL_KEYS,
+        /** Partial aggregates and stream records for the one aggregation that reads the topic. */
+        COMBINED,
         /** Stream records of an explicit {@code repartition()} call. Never merged. */
         STREAM_AS_ASKED,
         /** Records for a transactional sink, whose operator gets them serialized. Never merged. */
@@ -54,6 +57,13 @@ public record Repartition(
     @Override
     public Repartition withParents(List<Integer> newParents) {
         return new Repartition(id, turn, newParents, route, payload, serdes, partitioner, partitions);
+    }
+
+    /** Returns a copy with a topic for partial aggregates. The nodes keep their names. */
+    public Repartition combined() {
+        var renamed = new RepartitionRoute(
+                RepartitionTopic.combined(route.topic()), route.filter(), route.sink(), route.source());
+        return new Repartition(id, turn, parents, renamed, Payload.COMBINED, serdes, partitioner, partitions);
     }
 
     public Repartition withTurn(int newTurn) {

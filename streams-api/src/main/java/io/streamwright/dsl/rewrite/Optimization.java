@@ -5,14 +5,16 @@ import java.util.Arrays;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** The optimizations that {@link StreamsConfig#TOPOLOGY_OPTIMIZATION_CONFIG} can enable. */
+/** The optimizations that settings can enable. */
 public enum Optimization {
     /** A table is restored from the topic it is read from. */
     REUSE_SOURCE_TOPICS(StreamsConfig.REUSE_KTABLE_SOURCE_TOPICS),
     /** Operators downstream of a key change share one repartition topic. */
     MERGE_REPARTITIONS(StreamsConfig.MERGE_REPARTITION_TOPICS),
     /** A join of a stream with itself keeps one store. */
-    SINGLE_STORE_SELF_JOIN(StreamsConfig.SINGLE_STORE_SELF_JOIN);
+    SINGLE_STORE_SELF_JOIN(StreamsConfig.SINGLE_STORE_SELF_JOIN),
+    /** Counts begin before their repartition topics. */
+    COMBINE_COUNTS(StreamsConfig.DSL_COMBINE_COUNTS_CONFIG);
 
     private final String word;
 

@@ -38,6 +38,6 @@ public final class Rewriting {
         if (optimizations.contains(Optimization.SINGLE_STORE_SELF_JOIN)) {
             result = SelfJoins.in(result);
         }
-        return result;
+        return CombineAggregations.in(result, optimizations.contains(Optimization.COMBINE_COUNTS));
     }
 }

@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
 
-/** Reads the committed records of a partition from its start. */
+/** Reads the committed records of a partition. */
 public final class CommittedScan {
     private static final Duration POLL = Duration.ofMillis(100);
     private static final Duration MAX_STALL = Duration.ofMinutes(1);
@@ -28,10 +28,19 @@ public final class CommittedScan {
      * @throws TimeoutException if the position does not advance for a minute
      */
     public static boolean scan(LogClient log, TopicPartition partition, long endOffset, Predicate<LogRecord> visitor) {
+        return scan(log, partition, 0, endOffset, visitor);
+    }
+
+    /** Like the other {@code scan}, but skips the records before {@code fromOffset}. */
+    public static boolean scan(
+            LogClient log, TopicPartition partition, long fromOffset, long endOffset, Predicate<LogRecord> visitor) {
         Set<TopicPartition> partitions = Set.of(partition);
-        long startOffset = endOffset == 0
-                ? 0
-                : Objects.requireNonNull(log.topics().startOffsets(partitions).get(partition));
+        long startOffset = endOffset <= fromOffset
+                ? fromOffset
+                : Math.max(
+                        fromOffset,
+                        Objects.requireNonNull(
+                                log.topics().startOffsets(partitions).get(partition)));
         if (startOffset >= endOffset) {
             return true;
         }

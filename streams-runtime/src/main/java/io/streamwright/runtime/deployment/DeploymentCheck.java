@@ -57,6 +57,7 @@ public final class DeploymentCheck {
     private final LogTopics topics;
     private final DeploymentTopic deploymentTopic;
     private final MergedInputsCheck mergedInputs;
+    private final CombiningCheck combining;
     private boolean needsRecording;
 
     public DeploymentCheck(Blueprint topology, TaskLayout layout, StreamsConfig config, LogClient log, Clock clock) {
@@ -67,6 +68,7 @@ public final class DeploymentCheck {
         this.topics = log.topics();
         this.deploymentTopic = new DeploymentTopic(log, applicationId, clock);
         this.mergedInputs = new MergedInputsCheck(topology, layout, topics, applicationId);
+        this.combining = new CombiningCheck(log, layout, applicationId);
         this.config = config;
     }
 
@@ -158,7 +160,7 @@ public final class DeploymentCheck {
                 after.put(name, old.orphaned());
             }
         });
-        reportTopics(existing, report);
+        reportTopics(existing, before, report);
         return new Comparison(before, after, report);
     }
 
@@ -177,7 +179,7 @@ public final class DeploymentCheck {
                         ids.getOrDefault(store.topic(), ""), ids.getOrDefault(deploymentTopic.name(), ""))));
     }
 
-    private void reportTopics(Set<String> existing, DeploymentReport report) {
+    private void reportTopics(Set<String> existing, Map<String, StoreRecord> before, DeploymentReport report) {
         Set<String> unused = new TreeSet<>(Sets.filter(
                 existing,
                 name -> name.startsWith(applicationId + "-")
@@ -198,6 +200,9 @@ public final class DeploymentCheck {
         }
         for (String name : unused) {
             report.orphaned("topic " + name);
+            if (!acceptedChanges.contains(name)) {
+                combining.verify(name, existing, before, report);
+            }
             SinkDefinition.readerOf(applicationId, name)
                     .filter(sink -> !acceptedChanges.contains(sink))
                     .ifPresent(sink -> checkWritten(sink, name, report));

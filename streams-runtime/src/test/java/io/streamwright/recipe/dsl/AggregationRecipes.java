@@ -1,6 +1,8 @@
 package io.streamwright.recipe.dsl;
 
 import io.streamwright.KeyValue;
+import io.streamwright.kstream.CombinableAggregator;
+import io.streamwright.kstream.CombinableReducer;
 import io.streamwright.kstream.EmitStrategy;
 import io.streamwright.kstream.Grouped;
 import io.streamwright.kstream.KGroupedStream;
@@ -34,6 +36,20 @@ final class AggregationRecipes {
         send(counts.toStream(), "out1");
         send(paths.toStream(), "out2");
         send(letters.toStream(), "out3");
+    }
+
+    static void combining(KStream<String, String> clicks) {
+        // recipe: begin
+        KGroupedStream<String, String> byInitial = clicks.groupBy((user, page) -> user.substring(0, 1));
+        KTable<String, String> longest =
+                byInitial.reduce(CombinableReducer.of((one, other) -> one.length() < other.length() ? other : one));
+        KTable<String, Long> letters = byInitial.aggregate(
+                () -> 0L,
+                CombinableAggregator.of((key, page, sum) -> sum + page.length(), (key, sum, part) -> sum + part),
+                Materialized.with(null, Serdes.Long()));
+        // recipe: end
+        send(longest.toStream(), "out1");
+        send(letters.toStream(), "out2");
     }
 
     static void tables(KTable<String, String> customers) {

@@ -72,6 +72,7 @@ final class DslGuideTest {
         topologies.put("branches", builder -> StreamRecipes.branches(in(builder)));
         topologies.put("ends", builder -> StreamRecipes.ends(in(builder)));
         topologies.put("processors", builder -> StreamRecipes.processors(in(builder)));
+        topologies.put("combining", builder -> AggregationRecipes.combining(in(builder)));
         topologies.put("groups", builder -> AggregationRecipes.groups(in(builder)));
         topologies.put("tables", builder -> AggregationRecipes.tables(builder.table("in1")));
         topologies.put(

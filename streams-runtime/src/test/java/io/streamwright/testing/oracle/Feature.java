@@ -25,6 +25,8 @@ enum Feature {
     TABLE_JOINS(2),
     /** The table of a stream-table join is behind a repartition. */
     REKEYED_TABLES(2),
+    /** Aggregations begin before a repartition. */
+    COMBINING(2),
 
     // ---- input
     /** The clocks of the partitions differ by a few windows. No partition is silent for the idle time. */

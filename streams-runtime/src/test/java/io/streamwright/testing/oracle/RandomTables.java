@@ -1,7 +1,10 @@
 package io.streamwright.testing.oracle;
 
 import io.streamwright.KeyValue;
+import io.streamwright.kstream.Aggregator;
 import io.streamwright.kstream.CogroupedKStream;
+import io.streamwright.kstream.CombinableAggregator;
+import io.streamwright.kstream.CombinableReducer;
 import io.streamwright.kstream.Consumed;
 import io.streamwright.kstream.EmitStrategy;
 import io.streamwright.kstream.Grouped;
@@ -9,8 +12,10 @@ import io.streamwright.kstream.KGroupedStream;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Materialized;
+import io.streamwright.kstream.Reducer;
 import io.streamwright.kstream.Repartitioned;
 import io.streamwright.kstream.Suppressed;
+import io.streamwright.kstream.TimeWindowedKStream;
 import io.streamwright.kstream.Windowed;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.testing.oracle.Batch.Event;
@@ -97,6 +102,10 @@ final class RandomTables {
 
     /** Aggregates a stream, or two in a cogroup, into a mutable sum. */
     void aggregate(RandomStreams.Node one, boolean prefersWindows) {
+        if (draft.has(Feature.COMBINING) && (!prefersWindows || windows.isTumblingOrHopping()) && !dice().oneIn(4)) {
+            combine(one, prefersWindows);
+            return;
+        }
         boolean cogroups = dice().oneIn(5);
         RandomStreams.Node other = cogroups ? dice().pickByName(streams.nodes(), RandomStreams.Node::name) : one;
         Lineage lineage = RandomStreams.combined(one, other);
@@ -136,6 +145,61 @@ final class RandomTables {
         add(
                 text + ", " + windows + ", grace=" + grace.toMillis(),
                 sums.mapValues(AtomicLong::get),
+                windows.sum(events),
+                onClose ? Kind.FINAL : Kind.CLOSING,
+                onClose ? lineage.held() : lineage,
+                lineage.is(Trait.SHIFTED) ? null : windows.newestTimestamps(events));
+    }
+
+    /** Repartitions a stream, and begins to aggregate it before that. */
+    private void combine(RandomStreams.Node from, boolean prefersWindows) {
+        KGroupedStream<String, Long> grouped =
+                from.stream().groupBy((key, value) -> key, Grouped.with(Serdes.String(), Serdes.Long()));
+        Lineage lineage = from.lineage().rekeyed();
+        String function = dice().pick(List.of("count", "reduce", "aggregate"));
+        List<Event> events = from.expected().stream()
+                .map(event -> function.equals("count") ? new Event(event.key(), 1L, event.timestamp()) : event)
+                .toList();
+        Reducer<Long> reducer = CombinableReducer.of(Long::sum);
+        Aggregator<Object, Long, AtomicLong> aggregator = CombinableAggregator.of(UserCode::add, UserCode::merge);
+        boolean cached = dice().oneIn(2);
+        String text = "combined " + function + " of " + from.name() + ", cached=" + cached;
+        if (!prefersWindows || !draft.isOnTime(lineage)) {
+            KTable<String, Long> sums = switch (function) {
+                case "count" -> grouped.count();
+                case "reduce" -> grouped.reduce(reducer);
+                default ->
+                    grouped.aggregate(AtomicLong::new, aggregator, WindowShape.store(cached))
+                            .mapValues(AtomicLong::get);
+            };
+            add(
+                    text,
+                    sums,
+                    Batch.sum(events, event -> Stream.of(new RowKey(event.key()))),
+                    Kind.UNWINDOWED,
+                    lineage,
+                    null);
+            return;
+        }
+
+        draft.addWindow(lineage);
+        Duration grace = streams.grace();
+        boolean onClose = dice().oneIn(3);
+        if (onClose) {
+            draft.addDelay();
+        }
+        TimeWindowedKStream<String, Long> windowed = grouped.windowedBy(windows.fixed(grace))
+                .emitStrategy(onClose ? EmitStrategy.onWindowClose() : EmitStrategy.onWindowUpdate());
+        KTable<Windowed<String>, Long> sums = switch (function) {
+            case "count" -> windowed.count();
+            case "reduce" -> windowed.reduce(reducer);
+            default ->
+                windowed.aggregate(AtomicLong::new, aggregator, WindowShape.store(cached))
+                        .mapValues(AtomicLong::get);
+        };
+        add(
+                text + ", " + windows + ", grace=" + grace.toMillis(),
+                sums,
                 windows.sum(events),
                 onClose ? Kind.FINAL : Kind.CLOSING,
                 onClose ? lineage.held() : lineage,

@@ -96,7 +96,11 @@ record WindowShape(Kind kind, int sizeMs, int advanceMs) {
         return SlidingWindows.ofTimeDifferenceAndGrace(Duration.ofMillis(sizeMs), grace);
     }
 
-    private Windows<TimeWindow> fixed(Duration grace) {
+    boolean isTumblingOrHopping() {
+        return kind == Kind.TUMBLING || kind == Kind.HOPPING;
+    }
+
+    Windows<TimeWindow> fixed(Duration grace) {
         if (kind != Kind.UNEVEN) {
             return TimeWindows.ofSizeAndGrace(Duration.ofMillis(sizeMs), grace).advanceBy(Duration.ofMillis(advanceMs));
         }

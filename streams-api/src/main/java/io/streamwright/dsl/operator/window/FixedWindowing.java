@@ -5,6 +5,7 @@ import io.streamwright.kstream.UnlimitedWindows;
 import io.streamwright.kstream.Window;
 import io.streamwright.kstream.Windows;
 import io.streamwright.processor.api.Record;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Windows with exclusive ends and boundaries that do not depend on the records, such as tumbling windows. */
@@ -23,6 +24,11 @@ record FixedWindowing(Windows<?> windows) implements Windowing {
     @Override
     public boolean isSliding() {
         return false;
+    }
+
+    @Override
+    public Optional<TimeWindows> timeWindows() {
+        return windows instanceof TimeWindows time ? Optional.of(time) : Optional.empty();
     }
 
     @Override

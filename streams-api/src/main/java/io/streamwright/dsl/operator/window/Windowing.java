@@ -2,9 +2,11 @@ package io.streamwright.dsl.operator.window;
 
 import io.streamwright.kstream.SlidingWindows;
 import io.streamwright.kstream.TimeWindow;
+import io.streamwright.kstream.TimeWindows;
 import io.streamwright.kstream.Window;
 import io.streamwright.kstream.Windows;
 import io.streamwright.processor.api.Record;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Assigns records to time windows, and determines when the windows close. */
@@ -27,6 +29,11 @@ public sealed interface Windowing permits FixedWindowing, SlidingWindowing {
     long graceMs();
 
     boolean isSliding();
+
+    /** Returns the windows if they are tumbling or hopping. */
+    default Optional<TimeWindows> timeWindows() {
+        return Optional.empty();
+    }
 
     /**
      * Returns the window boundaries as text, such as "size 1000 ms, sliding", without the grace period. The text is

@@ -1,0 +1,47 @@
+package io.streamwright.dsl.operator.combine;
+
+import com.google.common.collect.Sets;
+import com.google.common.primitives.Primitives;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.util.Arrays;
+import java.util.Set;
+import java.util.UUID;
+
+/** Recognizes objects that user code cannot change: numbers, strings, enums, and records that consist of such. */
+final class Immutables {
+    private static final Set<Class<?>> KNOWN = Set.of(
+            String.class,
+            BigDecimal.class,
+            BigInteger.class,
+            UUID.class,
+            Instant.class,
+            Duration.class,
+            LocalDate.class);
+
+    private static final ClassValue<Boolean> BY_CLASS = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            return isImmutable(type, Set.of());
+        }
+    };
+
+    private Immutables() {}
+
+    static boolean include(Object object) {
+        return BY_CLASS.get(object.getClass());
+    }
+
+    private static boolean isImmutable(Class<?> type, Set<Class<?>> enclosing) {
+        if (Primitives.unwrap(type).isPrimitive() || type.isEnum() || KNOWN.contains(type)) {
+            return true;
+        }
+        return type.isRecord()
+                && !enclosing.contains(type)
+                && Arrays.stream(type.getRecordComponents())
+                        .allMatch(part -> isImmutable(part.getType(), Sets.union(enclosing, Set.of(type))));
+    }
+}
