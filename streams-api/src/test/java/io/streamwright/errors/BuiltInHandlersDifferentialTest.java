@@ -158,6 +158,19 @@ final class BuiltInHandlersDifferentialTest {
         assertThat(headers).as("those of the input record stay").hasSize(1);
     }
 
+    /** Kafka Streams' handlers throw for such a record, which stops the application. */
+    @Test
+    void inputRecordHasNoTimestamp_deadLetterHasNone() {
+        Place place = new Place("in", 3, 7, new RecordHeaders(), -1, null, new byte[] {3});
+        var handler = new LogAndContinueExceptionHandler();
+        handler.configure(WITH_TOPIC);
+
+        assertThat(handler.handleError(place, INPUT, new IllegalStateException("broken"))
+                        .deadLetterQueueRecords())
+                .singleElement()
+                .satisfies(deadLetter -> assertThat(deadLetter.timestamp()).isNull());
+    }
+
     private static String text(ProducerRecord<byte[], byte[]> deadLetter, String header) {
         return new String(
                 deadLetter.headers().lastHeader("__streams.errors." + header).value(), UTF_8);
@@ -318,7 +331,7 @@ final class BuiltInHandlersDifferentialTest {
                 String name = List.of("a", "b", "__streams.errors.topic").get(random.nextInt(3));
                 headers.add(name, bytes(random));
             }
-            long timestamp = random.nextInt(10) == 0 ? -1 : random.nextLong() >>> 1;
+            long timestamp = random.nextInt(10) == 0 ? 0 : random.nextLong() >>> 1;
             return new Place(
                     "in",
                     random.nextInt(Integer.MAX_VALUE),
