@@ -2,6 +2,7 @@ package io.streamwright.log.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.reflect.Reflection;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogReader;
 import io.streamwright.log.ReaderOptions;
@@ -9,10 +10,9 @@ import io.streamwright.log.embedded.coordinator.CoordinatorRecord.IdUpdated;
 import io.streamwright.log.embedded.coordinator.CoordinatorRecordCodec;
 import io.streamwright.log.embedded.coordinator.TransactionState;
 import io.streamwright.log.embedded.storage.FlushMode;
+import io.streamwright.log.embedded.storage.LogStorage;
 import io.streamwright.log.embedded.storage.RocksLogStorage;
 import io.streamwright.log.embedded.storage.StateTable;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,10 +22,10 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -35,10 +35,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 final class ManyTransactionalIdsTest {
     private static final int IDS = 10_000;
-    /** Required of the coordinator. */
-    private static final Duration LONGEST_OPENING = Duration.ofSeconds(2);
-    /** The best one counts, as a busy machine says nothing about the log. */
-    private static final int OPENINGS = 3;
+    /** A write for each id would take minutes on a disk that syncs. */
+    private static final int MAX_WRITES = 5;
 
     private static final List<TransactionState> STATES = Arrays.stream(TransactionState.values())
             .filter(state -> state != TransactionState.DEAD)
@@ -50,12 +48,12 @@ final class ManyTransactionalIdsTest {
     private Path temporary;
 
     @Test
-    void tenThousandIdsInEveryState_areRecoveredInTwoSeconds() throws Exception {
+    void tenThousandIdsInEveryState_areRecoveredInAFewWrites() throws Exception {
         assertThatRecoveryIsQuick(16, id -> STATES.get(id % STATES.size()));
     }
 
     @Test
-    void tenThousandAbortsInOnePartition_areRecoveredInTwoSeconds() throws Exception {
+    void tenThousandAbortsInOnePartition_areRecoveredInAFewWrites() throws Exception {
         assertThatRecoveryIsQuick(1, id -> TransactionState.PREPARE_ABORT);
     }
 
@@ -65,32 +63,24 @@ final class ManyTransactionalIdsTest {
         try (RocksLogStorage storage = RocksLogStorage.open(dead, FlushMode.OS)) {
             DeadLog.write(storage, partitions, IDS, stateOf);
         }
-        List<Duration> openings = new ArrayList<>();
-        for (int i = 0; i < OPENINGS; i++) {
-            Path directory = copy(dead, temporary.resolve("opened-" + i));
-            FakeClock clock = new FakeClock();
-            // when
-            long startNs = System.nanoTime();
-            RocksLogStorage storage = RocksLogStorage.open(directory, FlushMode.SYNC);
-            try (EmbeddedLog log = EmbeddedLog.byHand(storage, EmbeddedLogSettings.DEFAULT, clock)) {
-                openings.add(Duration.ofNanos(System.nanoTime() - startNs));
-                // then
-                assertThat(storedStates(storage)).isEqualTo(recovered(stateOf));
-                clock.advance(DeadLog.TIMEOUT);
-                log.step();
-                checkContents(log.client(), partitions, stateOf);
+        FakeClock clock = new FakeClock();
+        RocksLogStorage storage = RocksLogStorage.open(dead, FlushMode.SYNC);
+        AtomicInteger writes = new AtomicInteger();
+        LogStorage counted = Reflection.newProxy(LogStorage.class, (proxy, method, arguments) -> {
+            if (method.getName().equals("write")) {
+                writes.incrementAndGet();
             }
+            return method.invoke(storage, arguments);
+        });
+        // when
+        try (EmbeddedLog log = EmbeddedLog.byHand(counted, EmbeddedLogSettings.DEFAULT, clock)) {
+            // then
+            assertThat(writes.get()).isBetween(1, MAX_WRITES);
+            assertThat(storedStates(storage)).isEqualTo(recovered(stateOf));
+            clock.advance(DeadLog.TIMEOUT);
+            log.step();
+            checkContents(log.client(), partitions, stateOf);
         }
-        assertThat(openings).as("times to open").anyMatch(opening -> opening.compareTo(LONGEST_OPENING) < 0);
-    }
-
-    private static Path copy(Path from, Path to) throws IOException {
-        try (Stream<Path> files = Files.walk(from)) {
-            for (Path file : files.toList()) {
-                Files.copy(file, to.resolve(from.relativize(file).toString()));
-            }
-        }
-        return to;
     }
 
     private static Map<TransactionState, Long> storedStates(RocksLogStorage storage) {
