@@ -44,6 +44,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** An application reports the locations and lags of its tasks and stores. */
 final class MetadataTest {
@@ -193,11 +195,12 @@ final class MetadataTest {
         }
     }
 
-    @Test
-    void storeThatIsRestored_saysHowFarItIs() throws Exception {
+    @ParameterizedTest
+    @EnumSource(names = {"OPEN_WRITER", "RESTORE"})
+    void storeThatIsOpenedOrRestored_saysHowFarItIs(LogCall heldCall) throws Exception {
         harness.runToEnd(counting());
         new StreamsApp(counting(), harness.settings(), faults).cleanUp();
-        Fault restoring = faults.at(LogCall.RESTORE).always().hold();
+        Fault restoring = faults.at(heldCall).always().hold();
         StreamsApp app = app();
         try {
             app.start();

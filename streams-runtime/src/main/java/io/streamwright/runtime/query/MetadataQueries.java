@@ -252,13 +252,13 @@ public final class MetadataQueries {
 
     /**
      * Returns the changelog lag of one store partition. A running store has no lag, a restoring store reports its
-     * progress, and an unopened store is at offset 0.
+     * progress, and a store whose task has not yet compared it with the changelog is at offset 0.
      *
      * @param view the state of the store's task; empty if the task is not open
      * @param end the changelog's last stable offset
      */
     private static LagInfo lag(Optional<TaskView> view, String store, long end) {
-        if (view.isEmpty()) {
+        if (view.isEmpty() || view.get().isOpening()) {
             return new LagInfo(0, end);
         }
         Catchup missing = view.get().restoring().get(store);

@@ -168,6 +168,16 @@ public final class TaskView {
         }
     }
 
+    /** Returns whether the task does not know yet how far its stores are behind. */
+    public boolean isOpening() {
+        lock.readLock().lock();
+        try {
+            return status == Status.OPENING;
+        } finally {
+            lock.readLock().unlock();
+        }
+    }
+
     /** Returns whether the task was closed. */
     public boolean isClosed() {
         lock.readLock().lock();
