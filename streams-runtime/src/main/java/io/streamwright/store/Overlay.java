@@ -1,5 +1,7 @@
 package io.streamwright.store;
 
+import static java.util.Objects.requireNonNull;
+
 import io.streamwright.log.LogRecord;
 import io.streamwright.store.committed.KeyBytes;
 import io.streamwright.store.committed.KeyRange;
@@ -27,7 +29,10 @@ public final class Overlay implements StoreUpdate.Changes {
 
     private final WriteOrderTable<Write> writes;
 
-    /** The index of the buffered writes in key order; null until the first range scan, and maintained from then on. */
+    /**
+     * The index of the buffered writes in key order; null until the first range scan, and maintained from then on. It
+     * lacks the deletions that were {@linkplain #hideDeletion hidden}.
+     */
     private @Nullable KeyOrder order;
     /**
      * The keys of the writes by id, once {@code order} exists. A search reads them here with fewer CPU cache misses than
@@ -87,11 +92,30 @@ public final class Overlay implements StoreUpdate.Changes {
             bytes += key.get().length + BYTES_PER_WRITE;
         } else {
             writes.written(write);
+            if (write.isHidden) {
+                write.isHidden = false;
+                order().insert(write.key(), write.id());
+            }
         }
         bytes += length(value) - length(write.value);
         write.value = value;
         write.timestamp = timestamp;
         write.headersOfDeletion = headersOfDeletion;
+    }
+
+    /** Returns whether range scans have begun, and visit a write of this key. */
+    boolean scansVisit(Bytes key) {
+        Write write = order == null ? null : find(key);
+        return write != null && !write.isHidden;
+    }
+
+    /**
+     * Keeps range scans from visiting a deletion of a key that only this transaction had written. Otherwise a row that
+     * moves to a new key with each record, as a session does, would leave a trail that every search has to pass.
+     */
+    void hideDeletion(Bytes key) {
+        requireNonNull(find(key)).isHidden = true;
+        order().remove(key.get());
     }
 
     private static int length(byte @Nullable [] value) {
@@ -193,6 +217,7 @@ public final class Overlay implements StoreUpdate.Changes {
         private byte @Nullable [] value;
         private long timestamp;
         private Header[] headersOfDeletion = LogRecord.NO_HEADERS;
+        private boolean isHidden;
 
         private Write(byte[] key) {
             super(key);

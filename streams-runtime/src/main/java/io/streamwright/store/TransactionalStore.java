@@ -142,7 +142,11 @@ public class TransactionalStore implements StoreBytes {
                     "store " + name + " was written after its transaction's changes went to the "
                             + "changelog: the write would be lost on restore");
         }
+        boolean undoesInsert = value == null && open.scansVisit(key) && valueBeforeOpen(key) == null;
         open.put(key, value, current.timestamp(), headersOfDeletion);
+        if (undoesInsert) {
+            open.hideDeletion(key);
+        }
     }
 
     @Override

@@ -64,7 +64,7 @@ public final class KeyOrder {
     }
 
     /** Removes a key that is present. */
-    void remove(byte[] key) {
+    public void remove(byte[] key) {
         int number = blockOf(key);
         Block block = blocks.get(number);
         block.remove(ceiling(block, 0, key));
