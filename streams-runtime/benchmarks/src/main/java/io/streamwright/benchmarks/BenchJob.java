@@ -40,6 +40,9 @@ public final class BenchJob extends Job {
     @Option(names = "--workloads", paramLabel = "WORKLOAD", arity = "1..*", description = "The same as WORKLOAD.")
     List<Workload> workloadOptions = new ArrayList<>();
 
+    @Option(names = "--nexmark", description = "Add the queries of Nexmark to the workloads.")
+    boolean nexmark;
+
     @Option(names = "--quick", description = "One run of the four main workloads, with ks-tuned as the only peer.")
     boolean quick;
 
@@ -147,12 +150,15 @@ public final class BenchJob extends Job {
             for (Map.Entry<Workload, List<Engine>> part : plan.entrySet()) {
                 suite.run(part.getKey(), part.getValue());
             }
+            suite.printNexmarkMeans();
             return suite.allPassed();
         }
     }
 
     private Map<Workload, List<Engine>> plan() {
-        List<Workload> workloads = Stream.concat(workloadArguments.stream(), workloadOptions.stream())
+        List<Workload> workloads = Stream.of(
+                        workloadArguments, workloadOptions, nexmark ? Workload.NEXMARK : List.<Workload>of())
+                .flatMap(List::stream)
                 .toList();
         List<Engine> chosen = engineNames.equals(List.of("all"))
                 ? List.of(Engine.values())

@@ -11,6 +11,7 @@ import io.streamwright.benchmarks.trial.Latency;
 import io.streamwright.benchmarks.trial.PageCost;
 import io.streamwright.benchmarks.trial.Throughput;
 import io.streamwright.benchmarks.trial.Trial;
+import io.streamwright.benchmarks.trial.WholeRuns;
 import io.streamwright.examples.Console;
 import io.streamwright.examples.database.LocalPostgres;
 import java.io.IOException;
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
@@ -52,6 +54,7 @@ final class Suite {
     private final int scalePercent;
     private final List<Input> ledgerInputs;
     private Results<Throughput> sumAtFourPartitions = new Results<>();
+    private final List<Results<WholeRuns>> queries = new ArrayList<>();
     private boolean allPassed = true;
 
     Suite(Testbed testbed, Console console, int runs, int scalePercent, List<Input> ledgerInputs) {
@@ -71,6 +74,7 @@ final class Suite {
         switch (workload) {
             case PASS_THROUGH, WORD_COUNT, SUM, JOIN, JSON, CALLS_200, CALLS_5, BEYOND_MEMORY, PARTITIONS_64 ->
                 throughput(workload, engines, input);
+            case Q5, Q7, Q8, Q11, Q17, Q19, UNIQUE_KEYS -> nexmark(workload, engines, input);
             case TENFOLD_INPUT -> tenfoldInput(engines, input);
             case LATENCY, LATENCY_64 -> {
                 latency(
@@ -89,6 +93,58 @@ final class Suite {
             case INSPECTOR -> inspector(engines, input);
             case DATABASE -> database(engines, input.apply(engines.get(0)).records());
         }
+    }
+
+    private void nexmark(Workload query, List<Engine> engines, Function<Engine, Input> input)
+            throws IOException, InterruptedException {
+        int records = input.apply(engines.get(0)).records();
+        Results<WholeRuns> results = repeat(engines, Trial.Mode.COLD_AND_WARM, input, Map.of(), trial -> {
+            try (TrialProcess process = testbed.launch(trial)) {
+                WholeRuns result = process.awaitResult(WholeRuns.class);
+                testbed.check(trial.rehearsal(), records);
+                testbed.check(trial, records);
+                return result;
+            }
+        });
+        if (Workload.NEXMARK.contains(query)) {
+            queries.add(results);
+        }
+        new Table<>(query.toString(), results)
+                .median("warm records/s", "%,.0f", run -> records / run.warmSeconds())
+                .spread(WholeRuns::warmSpeed)
+                .ratio("warm vs ks", Engine::isKafkaStreams, WholeRuns::warmSpeed)
+                .ratio("warm vs Flink", Engine::isFlink, WholeRuns::warmSpeed)
+                .median("cold s", "%.1f", WholeRuns::coldSeconds)
+                .ratio("cold vs ks", Engine::isKafkaStreams, WholeRuns::coldSpeed)
+                .median("app CPU s/M", "%.2f", run -> 1e6 * run.cpuSeconds() / records)
+                .median("peak RSS MB", "%.0f", WholeRuns::peakRssMegabytes)
+                .print(console);
+    }
+
+    void printNexmarkMeans() {
+        if (queries.size() > 1) {
+            new Table<>("geometric means of " + queries.size() + " queries", queries.get(0))
+                    .column(
+                            "warm vs ks",
+                            "%.2fx",
+                            engine -> meanRatio(engine, Engine::isKafkaStreams, WholeRuns::warmSpeed))
+                    .column(
+                            "warm vs Flink",
+                            "%.2fx",
+                            engine -> meanRatio(engine, Engine::isFlink, WholeRuns::warmSpeed))
+                    .column(
+                            "cold vs ks",
+                            "%.2fx",
+                            engine -> meanRatio(engine, Engine::isKafkaStreams, WholeRuns::coldSpeed))
+                    .print(console);
+        }
+    }
+
+    private double meanRatio(Engine engine, Predicate<Engine> peers, ToDoubleFunction<WholeRuns> speed) {
+        return Math.exp(queries.stream()
+                        .mapToDouble(query -> Math.log(query.ratio(engine, peers, speed)))
+                        .sum()
+                / queries.size());
     }
 
     private void database(List<Engine> engines, int rows) throws IOException, InterruptedException {

@@ -42,10 +42,10 @@ final class Table<R> {
 
     void print(Console console) {
         console.printLine("%n### %s%n", title);
-        console.printLine("| %-21s |%s", "engine", cells(Column::heading));
-        console.printLine("| %s |%s", "-".repeat(21), cells(column -> "-".repeat(column.heading.length() - 1) + ":"));
+        console.printLine("| %-22s |%s", "engine", cells(Column::heading));
+        console.printLine("| %s |%s", "-".repeat(22), cells(column -> "-".repeat(column.heading.length() - 1) + ":"));
         for (Engine engine : results.runs().keySet()) {
-            console.printLine("| %-21s |%s", engine, cells(column -> column.text(engine)));
+            console.printLine("| %-22s |%s", engine, cells(column -> column.text(engine)));
         }
     }
 

@@ -87,7 +87,7 @@ final class Testbed implements AutoCloseable {
         try (LogClient log = Logs.open(address, EngineSettings.TUNED_PRODUCER)) {
             Consumer<String> create = name -> log.topics().create(new TopicSpec(name, input.partitions(), Map.of()));
             create.accept(trial.outputTopic());
-            if (mode == Trial.Mode.REHEARSED) {
+            if (mode == Trial.Mode.REHEARSED || mode == Trial.Mode.COLD_AND_WARM) {
                 create.accept(trial.rehearsal().outputTopic());
             }
             if (!loadedTopics.containsValue(topic)) {

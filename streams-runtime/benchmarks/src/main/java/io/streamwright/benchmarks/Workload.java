@@ -10,6 +10,14 @@ import java.util.Set;
 
 /** The parts of the suite, in the order in which they run. */
 enum Workload {
+    /** The queries of Nexmark; see {@link Pipeline}. */
+    Q5,
+    Q7,
+    Q8,
+    Q11,
+    Q17,
+    Q19,
+    UNIQUE_KEYS,
     PASS_THROUGH,
     WORD_COUNT,
     SUM,
@@ -30,6 +38,8 @@ enum Workload {
     DATABASE;
 
     static final List<Workload> QUICK = List.of(PASS_THROUGH, WORD_COUNT, SUM, JOIN);
+    static final List<Workload> NEXMARK = List.of(Q5, Q7, Q8, Q11, Q17, Q19);
+
     private static final int MILLION = 1_000_000;
 
     /** Returns the input. The embedded log gets more records where it would otherwise finish during warm-up. */
@@ -47,6 +57,8 @@ enum Workload {
             case CALLS_200 -> new Input(Pipeline.SLOW_CALLS, 80_000, 1, 0);
             case CALLS_5 -> new Input(Pipeline.FAST_CALLS, 400_000, 1, 0);
             case DATABASE -> new Input(Pipeline.PASS_THROUGH, MILLION, 4, 0);
+            case Q5, Q7, Q11, Q17, Q19 -> new Input(Pipeline.valueOf(name()), 3 * MILLION, 4, 0);
+            case Q8, UNIQUE_KEYS -> new Input(Pipeline.valueOf(name()), MILLION, 4, 0);
             case WATERMARKS -> new Input(Pipeline.JSON, MILLION / 2, 4, 0);
             case BEYOND_MEMORY -> new Input(Pipeline.WIDE_SUM, 4 * MILLION, 4, MILLION);
             case PARTITIONS -> throw new IllegalStateException("the input of the ledger depends on the options");
@@ -63,7 +75,9 @@ enum Workload {
                     case WORD_COUNT -> Set.of(Engine.KS_DEFAULT, Engine.KS_TUNED, Engine.FLINK_HEAP);
                     case SUM -> EnumSet.allOf(Engine.class);
                     case JOIN -> Set.of(Engine.KS_DEFAULT, Engine.KS_TUNED, Engine.FLINK_HEAP, Engine.FLINK_ROCKSDB);
-                    case JSON -> Set.of(Engine.KS_TUNED, Engine.FLINK_HEAP);
+                    case JSON, Q8, Q11 -> Set.of(Engine.KS_TUNED, Engine.FLINK_HEAP);
+                    case Q5, Q7, Q17, Q19 -> Set.of(Engine.STREAMWRIGHT_COMBINING, Engine.KS_TUNED, Engine.FLINK_HEAP);
+                    case UNIQUE_KEYS -> Set.of(Engine.STREAMWRIGHT_COMBINING);
                     case CALLS_200, CALLS_5 -> Set.of(Engine.FLINK_HEAP);
                     case BEYOND_MEMORY -> Set.of(Engine.KS_SAME_MEMORY, Engine.FLINK_ROCKSDB);
                     case PARTITIONS_64, LATENCY, LATENCY_64 -> Set.of(Engine.KS_TUNED);
@@ -78,12 +92,15 @@ enum Workload {
     }
 
     boolean supports(Engine engine) {
+        if (engine == Engine.STREAMWRIGHT_COMBINING) {
+            return EnumSet.of(Q5, Q7, Q17, Q19, UNIQUE_KEYS).contains(this);
+        }
         return switch (this) {
             case PASS_THROUGH -> true;
-            case WORD_COUNT, SUM, JOIN, JSON, BEYOND_MEMORY, PARTITIONS_64, TENFOLD_INPUT ->
+            case WORD_COUNT, SUM, JOIN, JSON, BEYOND_MEMORY, PARTITIONS_64, TENFOLD_INPUT, Q5, Q7, Q8, Q11, Q17, Q19 ->
                 engine != Engine.PLAIN_CLIENTS;
             case CALLS_200, CALLS_5 -> engine != Engine.PLAIN_CLIENTS && !engine.isKafkaStreams();
-            case LATENCY, LATENCY_64 -> engine != Engine.PLAIN_CLIENTS && !engine.isFlink();
+            case LATENCY, LATENCY_64, UNIQUE_KEYS -> engine != Engine.PLAIN_CLIENTS && !engine.isFlink();
             case WATERMARKS, INSPECTOR, DATABASE -> engine == Engine.STREAMWRIGHT_KAFKA || engine.isEmbedded();
             case PARTITIONS, RECOVERY -> engine.isKafkaStreams() || engine == Engine.STREAMWRIGHT_KAFKA;
         };

@@ -18,6 +18,7 @@ public record Input(Pipeline pipeline, int records, int partitions, int keys, in
             case SUM, WIDE_SUM -> amounts();
             case JOIN -> new Events(records, partitions);
             case JSON -> new Orders(records, partitions);
+            case Q5, Q7, Q8, Q11, Q17, Q19, UNIQUE_KEYS -> new Nexmark(pipeline, records);
             case LEDGER -> payments();
         };
     }

@@ -1,5 +1,6 @@
 package io.streamwright.benchmarks.data;
 
+import java.util.List;
 import java.util.Optional;
 
 /** The computations that the engines implement. */
@@ -13,7 +14,23 @@ public enum Pipeline {
     /** Not implemented for Flink. */
     LEDGER,
     SLOW_CALLS,
-    FAST_CALLS;
+    FAST_CALLS,
+    /** The auction with the most bids in each hopping window. */
+    Q5,
+    /** The highest bid in each tumbling window. */
+    Q7,
+    /** The auctions of new persons: a stream join behind two repartitions. */
+    Q8,
+    /** The number of bids in each session of a bidder. */
+    Q11,
+    /** The count, minimum, maximum and sum of the bids in each auction. */
+    Q17,
+    /** The ten best bids of each auction. */
+    Q19,
+    /** A count of bids by a key that never repeats: the worst case for combining. Not implemented for Flink. */
+    UNIQUE_KEYS;
+
+    public static final List<Pipeline> NEXMARK = List.of(Q5, Q7, Q8, Q11, Q17, Q19);
 
     /** Returns the service that the pipeline calls, if any. */
     public Optional<Service> service() {

@@ -52,6 +52,9 @@ public final class DslApplication {
             case WIDE_SUM -> sum(builder, trial, STRING);
             case JOIN -> join(builder, trial);
             case JSON -> json(builder, trial);
+            case Q5, Q7, Q8, Q11, Q17, Q19, UNIQUE_KEYS ->
+                NexmarkQueries.addTo(
+                        builder, trial.input().pipeline(), trial.inputTopic(), trial.outputTopic(), Merging.UNDECLARED);
             case LEDGER -> ledger(builder, trial);
             case SLOW_CALLS, FAST_CALLS ->
                 throw new IllegalArgumentException("calls need an operator that Kafka Streams lacks");
@@ -60,7 +63,7 @@ public final class DslApplication {
     }
 
     public static AutoCloseable start(StreamsBuilder builder, Trial trial, Properties settings) {
-        StreamsApp app = new StreamsApp(builder.build(), settings);
+        StreamsApp app = new StreamsApp(builder.build(settings), settings);
         app.setUncaughtExceptionHandler(failure -> {
             if (trial.mode() != Trial.Mode.RECOVERY) {
                 TrialMain.fail(failure);

@@ -3,6 +3,7 @@ package io.streamwright.benchmarks.flink;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.primitives.Longs;
+import io.streamwright.benchmarks.data.AuctionEvent;
 import io.streamwright.benchmarks.data.Events;
 import io.streamwright.benchmarks.data.Json;
 import io.streamwright.benchmarks.data.Lines;
@@ -32,6 +33,8 @@ import org.apache.flink.configuration.Configuration;
 import org.apache.flink.connector.base.DeliveryGuarantee;
 import org.apache.flink.connector.kafka.sink.KafkaSink;
 import org.apache.flink.connector.kafka.source.KafkaSource;
+import org.apache.flink.connector.kafka.source.KafkaSourceBuilder;
+import org.apache.flink.connector.kafka.source.enumerator.initializer.OffsetsInitializer;
 import org.apache.flink.connector.kafka.source.reader.deserializer.KafkaRecordDeserializationSchema;
 import org.apache.flink.core.execution.JobClient;
 import org.apache.flink.core.execution.SavepointFormatType;
@@ -92,7 +95,9 @@ public final class FlinkJob {
             case JSON -> job.json();
             case SLOW_CALLS, FAST_CALLS ->
                 job.calls(trial.input().pipeline().service().orElseThrow());
-            case LEDGER -> throw new IllegalArgumentException("the ledger has no Flink job");
+            case Q5, Q7, Q8, Q11, Q17, Q19 -> job.nexmark();
+            case LEDGER, UNIQUE_KEYS ->
+                throw new IllegalArgumentException(trial.input().pipeline() + " has no Flink job");
         }
         JobClient client = job.environment.executeAsync(trial.id());
         CompletableFuture<?> ended = client.getJobExecutionResult().whenComplete((result, failure) -> {
@@ -100,12 +105,31 @@ public final class FlinkJob {
                 TrialMain.fail(failure);
             }
         });
+        if (job.isBounded()) {
+            return ended::get;
+        }
         String savepoints = trial.directory().resolve("savepoints").toUri().toString();
         return () -> {
             // The cluster shuts down with the job, possibly before it responds to this request.
             var unused = client.stopWithSavepoint(false, savepoints, SavepointFormatType.NATIVE);
             ended.get();
         };
+    }
+
+    private boolean isBounded() {
+        return trial.mode() == Trial.Mode.COLD_AND_WARM;
+    }
+
+    /** Each partition of the input is in order. */
+    private void nexmark() {
+        var type = TypeInformation.of(AuctionEvent.class);
+        DataStream<AuctionEvent> events = read(
+                        trial.inputTopic(),
+                        LONG,
+                        new Codec<>(type, AuctionEvent::read, AuctionEvent::toBytes),
+                        WatermarkStrategy.forMonotonousTimestamps())
+                .map(record -> record.f1, type);
+        write(new FlinkNexmark(events).results(trial.input().pipeline()), BYTES, BYTES);
     }
 
     private void passThrough() {
@@ -191,15 +215,17 @@ public final class FlinkJob {
         Properties settings = new Properties();
         settings.putAll(EngineSettings.TUNED_CONSUMER);
         settings.setProperty("isolation.level", "read_committed");
-        KafkaSource<Tuple2<K, V>> source = KafkaSource.<Tuple2<K, V>>builder()
+        KafkaSourceBuilder<Tuple2<K, V>> source = KafkaSource.<Tuple2<K, V>>builder()
                 .setBootstrapServers(trial.address())
                 .setTopics(topic)
                 .setGroupId(trial.id())
                 .setClientIdPrefix(topic)
                 .setProperties(settings)
-                .setDeserializer(new Decoder<>(keys, values))
-                .build();
-        return environment.fromSource(source, watermarks, topic);
+                .setDeserializer(new Decoder<>(keys, values));
+        if (isBounded()) {
+            source.setBounded(OffsetsInitializer.latest());
+        }
+        return environment.fromSource(source.build(), watermarks, topic);
     }
 
     private <K, V> void write(DataStream<Tuple2<K, V>> results, Codec<K> keys, Codec<V> values) {

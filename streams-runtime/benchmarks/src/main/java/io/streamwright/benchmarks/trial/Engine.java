@@ -10,6 +10,7 @@ import java.util.Locale;
 public enum Engine {
     KS_DEFAULT,
     STREAMWRIGHT_KAFKA,
+    STREAMWRIGHT_COMBINING,
     KS_TUNED,
     KS_TRANSACTIONAL,
     KS_SAME_MEMORY,
@@ -40,6 +41,7 @@ public enum Engine {
                         .service()
                         .map(service -> CallsApplication.start(trial, service, EngineSettings.streams(trial)))
                         .orElseGet(() -> DslApplication.start(trial, EngineSettings.streams(trial)));
+            case STREAMWRIGHT_COMBINING -> Combining.start(trial, EngineSettings.streams(trial));
             case KS_DEFAULT, KS_TUNED, KS_TRANSACTIONAL, KS_SAME_MEMORY ->
                 io.streamwright.benchmarks.kafkastreams.DslApplication.start(trial, EngineSettings.streams(trial));
             case PLAIN_CLIENTS -> PlainClients.start(trial);

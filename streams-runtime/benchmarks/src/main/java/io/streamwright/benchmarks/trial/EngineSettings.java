@@ -60,6 +60,9 @@ public final class EngineSettings {
         if (pipeline == Pipeline.SUM || pipeline == Pipeline.WIDE_SUM) {
             settings.setProperty(RECORD_CACHE, "0"); // keys rarely repeat within a commit interval
         }
+        if (Pipeline.NEXMARK.contains(pipeline)) {
+            settings.setProperty(RECORD_CACHE, Long.toString(stateBudgetBytes(trial)));
+        }
         if (trial.mode() == Trial.Mode.RECOVERY) {
             settings.setProperty("session.timeout.ms", "6000"); // the broker's minimum
             settings.setProperty("heartbeat.interval.ms", "500");

@@ -80,7 +80,7 @@ public record Throughput(
                 .orElse(Double.NaN);
     }
 
-    private static double readPeakRss() throws IOException {
+    static double readPeakRss() throws IOException {
         Path status = Path.of("/proc/self/status");
         if (!Files.exists(status)) {
             return Double.NaN;
