@@ -22,6 +22,7 @@ import io.streamwright.task.time.UpstreamMonitor;
 import io.streamwright.transaction.TransactionEvent;
 import io.streamwright.transaction.TransactionResources;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -45,6 +46,7 @@ final class Engine {
     private final int initialTasks;
     private final UpstreamMonitor upstream;
     private final InstanceServices forTasks;
+    private final Set<String> repartitionTopics;
     private final RepartitionPurge purge;
     private final Optional<GlobalLoop> globalLoop;
 
@@ -85,12 +87,13 @@ final class Engine {
                 membership::requestRound,
                 sampler);
         this.forTasks = new InstanceServices(upstream, new MetadataLimit(log), new SharedWork(sampler != null));
+        this.repartitionTopics = services.topology().repartitionTopics().values().stream()
+                .map(topic -> topic.topic().resolve(settings.applicationId()))
+                .collect(Collectors.toUnmodifiableSet());
         this.purge = new RepartitionPurge(
                 log.topics(),
                 log.blockingCalls(),
-                services.topology().repartitionTopics().values().stream()
-                        .map(topic -> topic.topic().resolve(settings.applicationId()))
-                        .collect(Collectors.toUnmodifiableSet()),
+                repartitionTopics,
                 settings.workers().purgeIntervalMs(),
                 services.clock().monotonicMs());
         Optional<GlobalTask> globalTask = definitions.openGlobal();
@@ -112,6 +115,10 @@ final class Engine {
 
     UpstreamMonitor upstream() {
         return upstream;
+    }
+
+    Set<String> repartitionTopics() {
+        return repartitionTopics;
     }
 
     RepartitionPurge purge() {

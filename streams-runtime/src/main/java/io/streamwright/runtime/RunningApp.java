@@ -324,7 +324,12 @@ final class RunningApp {
 
     AppProgress progress() {
         int globalTasks = engine.globalLoop().isPresent() ? 1 : 0;
-        return new ProgressMeter(services.board(), log, () -> workers.held().size() + globalTasks, engine.upstream())
+        return new ProgressMeter(
+                        services.board(),
+                        log,
+                        () -> workers.held().size() + globalTasks,
+                        engine.upstream(),
+                        engine.repartitionTopics())
                 .read();
     }
 

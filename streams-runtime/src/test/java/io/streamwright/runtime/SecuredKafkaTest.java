@@ -278,7 +278,8 @@ final class SecuredKafkaTest {
             }
             assertThat(app.state()).isEqualTo(State.RUNNING);
         }
-        assertExact();
+        // A transaction whose abort was refused hides later output until it is ended.
+        await().atMost(AppHarness.LONG).untilAsserted(this::assertExact);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.streamwright.runtime.status;
 
+import com.google.common.collect.Sets;
 import io.streamwright.WaitingWindows;
 import io.streamwright.log.LogClient;
 import io.streamwright.metrics.TaskCounters;
@@ -10,6 +11,7 @@ import io.streamwright.task.graph.TaskEnvironment;
 import io.streamwright.task.time.UpstreamMonitor;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.IntSupplier;
 import org.apache.kafka.common.TopicPartition;
 
@@ -25,13 +27,20 @@ public final class ProgressMeter {
     private final LogClient log;
     private final IntSupplier tasks;
     private final UpstreamMonitor upstream;
+    private final Set<String> repartitionTopics;
 
     /**
      * Creates a meter.
      *
      * @param tasks supplies the number of local tasks, including the global task
      */
-    public ProgressMeter(StatusBoard board, LogClient log, IntSupplier tasks, UpstreamMonitor upstream) {
+    public ProgressMeter(
+            StatusBoard board,
+            LogClient log,
+            IntSupplier tasks,
+            UpstreamMonitor upstream,
+            Set<String> repartitionTopics) {
+        this.repartitionTopics = repartitionTopics;
         this.upstream = upstream;
         this.board = board;
         this.log = log;
@@ -53,8 +62,7 @@ public final class ProgressMeter {
         TaskStatus global = before.statuses().get(TaskEnvironment.GLOBAL);
         long records = counted.processed() - (global == null ? 0 : global.records()); // these belong to no task
         long lag = 0;
-        for (Map.Entry<TopicPartition, Long> end :
-                log.topics().stableOffsets(consumed.keySet()).entrySet()) {
+        for (Map.Entry<TopicPartition, Long> end : ends(consumed.keySet()).entrySet()) {
             lag += Math.max(0, end.getValue() - consumed.getOrDefault(end.getKey(), 0L));
         }
         if (settled && lag == 0) {
@@ -72,5 +80,18 @@ public final class ProgressMeter {
                 lag,
                 waiting,
                 settled && lag == 0 && unchanged);
+    }
+
+    /**
+     * An input ends at its first open transaction. A repartition topic does not: results of processed input may wait
+     * behind a transaction that a failed producer has left open.
+     */
+    private Map<TopicPartition, Long> ends(Set<TopicPartition> partitions) {
+        Map<TopicPartition, Long> ends = new HashMap<>(log.topics().stableOffsets(partitions));
+        Set<TopicPartition> own = Set.copyOf(Sets.filter(partitions, each -> repartitionTopics.contains(each.topic())));
+        if (!own.isEmpty()) {
+            ends.putAll(log.topics().endOffsets(own));
+        }
+        return ends;
     }
 }
