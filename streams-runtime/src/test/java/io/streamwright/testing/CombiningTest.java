@@ -212,7 +212,7 @@ final class CombiningTest {
     }
 
     @Test
-    void nullResultAndNullValue_deleteAndAreDroppedAsWithoutCombining() {
+    void nullResultKeyAndValue_deleteAndAreDroppedAsWithoutCombining() {
         start(in -> grouped(in)
                 .aggregate(
                         () -> "",
@@ -222,6 +222,7 @@ final class CombiningTest {
         write("a", "1");
         driver.commit();
         write("a", "2", "delete", "3", null, "4");
+        write(null, "5");
         driver.commit();
 
         assertThat(results()).containsExactly("a=34@0");
@@ -263,7 +264,8 @@ final class CombiningTest {
         IntStream.range(0, 5_000).forEach(index -> write("k" + index, "x"));
         driver.commit();
         records(TOPIC);
-        write("k0", "1", "2");
+        input.pipeInput(new TestRecord<>("k0", "1", new RecordHeaders().add("__streams.partial", new byte[0]), 0L));
+        write("k0", "2");
         driver.commit();
 
         assertThat(records(TOPIC))
@@ -274,7 +276,7 @@ final class CombiningTest {
     }
 
     @Test
-    void combining_changesOnlyItsTopicAndAddsOneNode() {
+    void combining_introducesOnlyTheNamesOfItsTopicAndProcessor() {
         Function<KStream<String, String>, KTable<?, ?>> counts = in -> in.groupBy((key, value) -> value)
                 .count()
                 .groupBy(KeyValue::pair)

@@ -4,6 +4,7 @@ import io.streamwright.dsl.settings.SerdePair;
 import io.streamwright.processor.StreamPartitioner;
 import io.streamwright.topology.RepartitionTopic;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
@@ -59,10 +60,10 @@ public record Repartition(
         return new Repartition(id, turn, newParents, route, payload, serdes, partitioner, partitions);
     }
 
-    /** Returns a copy with a topic for partial aggregates. The nodes keep their names. */
+    /** Returns a copy with a topic for partial aggregates. Sink and source keep their names, and the combining processor replaces the filter. */
     public Repartition combined() {
         var renamed = new RepartitionRoute(
-                RepartitionTopic.combined(route.topic()), route.filter(), route.sink(), route.source());
+                RepartitionTopic.combined(route.topic()), Optional.empty(), route.sink(), route.source());
         return new Repartition(id, turn, parents, renamed, Payload.COMBINED, serdes, partitioner, partitions);
     }
 

@@ -2,6 +2,7 @@ package io.streamwright.dsl.operator.combine;
 
 import static java.util.Objects.requireNonNull;
 
+import io.streamwright.dsl.operator.DroppedRecords;
 import io.streamwright.kstream.TimeWindows;
 import io.streamwright.processor.api.ContextualProcessor;
 import io.streamwright.processor.api.EmitOnCommit;
@@ -18,21 +19,23 @@ import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.serialization.Serde;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Aggregates the records of a transaction by key and {@link Slice}, before they are written to a repartition topic.
  *
- * <p><b>Invariant: no held record closes a window of another held record.</b> Behind the topic, the records of a partial
- * aggregate are therefore late exactly if they would have been late one by one. A record that an earlier one may have
- * made late is passed on singly, after all that is held, so that it is dropped and reported as itself.
+ * <p><b>Invariant: combining makes no record late.</b> A record is held only if no earlier one has closed one of its
+ * windows, and partial aggregates are emitted in the order of their last records. A record that an earlier one may have made late is
+ * passed on singly, after all that is held, so that it is dropped and reported as itself.
  *
- * <p>Partial aggregates are emitted in the order of their last records, like the updates of a record cache. A record
- * changes nothing here until all user code has accepted it, so an exception handler can skip it.
+ * <p>A record changes nothing here until all user code has accepted it, so an exception handler can skip it.
  *
  * <p>Confined to the task's thread.
  */
 public final class CombineRecords<K extends @Nullable Object, V extends @Nullable Object>
         extends ContextualProcessor<K, V, K, V> implements EmitOnCommit {
+    private static final Logger logger = LoggerFactory.getLogger(CombineRecords.class);
     private static final long MAX_HELD_BYTES = 2 * 1024 * 1024;
     private static final int OVERHEAD_BYTES = 256;
 
@@ -77,13 +80,11 @@ public final class CombineRecords<K extends @Nullable Object, V extends @Nullabl
     public void process(Record<K, V> record) {
         Object key = record.key();
         if (key == null || (record.value() == null && windows == null)) {
-            context().forward(record); // the aggregation drops it and says so
+            DroppedRecords.report(
+                    logger, context(), "an aggregation's record needs a " + (key == null ? "key" : "value"));
             return;
         }
         newestMs = Math.max(newestMs, record.timestamp());
-        if (newestMs >= batch.closeMs) {
-            emitPending();
-        }
         if (hitRate.skipsNext() || !hold(key, record)) {
             emitPending();
             context().forward(record);
@@ -134,7 +135,6 @@ public final class CombineRecords<K extends @Nullable Object, V extends @Nullabl
             held.bytes = bytes;
         }
         batch.records++;
-        batch.closeMs = Math.min(batch.closeMs, slice.closeMs());
         return true;
     }
 
@@ -164,14 +164,11 @@ public final class CombineRecords<K extends @Nullable Object, V extends @Nullabl
 
     private record Formats(String topic, Serde<Object> keys, Partial.Format partials) {}
 
-    /** The partial aggregates since the last emission. */
+    /** The partial aggregates since the last emission, in the order of their last records. */
     private static final class Batch {
         private final Map<Cell, Held> partials = new LinkedHashMap<>(16, 0.75f, true);
         private long records;
         private long bytes;
-
-        /** The stream time at which the first of their windows closes. */
-        private long closeMs = Long.MAX_VALUE;
     }
 
     @SuppressWarnings("ArrayRecordComponent") // compared by content, and never changed

@@ -87,7 +87,10 @@ public final class CombinedValues implements Serializer<Object>, Deserializer<Ob
         if (value instanceof Partial partial) {
             return partial.bytes(headers.add(MARK));
         }
-        return singles().serializer().serialize(topic, headers.remove(PARTIAL), value);
+        if (headers.lastHeader(PARTIAL) != null) {
+            headers.remove(PARTIAL); // copied from a dead letter, for example
+        }
+        return singles().serializer().serialize(topic, headers, value);
     }
 
     @Override

@@ -1,14 +1,14 @@
 package io.streamwright.dsl.operator.combine;
 
 /**
- * Suspends combining while keys rarely repeat. After a sample of records that saved less than a fifth of the writes, 32
+ * Suspends combining while keys rarely repeat. After a sample of records that saved less than a fifth of the writes, 64
  * times as many records are passed on singly, and then the next sample begins.
  *
  * <p>Confined to the task's thread.
  */
 final class HitRate {
     private static final int MIN_SAMPLE_RECORDS = 4_096;
-    private static final int SKIPPED_PER_SAMPLED = 32;
+    private static final int SKIPPED_PER_SAMPLED = 64;
     private static final double MAX_WRITES_PER_RECORD = 0.8;
 
     private long records;

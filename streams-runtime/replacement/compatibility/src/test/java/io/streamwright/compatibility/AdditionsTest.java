@@ -42,6 +42,7 @@ import org.apache.kafka.streams.StreamsBuilder;
 import org.apache.kafka.streams.StreamsConfig;
 import org.apache.kafka.streams.Topology;
 import org.apache.kafka.streams.kstream.Materialized;
+import org.apache.kafka.streams.kstream.Reducer;
 import org.apache.kafka.streams.state.KeyValueStore;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -181,6 +182,33 @@ final class AdditionsTest {
         addition(streams.get(), "runUntilShutdown");
 
         assertThat(streams.get().state()).isEqualTo(KafkaStreams.State.NOT_RUNNING);
+    }
+
+    @Test
+    void combinableReducer_combines() throws Exception {
+        Reducer<String> concat = String::concat;
+        @SuppressWarnings("unchecked") // reflection, as in addition()
+        var combinable = (Reducer<String>) Class.forName("org.apache.kafka.streams.kstream.CombinableReducer")
+                .getMethod("of", Reducer.class)
+                .invoke(null, concat);
+        var builder = new StreamsBuilder();
+        builder.<String, String>stream("in")
+                .groupBy((key, value) -> "all")
+                .reduce(combinable)
+                .toStream()
+                .to("out");
+        Topology topology = builder.build();
+        write("a");
+        write("a");
+        try (var streams = new KafkaStreams(topology, settings)) {
+            streams.start();
+            assertThat(addition(streams, "awaitCaughtUp", PATIENCE)).isEqualTo(true);
+        }
+
+        assertThat(topology.describe().toString()).contains("-combined-repartition");
+        try (var out = TopicReader.open(address, "out", new StringDeserializer(), new StringDeserializer())) {
+            assertThat(out.readAll()).map(record -> record.value()).endsWith("aa");
+        }
     }
 
     @Test
