@@ -146,7 +146,8 @@ final class AdditionsTest {
                     handled.add(category.invoke(given[0]).toString());
                     return shutdown;
                 }));
-        var abortable = (RuntimeException) Class.forName(errors + "AbortableTransactionException")
+        var abortable = Class.forName(errors + "AbortableTransactionException")
+                .asSubclass(RuntimeException.class)
                 .getConstructor(String.class, Throwable.class)
                 .newInstance("refused", null);
         var builder = new StreamsBuilder();
