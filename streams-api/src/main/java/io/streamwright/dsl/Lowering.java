@@ -383,7 +383,7 @@ final class Lowering implements PlanNode.Cases {
             Combining combining = reader.combining().orElseThrow();
             var values = new CombinedValues(topic.name(), reader.store().storeName(), value, combining.aggregates());
             String name = reader.name() + "-combine";
-            graph.addUnwrappedProcessor(
+            graph.addProcessor(
                     name, CombineRecords.with(combining.combiner(), combining.windows(), key, values), parents);
             parents = List.of(name);
             serializer = values;

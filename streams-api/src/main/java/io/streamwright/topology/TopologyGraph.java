@@ -216,12 +216,6 @@ public final class TopologyGraph {
                 parents);
     }
 
-    /** Adds a DSL operator without applying the wrapper, which could hide its records from the commit. */
-    public void addUnwrappedProcessor(String name, ProcessorSupplier<?, ?, ?, ?> supplier, List<String> parents) {
-        checkPlace(name, parents);
-        addProcessor(name, new ProcessorNode.FreeKey(supplier, true, Optional.empty()), supplier, parents);
-    }
-
     /**
      * Adds a processor that cannot change record keys, adds the stores that its supplier provides, and connects them to
      * it.

@@ -19,4 +19,14 @@ public interface EmitOnCommit {
      * stay buffered until the next transaction.
      */
     void emitPending();
+
+    /**
+     * The side of a task's processor context that finds a processor behind a decorator, such as that of a {@link
+     * ProcessorWrapper}. {@link ContextualProcessor} and {@link ContextualFixedKeyProcessor} register themselves; any
+     * other processor that may be decorated must do so in its {@code init}.
+     */
+    interface Registry {
+        /** Has a processor called before each commit, unless the decorator implements {@link EmitOnCommit} itself. */
+        void register(EmitOnCommit processor);
+    }
 }

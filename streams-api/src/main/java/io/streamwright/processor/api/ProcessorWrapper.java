@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Set it with {@code processor.wrapper.class}; the class needs a no-argument constructor. One instance is created
  * and configured for each {@link io.streamwright.Topology} that has a {@link io.streamwright.TopologyConfig}. It is
- * called once for each user or DSL processor, except those that update global and read-only stores or combine records before a repartition. The DSL's
+ * called once for each user or DSL processor, except those that update global and read-only stores. The DSL's
  * processors, their order and their generated names may change between versions and with optimizations.
  *
  * <p>Called on the thread that builds the topology. An exception fails the build.

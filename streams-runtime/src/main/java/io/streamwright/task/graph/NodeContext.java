@@ -8,6 +8,7 @@ import io.streamwright.processor.Punctuator;
 import io.streamwright.processor.StateStore;
 import io.streamwright.processor.TaskId;
 import io.streamwright.processor.TransactionId;
+import io.streamwright.processor.api.EmitOnCommit;
 import io.streamwright.processor.api.FixedKeyProcessorContext;
 import io.streamwright.processor.api.FixedKeyRecord;
 import io.streamwright.processor.api.ProcessorContext;
@@ -27,6 +28,7 @@ import io.streamwright.topology.OriginContext;
 import java.io.File;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,11 +47,13 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to the task's thread.
  */
 final class NodeContext
-        implements ProcessorContext<Object, Object>,
+        implements EmitOnCommit.Registry,
+                ProcessorContext<Object, Object>,
                 FixedKeyProcessorContext<@Nullable Object, Object>,
                 OriginContext,
                 CacheAccounting,
                 OperatorNotes {
+    private final List<EmitOnCommit> holders = new ArrayList<>();
     private final TaskContext task;
     private final GraphNode node;
     private final RecordFaults faults;
@@ -112,7 +116,19 @@ final class NodeContext
         return forwarded;
     }
 
-    void cancelSchedules() {
+    @Override
+    public void register(EmitOnCommit processor) {
+        holders.add(processor);
+    }
+
+    /** Returns the processors behind this node's that hold results until the commit. */
+    List<EmitOnCommit> holders() {
+        return holders;
+    }
+
+    /** Forgets the schedules, background work and registrations of a processor that is closing. */
+    void release() {
+        holders.clear();
         task.punctuations().cancelAll(node);
         host.close();
     }

@@ -101,6 +101,8 @@ final class ProcessorStep extends GraphNode {
         emit(super::emitPending);
         if (run().processor() instanceof EmitOnCommit holder) {
             emit(holder::emitPending);
+        } else {
+            context.holders().forEach(decorated -> emit(decorated::emitPending));
         }
     }
 
@@ -131,7 +133,7 @@ final class ProcessorStep extends GraphNode {
         Running closing = running;
         running = null;
         if (closing != null) {
-            context.cancelSchedules();
+            context.release();
             closing.close();
         }
     }

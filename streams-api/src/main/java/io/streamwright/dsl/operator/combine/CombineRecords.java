@@ -45,6 +45,7 @@ public final class CombineRecords<K extends @Nullable Object, V extends @Nullabl
     private final CombinedValues values;
     private final HitRate hitRate = new HitRate();
 
+    private @Nullable OperatorNotes notes;
     private @Nullable Formats formats;
     private Batch batch = new Batch();
     private long newestMs = -1;
@@ -71,6 +72,7 @@ public final class CombineRecords<K extends @Nullable Object, V extends @Nullabl
     @Override
     public void init(ProcessorContext<K, V> context) {
         super.init(context);
+        notes = OperatorNotes.of(context);
         String topic = values.topic(context.applicationId());
         Serde<?> keys = givenKeys != null ? givenKeys : context.keySerde();
         formats = new Formats(topic, CombinedValues.fixed(keys), values.partials(topic));
@@ -155,10 +157,11 @@ public final class CombineRecords<K extends @Nullable Object, V extends @Nullabl
         Batch full = batch;
         batch = new Batch();
         hitRate.combined(full.records, full.partials.size());
-        OperatorNotes notes = OperatorNotes.of(context());
         for (Held held : full.partials.values()) {
-            notes.forward(
-                    new Record<>(held.key, held.partial, held.timestamp, held.partial.headers()), Optional.empty());
+            requireNonNull(notes)
+                    .forward(
+                            new Record<>(held.key, held.partial, held.timestamp, held.partial.headers()),
+                            Optional.empty());
         }
     }
 

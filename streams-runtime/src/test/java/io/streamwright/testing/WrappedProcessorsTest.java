@@ -1,0 +1,100 @@
+package io.streamwright.testing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.streamwright.StreamsBuilder;
+import io.streamwright.StreamsConfig;
+import io.streamwright.TopologyConfig;
+import io.streamwright.kstream.Consumed;
+import io.streamwright.kstream.Grouped;
+import io.streamwright.kstream.Produced;
+import io.streamwright.processor.api.FixedKeyProcessorSupplier;
+import io.streamwright.processor.api.Processor;
+import io.streamwright.processor.api.ProcessorContext;
+import io.streamwright.processor.api.ProcessorSupplier;
+import io.streamwright.processor.api.ProcessorWrapper;
+import io.streamwright.processor.api.Record;
+import io.streamwright.processor.api.WrappedFixedKeyProcessorSupplier;
+import io.streamwright.processor.api.WrappedProcessorSupplier;
+import io.streamwright.state.StoreBuilder;
+import java.util.Map;
+import java.util.Properties;
+import java.util.Set;
+import org.apache.kafka.common.serialization.LongDeserializer;
+import org.apache.kafka.common.serialization.Serdes;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A wrapper that decorates each processor, as tracing does, changes no result. */
+final class WrappedProcessorsTest {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void operatorHoldsResultsUntilTheCommit_theyAreEmitted(boolean combines) {
+        Properties settings = new Properties();
+        settings.put("application.id", "wrapped");
+        settings.put("bootstrap.servers", "unused:9092");
+        settings.put("processor.wrapper.class", Decorating.class);
+        settings.put("dsl.combine.counts", combines);
+        var builder = new StreamsBuilder(new TopologyConfig(new StreamsConfig(settings)));
+        builder.stream("in", Consumed.with(Serdes.String(), Serdes.String()))
+                .groupBy((key, word) -> word, Grouped.with(Serdes.String(), Serdes.String()))
+                .count()
+                .toStream()
+                .to("out", Produced.with(Serdes.String(), Serdes.Long()));
+
+        try (var driver = new TopologyTestDriver(builder.build(settings), settings)) {
+            var input = driver.createInputTopic("in", new StringSerializer(), new StringSerializer());
+            input.pipeInput("1", "a");
+            input.pipeInput("2", "a");
+
+            assertThat(driver.createOutputTopic("out", new StringDeserializer(), new LongDeserializer())
+                            .readKeyValuesToMap())
+                    .isEqualTo(Map.of("a", 2L));
+        }
+    }
+
+    public static final class Decorating implements ProcessorWrapper {
+        @Override
+        public <K, V, KOut, VOut> WrappedProcessorSupplier<K, V, KOut, VOut> wrapProcessorSupplier(
+                String name, ProcessorSupplier<K, V, KOut, VOut> supplier) {
+            return new WrappedProcessorSupplier<>() {
+                @Override
+                public Processor<K, V, KOut, VOut> get() {
+                    return new Decorator<>(supplier.get());
+                }
+
+                @Override
+                public @Nullable Set<StoreBuilder<?>> stores() {
+                    return supplier.stores();
+                }
+            };
+        }
+
+        @Override
+        public <K, V, VOut> WrappedFixedKeyProcessorSupplier<K, V, VOut> wrapFixedKeyProcessorSupplier(
+                String name, FixedKeyProcessorSupplier<K, V, VOut> supplier) {
+            return ProcessorWrapper.asWrappedFixedKey(supplier);
+        }
+    }
+
+    private record Decorator<K, V, KOut, VOut>(Processor<K, V, KOut, VOut> original)
+            implements Processor<K, V, KOut, VOut> {
+        @Override
+        public void init(ProcessorContext<KOut, VOut> context) {
+            original.init(context);
+        }
+
+        @Override
+        public void process(Record<K, V> record) {
+            original.process(record);
+        }
+
+        @Override
+        public void close() {
+            original.close();
+        }
+    }
+}
