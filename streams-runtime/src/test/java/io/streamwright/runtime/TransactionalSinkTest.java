@@ -222,6 +222,30 @@ final class TransactionalSinkTest {
     }
 
     @Test
+    void writesKeepFailingWhileTheSinkIsAheadOfTheCommittedOffset_handlerCountsTheAttempts() {
+        var isFirst = new AtomicBoolean(true);
+        List<Integer> attempts = new CopyOnWriteArrayList<>();
+        TransactionalSink<String, String> sink = intercepting((partition, records, next, writer) -> {
+            if (isFirst.getAndSet(false)) {
+                writer.write(records, next);
+            }
+            throw ErrorCategory.PRODUCER_RETRIABLE.exception("the disk is full", null);
+        });
+        try (AppHarness harness = harness(1);
+                StreamsApp app = harness.app(topology(sink), settings(harness))) {
+            write(harness, 0, 12_000); // several batches
+            app.setTransactionErrorHandler(error -> {
+                attempts.add(error.attempt());
+                return TransactionErrorResponse.retry().withBackoff(Duration.ofMillis(1));
+            });
+            app.start();
+
+            await().atMost(AppHarness.LONG).until(() -> attempts.size() >= 10);
+            assertThat(List.copyOf(attempts).subList(0, 10)).containsExactly(1, 1, 2, 3, 4, 5, 6, 7, 8, 9);
+        }
+    }
+
+    @Test
     void writesKeepFailing_handlerCountsTheAttempts_andLagStays() throws InterruptedException {
         var isFull = new AtomicBoolean(true);
         List<TransactionErrorContext> errors = new CopyOnWriteArrayList<>();

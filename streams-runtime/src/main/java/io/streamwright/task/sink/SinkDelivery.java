@@ -19,6 +19,7 @@ import io.streamwright.transaction.LogCallFailedException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -160,9 +161,11 @@ public final class SinkDelivery<K extends @Nullable Object, V extends @Nullable 
         return state == State.WRITING ? position.offset() : startOffset;
     }
 
-    /** Returns whether the sink is known to be ahead of the task's last rewind. */
-    boolean hasAdvanced() {
-        return state != State.OPENING && state != State.ADOPTING && position.offset() > startOffset;
+    /** Returns the offset of the sink's position; empty until it is known and accepted. */
+    OptionalLong sinkOffset() {
+        return state == State.OPENING || state == State.ADOPTING
+                ? OptionalLong.empty()
+                : OptionalLong.of(position.offset());
     }
 
     // ---- writing

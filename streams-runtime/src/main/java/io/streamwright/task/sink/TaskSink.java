@@ -23,6 +23,10 @@ public final class TaskSink implements TransactionalState {
 
     private @Nullable SinkDelivery<?, ?> delivery;
     private long settledBelow;
+
+    /** The sink's position when the last commit began. It outlasts a rewind, so that each write is progress only once. */
+    private long sealedSinkOffset;
+
     private boolean needsCommit;
     private boolean awaitsSealedCommit;
     private boolean sealedWhileStalled;
@@ -87,7 +91,7 @@ public final class TaskSink implements TransactionalState {
         settledBelow = saved.get(SETTLED_BELOW, 0);
     }
 
-    /** Returns whether the last commit left records waiting for a sink that has written nothing since its last error. */
+    /** Returns whether the last commit left records waiting for a sink that has written nothing since the commit before. */
     public boolean wasStalled() {
         return sealedWhileStalled;
     }
@@ -96,8 +100,10 @@ public final class TaskSink implements TransactionalState {
     public void sealed() {
         awaitsSealedCommit = needsCommit;
         needsCommit = false;
+        long before = sealedSinkOffset;
+        sealedSinkOffset = delivery == null ? before : delivery.sinkOffset().orElse(before);
         sealedWhileStalled = delivery != null
-                && !delivery.hasAdvanced()
+                && sealedSinkOffset <= before
                 && (delivery.isBusy()
                         || queue().size() > 0
                         || !inputs.lag(queue()).equals(OptionalLong.of(0)));
