@@ -18,6 +18,7 @@ import io.streamwright.topology.SinkNode;
 import io.streamwright.topology.SourceNode;
 import io.streamwright.topology.TopicRef;
 import io.streamwright.topology.TopologyGraph;
+import io.streamwright.topology.UnwrappedProcessors;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;

@@ -6,6 +6,7 @@ import io.streamwright.kstream.Materialized.StoreType;
 import io.streamwright.processor.TimestampExtractor;
 import io.streamwright.processor.api.ProcessorWrapper;
 import io.streamwright.state.DslStoreSuppliers;
+import io.streamwright.topology.UnwrappedProcessors;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.function.Supplier;

@@ -113,4 +113,7 @@ public interface OperatorNotes extends ProcessingContext, OriginContext, CacheAc
      * description therefore need not list the store for this processor.
      */
     StateStore taskStore(String name);
+
+    /** Returns whether a store is connected to another processor than this one. */
+    boolean sharesStore(String name);
 }

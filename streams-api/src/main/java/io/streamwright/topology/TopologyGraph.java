@@ -204,7 +204,8 @@ public final class TopologyGraph {
     public void addProcessor(String name, ProcessorSupplier<?, ?, ?, ?> supplier, List<String> parents) {
         requireNonNull(supplier, "processor supplier cannot be null");
         checkPlace(name, parents);
-        ProcessorSupplier<?, ?, ?, ?> wrapped = returned(name, wrapper.wrapProcessorSupplier(name, supplier));
+        ProcessorSupplier<?, ?, ?, ?> wrapped =
+                returned(name, wrapper.wrapProcessorSupplier(name, DecoratedProcessors.noting(supplier, wrapper)));
         checkSupplier(name, wrapped);
         addProcessor(
                 name,
@@ -227,8 +228,9 @@ public final class TopologyGraph {
     public void addFixedKeyProcessor(String name, FixedKeyProcessorSupplier<?, ?, ?> supplier, List<String> parents) {
         requireNonNull(supplier, "processor supplier cannot be null");
         checkPlace(name, parents);
-        FixedKeyProcessorSupplier<?, ?, ?> wrapped =
-                returned(name, wrapper.wrapFixedKeyProcessorSupplier(name, supplier));
+        FixedKeyProcessorSupplier<?, ?, ?> wrapped = returned(
+                name,
+                wrapper.wrapFixedKeyProcessorSupplier(name, DecoratedProcessors.notingFixedKey(supplier, wrapper)));
         checkSupplier(name, wrapped);
         addProcessor(name, new ProcessorNode.FixedKey(wrapped, isBuiltIn(supplier)), wrapped, parents);
     }

@@ -8,6 +8,7 @@ import io.streamwright.TopologyConfig;
 import io.streamwright.kstream.Consumed;
 import io.streamwright.kstream.Grouped;
 import io.streamwright.kstream.Produced;
+import io.streamwright.processor.api.EmitOnCommit;
 import io.streamwright.processor.api.FixedKeyProcessorSupplier;
 import io.streamwright.processor.api.Processor;
 import io.streamwright.processor.api.ProcessorContext;
@@ -17,6 +18,8 @@ import io.streamwright.processor.api.Record;
 import io.streamwright.processor.api.WrappedFixedKeyProcessorSupplier;
 import io.streamwright.processor.api.WrappedProcessorSupplier;
 import io.streamwright.state.StoreBuilder;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
@@ -25,6 +28,7 @@ import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -33,10 +37,7 @@ final class WrappedProcessorsTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void operatorHoldsResultsUntilTheCommit_theyAreEmitted(boolean combines) {
-        Properties settings = new Properties();
-        settings.put("application.id", "wrapped");
-        settings.put("bootstrap.servers", "unused:9092");
-        settings.put("processor.wrapper.class", Decorating.class);
+        Properties settings = settings();
         settings.put("dsl.combine.counts", combines);
         var builder = new StreamsBuilder(new TopologyConfig(new StreamsConfig(settings)));
         builder.stream("in", Consumed.with(Serdes.String(), Serdes.String()))
@@ -53,6 +54,52 @@ final class WrappedProcessorsTest {
             assertThat(driver.createOutputTopic("out", new StringDeserializer(), new LongDeserializer())
                             .readKeyValuesToMap())
                     .isEqualTo(Map.of("a", 2L));
+        }
+    }
+
+    @Test
+    void usersProcessorWithoutABaseClass_emitsAtTheCommit() {
+        var builder = new StreamsBuilder(new TopologyConfig(new StreamsConfig(settings())));
+        builder.stream("in", Consumed.with(Serdes.String(), Serdes.String()))
+                .process(Holding::new)
+                .to("out", Produced.with(Serdes.String(), Serdes.String()));
+
+        try (var driver = new TopologyTestDriver(builder.build(), settings())) {
+            driver.createInputTopic("in", new StringSerializer(), new StringSerializer())
+                    .pipeInput("1", "a");
+
+            assertThat(driver.createOutputTopic("out", new StringDeserializer(), new StringDeserializer())
+                            .readValuesToList())
+                    .containsExactly("a");
+        }
+    }
+
+    private static Properties settings() {
+        Properties settings = new Properties();
+        settings.put("application.id", "wrapped");
+        settings.put("bootstrap.servers", "unused:9092");
+        settings.put("processor.wrapper.class", Decorating.class);
+        return settings;
+    }
+
+    private static final class Holding implements Processor<String, String, String, String>, EmitOnCommit {
+        private final List<Record<String, String>> held = new ArrayList<>();
+        private ProcessorContext<String, String> context;
+
+        @Override
+        public void init(ProcessorContext<String, String> given) {
+            context = given;
+        }
+
+        @Override
+        public void process(Record<String, String> record) {
+            held.add(record);
+        }
+
+        @Override
+        public void emitPending() {
+            held.forEach(context::forward);
+            held.clear();
         }
     }
 

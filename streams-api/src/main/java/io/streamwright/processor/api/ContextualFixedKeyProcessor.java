@@ -20,9 +20,6 @@ public abstract class ContextualFixedKeyProcessor<
     @Override
     public void init(FixedKeyProcessorContext<KIn, VOut> context) {
         this.context = context;
-        if (this instanceof EmitOnCommit holder && context instanceof EmitOnCommit.Registry registry) {
-            registry.register(holder);
-        }
     }
 
     /**

@@ -23,9 +23,6 @@ public abstract class ContextualProcessor<
     @Override
     public void init(ProcessorContext<KOut, VOut> context) {
         this.context = context;
-        if (this instanceof EmitOnCommit holder && context instanceof EmitOnCommit.Registry registry) {
-            registry.register(holder);
-        }
     }
 
     /**

@@ -7,6 +7,8 @@ package io.streamwright.processor.api;
  * records, such as the last value of each key. On an abort the processor is closed and recreated, so its buffered
  * results are discarded and then recomputed from the reprocessed input.
  *
+ * <p>It is also called behind the decorator of a {@link ProcessorWrapper}, unless that implements this interface itself.
+ *
  * <p>Called on the task's worker thread.
  */
 public interface EmitOnCommit {
@@ -19,14 +21,4 @@ public interface EmitOnCommit {
      * stay buffered until the next transaction.
      */
     void emitPending();
-
-    /**
-     * The side of a task's processor context that finds a processor behind a decorator, such as that of a {@link
-     * ProcessorWrapper}. {@link ContextualProcessor} and {@link ContextualFixedKeyProcessor} register themselves; any
-     * other processor that may be decorated must do so in its {@code init}.
-     */
-    interface Registry {
-        /** Has a processor called before each commit, unless the decorator implements {@link EmitOnCommit} itself. */
-        void register(EmitOnCommit processor);
-    }
 }

@@ -247,6 +247,11 @@ public final class FakeContext<K, V> implements ProcessorContext<K, V>, FixedKey
     }
 
     @Override
+    public boolean sharesStore(String name) {
+        return true; // tests read the stores between records
+    }
+
+    @Override
     public StateStore taskStore(String name) {
         return stores.get(name);
     }

@@ -8,7 +8,6 @@ import io.streamwright.processor.Punctuator;
 import io.streamwright.processor.StateStore;
 import io.streamwright.processor.TaskId;
 import io.streamwright.processor.TransactionId;
-import io.streamwright.processor.api.EmitOnCommit;
 import io.streamwright.processor.api.FixedKeyProcessorContext;
 import io.streamwright.processor.api.FixedKeyRecord;
 import io.streamwright.processor.api.ProcessorContext;
@@ -28,7 +27,6 @@ import io.streamwright.topology.OriginContext;
 import java.io.File;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,18 +45,16 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to the task's thread.
  */
 final class NodeContext
-        implements EmitOnCommit.Registry,
-                ProcessorContext<Object, Object>,
+        implements ProcessorContext<Object, Object>,
                 FixedKeyProcessorContext<@Nullable Object, Object>,
                 OriginContext,
                 CacheAccounting,
                 OperatorNotes {
-    private final List<EmitOnCommit> holders = new ArrayList<>();
     private final TaskContext task;
     private final GraphNode node;
     private final RecordFaults faults;
     private final Set<String> stores;
-    private final Map<String, GraphNode> earlierNodes;
+    private final Map<String, GraphNode> nodes;
     private final int position;
 
     private final WorkHost host;
@@ -70,18 +66,14 @@ final class NodeContext
     private @Nullable Thread thread;
 
     NodeContext(
-            TaskContext task,
-            GraphNode node,
-            RecordFaults faults,
-            Set<String> stores,
-            Map<String, GraphNode> earlierNodes) {
+            TaskContext task, GraphNode node, RecordFaults faults, Set<String> stores, Map<String, GraphNode> nodes) {
         this.task = task;
         this.node = node;
         this.faults = faults;
         this.stores = stores;
-        this.earlierNodes = earlierNodes;
+        this.nodes = nodes;
         this.host = new WorkHost(task, node, faults);
-        this.position = earlierNodes.size();
+        this.position = nodes.size();
     }
 
     /** Makes the calling thread the only one that may forward and schedule. */
@@ -116,19 +108,8 @@ final class NodeContext
         return forwarded;
     }
 
-    @Override
-    public void register(EmitOnCommit processor) {
-        holders.add(processor);
-    }
-
-    /** Returns the processors behind this node's that hold results until the commit. */
-    List<EmitOnCommit> holders() {
-        return holders;
-    }
-
-    /** Forgets the schedules, background work and registrations of a processor that is closing. */
+    /** Forgets the schedules and background work of a processor that is closing. */
     void release() {
-        holders.clear();
         task.punctuations().cancelAll(node);
         host.close();
     }
@@ -340,7 +321,7 @@ final class NodeContext
             node.process((Record<@Nullable Object, @Nullable Object>) record);
         };
         for (String ancestor : ancestors) {
-            if (Objects.requireNonNull(earlierNodes.get(ancestor), ancestor)
+            if (Objects.requireNonNull(nodes.get(ancestor), ancestor)
                     .forwardCall()
                     .defer(position, delivery)) {
                 return true;
@@ -352,6 +333,14 @@ final class NodeContext
     @Override
     public StateStore taskStore(String name) {
         return task.store(name);
+    }
+
+    @Override
+    public boolean sharesStore(String name) {
+        return nodes.values().stream()
+                .anyMatch(other -> other != node
+                        && other instanceof ProcessorStep processor
+                        && processor.stores().contains(name));
     }
 
     @Override

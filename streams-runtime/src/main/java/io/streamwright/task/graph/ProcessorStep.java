@@ -7,8 +7,10 @@ import io.streamwright.processor.api.InternalFixedKeyRecordFactory;
 import io.streamwright.processor.api.Processor;
 import io.streamwright.processor.api.Record;
 import io.streamwright.task.fault.RecordFaults;
+import io.streamwright.topology.DecoratedProcessors;
 import io.streamwright.topology.DelaysRecords;
 import io.streamwright.topology.ProcessorNode;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -27,6 +29,8 @@ final class ProcessorStep extends GraphNode {
     private final RecordFaults faults;
     private final boolean followsSource;
     private @Nullable Running running;
+    /** The running processor if it emits at commit, and otherwise those behind it that do. */
+    private List<EmitOnCommit> holders = List.of();
 
     ProcessorStep(
             ProcessorNode definition, TaskContext task, RecordFaults faults, Map<String, GraphNode> earlierNodes) {
@@ -62,13 +66,18 @@ final class ProcessorStep extends GraphNode {
     void init() {
         context.bindToThread();
         context.task().cursor().moveTo(this);
+        List<EmitOnCommit> decorated = DecoratedProcessors.createdBy(this::create);
+        holders = run().processor() instanceof EmitOnCommit holder ? List.of(holder) : decorated;
+        context.task().cursor().moveTo(null);
+    }
+
+    private void create() {
         Running created = definition.work() instanceof ProcessorNode.FixedKey fixed
                 ? new FixedKeyRun(this.<FixedKeyProcessor<?, ?, ?>>newInstance(fixed.supplier()))
                 : new FreeKeyRun(this.<Processor<?, ?, ?, ?>>newInstance(
                         ((ProcessorNode.FreeKey) definition.work()).supplier()));
         running = created;
         created.init(context);
-        context.task().cursor().moveTo(null);
     }
 
     private <P> P newInstance(Supplier<? extends P> supplier) {
@@ -99,11 +108,7 @@ final class ProcessorStep extends GraphNode {
     @Override
     void emitPending() {
         emit(super::emitPending);
-        if (run().processor() instanceof EmitOnCommit holder) {
-            emit(holder::emitPending);
-        } else {
-            context.holders().forEach(decorated -> emit(decorated::emitPending));
-        }
+        holders.forEach(holder -> emit(holder::emitPending));
     }
 
     private void emit(Runnable emission) {
@@ -132,6 +137,7 @@ final class ProcessorStep extends GraphNode {
     void close() {
         Running closing = running;
         running = null;
+        holders = List.of();
         if (closing != null) {
             context.release();
             closing.close();

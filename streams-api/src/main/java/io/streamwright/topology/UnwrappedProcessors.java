@@ -1,4 +1,4 @@
-package io.streamwright;
+package io.streamwright.topology;
 
 import io.streamwright.processor.api.FixedKeyProcessorSupplier;
 import io.streamwright.processor.api.ProcessorSupplier;
@@ -8,7 +8,7 @@ import io.streamwright.processor.api.WrappedProcessorSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The default processor wrapper, which leaves processors unchanged. */
-enum UnwrappedProcessors implements ProcessorWrapper {
+public enum UnwrappedProcessors implements ProcessorWrapper {
     INSTANCE;
 
     @Override

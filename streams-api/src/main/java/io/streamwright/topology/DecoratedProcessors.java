@@ -1,0 +1,88 @@
+package io.streamwright.topology;
+
+import io.streamwright.processor.api.EmitOnCommit;
+import io.streamwright.processor.api.FixedKeyProcessor;
+import io.streamwright.processor.api.FixedKeyProcessorSupplier;
+import io.streamwright.processor.api.Processor;
+import io.streamwright.processor.api.ProcessorSupplier;
+import io.streamwright.processor.api.ProcessorWrapper;
+import io.streamwright.state.StoreBuilder;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the {@link EmitOnCommit} processors behind the decorators of a {@link ProcessorWrapper}, which would otherwise
+ * never emit. The wrapper gets a supplier that notes each processor on the thread that asks for it.
+ *
+ * <p>Thread-safe.
+ */
+public final class DecoratedProcessors {
+    private static final ThreadLocal<@Nullable List<EmitOnCommit>> CREATED = new ThreadLocal<>();
+
+    private DecoratedProcessors() {}
+
+    /** Creates and initializes a node's processor, and returns the {@link EmitOnCommit} processors that this has created. */
+    public static List<EmitOnCommit> createdBy(Runnable creation) {
+        List<EmitOnCommit> outer = CREATED.get();
+        List<EmitOnCommit> created = new ArrayList<>();
+        CREATED.set(created);
+        try {
+            creation.run();
+        } finally {
+            CREATED.set(outer);
+        }
+        return created;
+    }
+
+    /** Returns the supplier to pass to a wrapper. Only one of {@link EmitOnCommit} processors is replaced. */
+    static <K, V, KOut, VOut> ProcessorSupplier<K, V, KOut, VOut> noting(
+            ProcessorSupplier<K, V, KOut, VOut> supplier, ProcessorWrapper wrapper) {
+        if (!mayBeHidden(supplier, wrapper)) {
+            return supplier;
+        }
+        return new ProcessorSupplier<>() {
+            @Override
+            public Processor<K, V, KOut, VOut> get() {
+                return noted(supplier.get());
+            }
+
+            @Override
+            public @Nullable Set<StoreBuilder<?>> stores() {
+                return supplier.stores();
+            }
+        };
+    }
+
+    static <K, V, VOut> FixedKeyProcessorSupplier<K, V, VOut> notingFixedKey(
+            FixedKeyProcessorSupplier<K, V, VOut> supplier, ProcessorWrapper wrapper) {
+        if (!mayBeHidden(supplier, wrapper)) {
+            return supplier;
+        }
+        return new FixedKeyProcessorSupplier<>() {
+            @Override
+            public FixedKeyProcessor<K, V, VOut> get() {
+                return noted(supplier.get());
+            }
+
+            @Override
+            public @Nullable Set<StoreBuilder<?>> stores() {
+                return supplier.stores();
+            }
+        };
+    }
+
+    private static boolean mayBeHidden(Supplier<?> supplier, ProcessorWrapper wrapper) {
+        return !(wrapper instanceof UnwrappedProcessors) && supplier.get() instanceof EmitOnCommit;
+    }
+
+    private static <P> P noted(P processor) {
+        List<EmitOnCommit> created = CREATED.get();
+        if (created != null && processor instanceof EmitOnCommit holder) {
+            created.add(holder);
+        }
+        return processor;
+    }
+}
