@@ -2,7 +2,6 @@ package io.streamwright.log.client;
 
 import com.google.common.io.ByteStreams;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -59,16 +58,38 @@ public final class ChunkSpool implements AutoCloseable {
         return Collections.unmodifiableList(onHeap);
     }
 
-    /** Passes the chunks to {@code consumer} in order. Can be repeated, but no chunk may be added afterwards. */
+    /** Returns the chunks in order. Can be repeated, but one reader at a time, and no chunk may be added afterwards. */
+    public Reader read() {
+        return new Reader();
+    }
+
+    /** Passes the chunks to {@code consumer}, as {@link #read} returns them. */
     public void forEach(Consumer<byte[]> consumer) throws IOException {
-        onHeap.forEach(consumer);
-        if (file != null) {
-            InputStream in = Channels.newInputStream(file.position(0));
-            for (int length : lengthsInFile) {
-                byte[] chunk = new byte[length];
-                ByteStreams.readFully(in, chunk);
-                consumer.accept(chunk);
+        Reader reader = read();
+        for (byte[] chunk = reader.next(); chunk != null; chunk = reader.next()) {
+            consumer.accept(chunk);
+        }
+    }
+
+    /** A position in the spool. */
+    public final class Reader {
+        private int index;
+        private long fileOffset;
+
+        private Reader() {}
+
+        /** Returns the next chunk; null after the last. */
+        public byte @Nullable [] next() throws IOException {
+            if (index < onHeap.size()) {
+                return onHeap.get(index++);
             }
+            if (file == null || index == onHeap.size() + lengthsInFile.size()) {
+                return null;
+            }
+            byte[] chunk = new byte[lengthsInFile.get(index++ - onHeap.size())];
+            ByteStreams.readFully(Channels.newInputStream(file.position(fileOffset)), chunk);
+            fileOffset += chunk.length;
+            return chunk;
         }
     }
 

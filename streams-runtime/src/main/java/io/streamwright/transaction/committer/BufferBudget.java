@@ -16,7 +16,10 @@ import java.util.concurrent.atomic.AtomicLong;
 final class BufferBudget {
     static final int MAX_CHUNK_BYTES = 64 << 10;
 
-    private static final int LARGEST_TRANSACTIONS = 8;
+    private static final int LARGEST_TRANSACTIONS = 16;
+
+    /** The multiple of its usual limit up to which one input record may fill a buffer on the heap. */
+    private static final int OVERFLOW_FACTOR = 4;
 
     private final long maxBytes;
     private final Path overflowDirectory;
@@ -75,17 +78,16 @@ final class BufferBudget {
 
     /** Returns whether a transaction with a buffer of this size should commit. */
     boolean isFull(long ownBytes) {
-        return exceeds(ownBytes, maxBytes);
+        return ownBytes >= maxBytes / LARGEST_TRANSACTIONS || exceedsShare(ownBytes, maxBytes);
     }
 
     /** Returns whether a buffer that had to grow beyond its limit, within one input record, must continue on disk. */
     boolean mustOverflow(long ownBytes) {
-        return exceeds(ownBytes, 2 * maxBytes);
+        return ownBytes >= OVERFLOW_FACTOR * maxBytes / LARGEST_TRANSACTIONS || exceedsShare(ownBytes, 2 * maxBytes);
     }
 
-    private boolean exceeds(long ownBytes, long limitBytes) {
-        return ownBytes >= limitBytes / LARGEST_TRANSACTIONS
-                || (usedBytes.get() >= limitBytes && ownBytes * buffers.get() >= limitBytes);
+    private boolean exceedsShare(long ownBytes, long limitBytes) {
+        return usedBytes.get() >= limitBytes && ownBytes * buffers.get() >= limitBytes;
     }
 
     Path overflowDirectory() {

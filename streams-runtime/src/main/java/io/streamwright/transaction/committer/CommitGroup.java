@@ -22,11 +22,8 @@ record CommitGroup(List<PendingCommit> commits, Set<TopicPartition> stalled) {
 
     /** Appends the records of the selected partitions to a writer's transaction, and returns their number. */
     long writeTo(TransactionalWriter writer, Predicate<TopicPartition> selected) {
-        long records = 0;
-        for (PendingCommit pending : commits) {
-            records += pending.commit().records().writeTo(writer, selected);
-        }
-        return records;
+        return RecordBuffer.writeTo(
+                commits.stream().map(pending -> pending.commit().records()).toList(), writer, selected);
     }
 
     Map<TopicPartition, OffsetAndMetadata> offsets() {

@@ -10,9 +10,12 @@ import io.streamwright.log.client.ChunkSpool;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.kafka.common.KafkaException;
@@ -154,15 +157,36 @@ final class RecordBuffer {
         return partitions;
     }
 
-    /** Appends the records of the selected partitions to a writer's transaction, and returns their number. */
-    long writeTo(TransactionalWriter writer, Predicate<TopicPartition> selected) {
-        long[] written = {0};
+    /**
+     * Appends the records of the selected partitions to a writer's transaction, and returns their number.
+     *
+     * <p>Each buffer keeps its order, and their chunks are merged by timestamp. One buffer after another would take the
+     * reader of a repartition topic through the same span of time once for each task, so that it would have more windows
+     * open, and write and emit the same keys in several transactions.
+     */
+    static long writeTo(List<RecordBuffer> buffers, TransactionalWriter writer, Predicate<TopicPartition> selected) {
+        Queue<Unwritten> earliestFirst = new PriorityQueue<>(
+                Comparator.comparingLong(Unwritten::timestamp).thenComparingInt(Unwritten::rank));
+        long written = 0;
         try {
-            chunks.forEach(bytes -> written[0] += write(ByteBuffer.wrap(bytes), writer, selected));
+            for (int rank = 0; rank < buffers.size(); rank++) {
+                queueNext(rank, buffers.get(rank).chunks.read(), earliestFirst);
+            }
+            for (Unwritten next = earliestFirst.poll(); next != null; next = earliestFirst.poll()) {
+                written += buffers.get(next.rank).write(next.chunk, writer, selected);
+                queueNext(next.rank, next.rest, earliestFirst);
+            }
         } catch (IOException e) {
             throw new KafkaException("the buffered output of a large transaction cannot be read: " + e, e);
         }
-        return written[0];
+        return written;
+    }
+
+    private static void queueNext(int rank, ChunkSpool.Reader chunks, Queue<Unwritten> queue) throws IOException {
+        byte[] chunk = chunks.next();
+        if (chunk != null) {
+            queue.add(new Unwritten(rank, ByteBuffer.wrap(chunk), chunks));
+        }
     }
 
     private int write(ByteBuffer in, TransactionalWriter writer, Predicate<TopicPartition> selected) {
@@ -219,6 +243,13 @@ final class RecordBuffer {
     void recycle() {
         chunks.onHeap().forEach(budget::recycle);
         release();
+    }
+
+    /** The next chunk of the buffer with the index {@code rank}, and those after it. */
+    private record Unwritten(int rank, ByteBuffer chunk, ChunkSpool.Reader rest) {
+        long timestamp() {
+            return chunk.getLong(Integer.BYTES);
+        }
     }
 
     private record Destination(int number, RecordCheck check) {}

@@ -88,6 +88,27 @@ class RecordBufferTest {
         }
     }
 
+    @Test
+    void buffersOfTheSameTimeSpan_areMergedByTime_andEachKeepsItsOrder() {
+        var budget = new BufferBudget(64 * BUDGET_BYTES, directory);
+        int records = 20_000;
+        List<RecordBuffer> buffers = List.of(filled(budget, records), filled(budget, records));
+        List<Long> timestamps = new ArrayList<>();
+
+        long count = RecordBuffer.writeTo(
+                buffers,
+                Reflection.newProxy(TransactionalWriter.class, (proxy, append, args) -> timestamps.add((Long) args[1])),
+                partition -> true);
+
+        assertThat(count).isEqualTo(2 * records);
+        long[] nextOfBuffer = {0, 0};
+        for (long timestamp : timestamps) {
+            int buffer = timestamp == nextOfBuffer[0] ? 0 : 1;
+            assertThat(timestamp).isEqualTo(nextOfBuffer[buffer]++);
+            assertThat(nextOfBuffer[0] - nextOfBuffer[1]).as("lead of a buffer").isLessThan(2_000);
+        }
+    }
+
     private static RecordBuffer filled(BufferBudget budget, int records) {
         var buffer = new RecordBuffer(budget, partition -> (timestamp, key, value, headers) -> {});
         for (int index = 0; index < records; index++) {
@@ -106,9 +127,10 @@ class RecordBufferTest {
         return bytes;
     }
 
-    private static List<String> written(RecordBuffer buffer) {
+    private static List<String> written(RecordBuffer... buffers) {
         List<String> records = new ArrayList<>();
-        buffer.writeTo(
+        RecordBuffer.writeTo(
+                List.of(buffers),
                 Reflection.newProxy(
                         TransactionalWriter.class, (proxy, append, args) -> records.add(Arrays.deepToString(args))),
                 partition -> true);
