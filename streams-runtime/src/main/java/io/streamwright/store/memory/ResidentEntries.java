@@ -179,7 +179,7 @@ final class ResidentEntries {
         completeFrom = LOWEST_KEY;
     }
 
-    /** Evicts entries to free about half of this store's memory. All changes must already have been written to disk. */
+    /** Evicts clean entries to free up to half of this store's memory. No batch may be on its way to disk. */
     void evict() {
         long keptBytes = table.arena().bytes() / 2;
         // Small tables consist mostly of unused space. Freeing at least one entry guarantees progress.
@@ -198,9 +198,11 @@ final class ResidentEntries {
      */
     private void evictLowestKeys(long excessBytes) {
         EntryArena arena = table.arena();
-        Victims victims = new Victims(excessBytes - bytesOf(arena::isTombstone));
+        Victims victims =
+                new Victims(excessBytes - bytesOf(address -> arena.isTombstone(address) && !arena.isDirty(address)));
         table.order();
-        table = table.copy(address -> !arena.isTombstone(address) && !victims.take(address));
+        table = table.copy(
+                address -> arena.isDirty(address) || (!arena.isTombstone(address) && !victims.take(address)));
     }
 
     /**
@@ -210,14 +212,15 @@ final class ResidentEntries {
     private void evictUnreferenced(long excessBytes) {
         EntryArena arena = table.arena();
         long remainingBytes = excessBytes - bytesOf(this::isRedundantTombstone);
-        long coldBytes = bytesOf(address -> !arena.isReferenced(address) && !isRedundantTombstone(address));
+        long coldBytes = bytesOf(
+                address -> !arena.isReferenced(address) && !arena.isDirty(address) && !isRedundantTombstone(address));
         Victims cold = new Victims(remainingBytes);
         Victims hot = new Victims(remainingBytes - coldBytes);
         table.forgetOrder();
         table = table.copy(address -> {
             Victims victims = arena.isReferenced(address) ? hot : cold;
             arena.referenced(address, false);
-            return !isRedundantTombstone(address) && !victims.take(address);
+            return arena.isDirty(address) || (!isRedundantTombstone(address) && !victims.take(address));
         });
     }
 

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A memory budget that stores share. When it is exceeded, the largest store evicts, whichever task it belongs to.
@@ -15,6 +16,9 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class StateMemory {
     /** The budget of all active tasks and global stores in this process. */
     public static final StateMemory PROCESS = new StateMemory();
+
+    /** The fraction of the budget above which commits make room without waiting for the disk. */
+    private static final double EVICT_AHEAD_ABOVE = 0.875;
 
     /** More flushes at once would take processors from the workers. */
     private static final int MAX_FLUSHES = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
@@ -79,14 +83,29 @@ public final class StateMemory {
     /** Evicts until the budget is met. The caller must hold no storage lock, since this takes those of other tasks. */
     void reclaim() {
         while (usedBytes() > maxBytes) {
-            Member largest = members.keySet().stream()
-                    .max(Comparator.comparingLong(Member::evictableBytes))
-                    .orElse(null);
+            Member largest = largest();
             if (largest == null || largest.evictableBytes() == 0) {
                 return;
             }
             largest.evict();
         }
+    }
+
+    /**
+     * Takes a step towards freeing memory if the budget is nearly used, so that {@link #reclaim} rarely has to wait for
+     * the disk. The caller must hold no storage lock.
+     */
+    void reclaimAhead() {
+        Member largest = isBelow(EVICT_AHEAD_ABOVE) ? null : largest();
+        if (largest != null && largest.evictableBytes() > 0) {
+            largest.evictAhead();
+        }
+    }
+
+    private @Nullable Member largest() {
+        return members.keySet().stream()
+                .max(Comparator.comparingLong(Member::evictableBytes))
+                .orElse(null);
     }
 
     /**
@@ -100,5 +119,8 @@ public final class StateMemory {
          * task.
          */
         void evict();
+
+        /** Like {@link #evict}, but only starts writing the store's changes; a later call frees what has been written. */
+        void evictAhead();
     }
 }

@@ -28,7 +28,7 @@ public final class TieredStorage implements CommittedStorage {
      * The size of unwritten changes above which a flush starts. It bounds the memory that a flush needs to copy them,
      * on the heap and in RocksDB.
      */
-    private static final long MAX_DIRTY_BYTES = 32L << 20;
+    private static final long MAX_DIRTY_BYTES = 16L << 20;
 
     private final CommittedStorage disk;
     private final StateMemory memory;
@@ -116,6 +116,7 @@ public final class TieredStorage implements CommittedStorage {
             }
         });
         changed.forEach(TieredStore::reclaim);
+        memory.reclaimAhead();
     }
 
     private void apply(CommitChanges changes) {

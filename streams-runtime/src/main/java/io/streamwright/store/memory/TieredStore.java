@@ -63,6 +63,9 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
 
     private long misses;
     private boolean hasEvicted;
+    /** Whether a background write was started so that entries can be evicted after it. */
+    private boolean hasWrittenAhead;
+
     // Both volatile: the budget compares stores without their locks.
     private volatile long accountedBytes;
     private volatile @Nullable RuntimeException evictionFailure;
@@ -322,20 +325,48 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
 
     @Override
     public void evict() {
+        evicting(() -> {
+            syncDisk();
+            evictWritten();
+        });
+    }
+
+    @Override
+    public void evictAhead() {
+        evicting(() -> {
+            if (writeBehind.isWriting()) {
+                return;
+            }
+            writeBehind.await();
+            if (hasWrittenAhead
+                    || 2 * resident.table().dirtyBytes() <= resident.table().liveBytes()) {
+                evictWritten();
+            } else {
+                writeBehind.startWrite();
+                hasWrittenAhead = true;
+            }
+        });
+    }
+
+    private void evicting(Runnable eviction) {
         lock.exclusive().lock();
         try {
             // A store that was closed meanwhile is empty, and its disk must not be touched.
             if (accountedBytes > 0) {
-                syncDisk();
-                resident.evict();
-                hasEvicted = true;
-                account();
+                eviction.run();
             }
         } catch (RuntimeException e) {
             evictionFailure = e;
         } finally {
             lock.exclusive().unlock();
         }
+    }
+
+    private void evictWritten() {
+        resident.evict();
+        hasEvicted = true;
+        hasWrittenAhead = false;
+        account();
     }
 
     /** Brings this store on disk up to the last commit. */

@@ -80,14 +80,28 @@ final class WriteBehind implements AutoCloseable {
     void startFlush() {
         await();
         Runnable write = takeBatch();
-        Runnable writeAndFlush = () -> {
+        start(() -> {
             write.run();
             disk.flush();
-        };
-        unconfirmed = writeAndFlush;
-        FutureTask<Boolean> started = new FutureTask<>(() -> runCounted(writeAndFlush), true);
+        });
+    }
+
+    /** Like {@link #startFlush}, but leaves the commits in the disk's write buffers, where a crash loses them. */
+    void startWrite() {
+        await();
+        start(takeBatch());
+    }
+
+    private void start(Runnable write) {
+        unconfirmed = write;
+        FutureTask<Boolean> started = new FutureTask<>(() -> runCounted(write), true);
         background.execute(started);
         attempt = started;
+    }
+
+    /** Returns whether a batch is being written in the background. */
+    boolean isWriting() {
+        return attempt != null && !attempt.isDone();
     }
 
     private void runCounted(Runnable flush) {

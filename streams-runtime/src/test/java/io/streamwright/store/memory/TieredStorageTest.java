@@ -172,6 +172,36 @@ final class TieredStorageTest {
     }
 
     @Test
+    void budgetNearlyUsed_commitsGoOnWhileTheDiskStalls_andWrittenEntriesAreEvictedAfterwards() {
+        long budget = 7_500_000; // no array of the store doubles near it
+        try (TieredStorage storage = open(disk, budget)) {
+            long[] keys = {0};
+            Runnable grow = () -> {
+                keys[0] += 100;
+                commit(storage, keys[0] - 100, keys[0], keys[0]);
+            };
+            synchronized (disk) { // blocks the background write, but would let this thread through
+                while (memory.usedBytes() < 0.9 * budget) {
+                    grow.run();
+                }
+                assertThat(disk.batches).isEmpty();
+            }
+            await().until(() -> !disk.batches.isEmpty());
+            await().until(() -> {
+                grow.run();
+                return memory.usedBytes() < 0.75 * budget;
+            });
+
+            assertThat(disk.batches)
+                    .as("the latest commits are still in memory alone")
+                    .hasSize(1);
+            for (long key = 0; key < keys[0]; key++) {
+                assertThat(storage.store(STORE).get(key(key))).isEqualTo(value(key / 100 * 100 + 100));
+            }
+        }
+    }
+
+    @Test
     void keyThatIsRead_survivesEvictions() {
         try (TieredStorage storage = open(disk, TIGHT)) {
             commit(storage, 0, 1, 1);
