@@ -14,6 +14,7 @@ import io.streamwright.store.committed.KeyRange;
 import io.streamwright.store.committed.StoreUpdate;
 import io.streamwright.store.view.CurrentRecord;
 import io.streamwright.store.view.StoreBytes;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +48,10 @@ public class TransactionalStore implements StoreBytes {
     private @Nullable Overlay committing;
 
     private @Nullable Follower follower;
+    /** The key of the last {@link #getOften}, while {@code oftenValue} is its value. */
+    private @Nullable Bytes oftenKey;
+
+    private byte @Nullable [] oftenValue;
     private long generation;
     private boolean closed;
 
@@ -84,6 +89,17 @@ public class TransactionalStore implements StoreBytes {
         prefetcher.read(key);
         Overlay.Write write = open.find(key);
         return write != null ? write.value() : valueBeforeOpen(key);
+    }
+
+    @Override
+    @SuppressWarnings("ReferenceEquality") // an equal key is only read again
+    public byte @Nullable [] getOften(Bytes key) {
+        check();
+        if (key != oftenKey) {
+            oftenValue = get(key);
+            oftenKey = key;
+        }
+        return oftenValue;
     }
 
     /** Returns the value that a key had when the open transaction began. */
@@ -144,6 +160,9 @@ public class TransactionalStore implements StoreBytes {
         }
         boolean undoesInsert = value == null && open.scansVisit(key) && valueBeforeOpen(key) == null;
         open.put(key, value, current.timestamp(), headersOfDeletion);
+        if (oftenKey != null && Arrays.equals(oftenKey.get(), key.get())) {
+            oftenValue = value;
+        }
         if (undoesInsert) {
             open.hideDeletion(key);
         }
@@ -322,6 +341,7 @@ public class TransactionalStore implements StoreBytes {
 
     /** Removes and returns the open transaction's writes, so that a restore can apply them to committed state. */
     public Overlay takeWrites() {
+        oftenKey = null;
         Overlay written = open;
         open = new Overlay();
         return written;
@@ -354,6 +374,7 @@ public class TransactionalStore implements StoreBytes {
     void afterRestore() {
 
         generation++;
+        oftenKey = null;
         if (follower != null) {
             follower.restored();
         }
@@ -374,6 +395,7 @@ public class TransactionalStore implements StoreBytes {
             }
         }
         generation++;
+        oftenKey = null;
         open = new Overlay();
         committing = null;
     }

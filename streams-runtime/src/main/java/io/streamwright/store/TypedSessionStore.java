@@ -71,7 +71,8 @@ abstract class TypedSessionStore<K, V, S> extends TypedWindows<K, V> implements 
     private void set(Windowed<K> sessionKey, @Nullable S aggregate) {
         Window session =
                 Objects.requireNonNull(sessionKey, "session cannot be null").window();
-        putRow(binding().row(sessionKey.key(), aggregate, shape, null), session);
+        Row<K, V> row = binding().row(sessionKey.key(), aggregate, shape, null);
+        putRow(row, windowKey(row.id(), session));
     }
 
     @Override
@@ -80,9 +81,9 @@ abstract class TypedSessionStore<K, V, S> extends TypedWindows<K, V> implements 
     }
 
     @Override
-    void putRow(Row<K, V> row, Window session) {
+    void putRow(Row<K, V> row, byte[] sessionKey) {
         Binding<K, V> binding = binding();
-        put(binding, header(binding), windowKey(row.keyBytes().get(), session), row);
+        put(binding, header(binding), sessionKey, row);
     }
 
     @Override

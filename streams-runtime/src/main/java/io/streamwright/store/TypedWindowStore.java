@@ -81,8 +81,13 @@ abstract class TypedWindowStore<K, V, S> extends TypedWindows<K, V> implements W
     }
 
     @Override
-    void putRow(Row<K, V> row, Window window) {
-        putRow(row, window.start());
+    void putRow(Row<K, V> row, byte[] windowKey) {
+        Binding<K, V> binding = binding();
+        if (supplier.retainDuplicates()) {
+            putRow(row, layout().spec().form().timeOf(windowKey));
+        } else {
+            put(binding, header(binding), windowKey, row);
+        }
     }
 
     private void putRow(Row<K, V> row, long windowStartTimestamp) {

@@ -50,13 +50,10 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V>
 
     /** The mapping from windowed keys to storage keys and segments; null until the store opens. */
     private @Nullable WindowLayout layout;
-    /**
-     * Caches the last written value of the store's metadata entry, which holds its stream time and is read several
-     * times per record.
-     */
-    private @Nullable WindowHeader writtenHeader;
+    /** The parsed form of {@code knownHeaderBytes}. The metadata entry is read several times per record. */
+    private @Nullable WindowHeader knownHeader;
 
-    private byte @Nullable [] writtenHeaderBytes;
+    private byte @Nullable [] knownHeaderBytes;
     /**
      * The highest window start (or session end) written before the open transaction. A scan of later windows needs only
      * that transaction's writes. Valid while {@code earlierWindowsGeneration} equals the byte store's change counter.
@@ -79,8 +76,12 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V>
     /** Returns the changelog key of a serialized key in a window. */
     abstract byte[] windowKey(byte[] key, Window window);
 
-    /** Writes a serialized key and value for the given window or session; a row without a value is a deletion. */
-    abstract void putRow(Row<K, V> row, Window window);
+    /**
+     * Writes a serialized key and value for a window or session; a row without a value is a deletion.
+     *
+     * @param windowKey the result of {@link #windowKey}
+     */
+    abstract void putRow(Row<K, V> row, byte[] windowKey);
 
     @Override
     public StoredRow<Windowed<K>, V> row(Windowed<K> key) {
@@ -93,14 +94,20 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V>
     @Override
     public StoredRow<Windowed<K>, V> write(
             Windowed<K> key, @Nullable V value, long timestamp, @Nullable StoredRow<Windowed<K>, V> previous) {
-        Row<K, V> earlier = previous instanceof Row.InWindow<K, V> known ? known.row() : null;
+        Row.InWindow<K, V> earlier = previous instanceof Row.InWindow<K, V> known ? known : null;
         Binding<K, V> binding = binding();
         long start = binding.meter().put().start();
         Row<K, V> row = binding.row(
-                key.key(), ValueAndTimestamp.make(value, timestamp), new ValueShape.Timestamped<V>(), earlier);
-        putRow(row, key.window());
+                key.key(),
+                ValueAndTimestamp.make(value, timestamp),
+                new ValueShape.Timestamped<V>(),
+                earlier == null ? null : earlier.row());
+        byte[] windowKey = earlier != null && earlier.row().id() == row.id()
+                ? earlier.windowKey()
+                : windowKey(row.id(), key.window());
+        putRow(row, windowKey);
         binding.putDone(start);
-        return new Row.InWindow<>(row, key.window(), windowKey(row.keyBytes().get(), key.window()));
+        return new Row.InWindow<>(row, key.window(), windowKey);
     }
 
     @Override
@@ -150,9 +157,12 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V>
     }
 
     final WindowHeader header(Binding<K, V> binding) {
-        byte[] stored = binding.bytes().get(WindowHeader.KEY);
-        WindowHeader header = stored == writtenHeaderBytes ? writtenHeader : WindowHeader.of(stored);
-        return header == null ? layout().fresh() : header;
+        byte[] stored = binding.bytes().getOften(WindowHeader.KEY);
+        if (stored != knownHeaderBytes) {
+            knownHeader = WindowHeader.of(stored);
+            knownHeaderBytes = stored;
+        }
+        return knownHeader == null ? layout().fresh() : knownHeader;
     }
 
     /** Serializes a key for a lookup. */
@@ -170,6 +180,7 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V>
      * @param header the store's metadata entry, with its stream time, as of before the write
      * @param windowKey the windowed key in changelog format
      */
+    @SuppressWarnings("ReferenceEquality") // a header that does not change returns itself
     final boolean put(Binding<K, V> binding, WindowHeader header, byte[] windowKey, Row<K, V> row) {
         long timeMs = spec.form().timeOf(windowKey);
         if (timeMs < layout().firstLiveMs(header)) {
@@ -183,7 +194,10 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V>
         }
         StoreBytes bytes = binding.bytes();
 
-        layout().forEachPlace(windowKey, place -> bytes.put(place, row.stored(), row.headersOfDeletion()));
+        bytes.put(layout().stored(windowKey), row.stored(), row.headersOfDeletion());
+        if (layout().holdsTwice()) {
+            bytes.put(layout().scanned(windowKey), row.stored(), row.headersOfDeletion());
+        }
         long changedMs = binding.serdes().layout().timestamp(row.stored(), bytes.currentTimestamp());
         WindowHeader after = header.after(timeMs, changedMs, spec.form().sequenceOf(windowKey));
         if (timeMs > header.observedMs() || header.retainedFromMs() != WindowHeader.NOT_RETAINED) {
@@ -193,10 +207,10 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V>
             after = after.retainingFrom(fromMs < layout().retentionStartMs(after) ? fromMs : WindowHeader.NOT_RETAINED)
                     .covering(windowKey);
         }
-        if (!after.equals(header)) {
-            writtenHeader = after;
-            writtenHeaderBytes = after.toBytes();
-            bytes.put(WindowHeader.KEY, writtenHeaderBytes);
+        if (after != header) {
+            knownHeader = after;
+            knownHeaderBytes = after.toBytes();
+            bytes.put(WindowHeader.KEY, knownHeaderBytes);
         }
         return true;
     }

@@ -21,6 +21,11 @@ public interface StoreBytes {
     /** Returns the value of a key; null if there is none. */
     byte @Nullable [] get(Bytes key);
 
+    /** Like {@link #get}, for the one key that is read with every record. An unchanged value may be the same array. */
+    default byte @Nullable [] getOften(Bytes key) {
+        return get(key);
+    }
+
     /**
      * Sets the value of a key; null deletes it.
      *

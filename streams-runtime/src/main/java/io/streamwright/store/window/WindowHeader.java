@@ -103,13 +103,16 @@ public record WindowHeader(
     }
 
     /**
-     * Returns a copy of this store metadata that accounts for a write of a window.
+     * Returns this store metadata, changed if necessary to account for a write of a window.
      *
      * @param timeMs the window start or session end
      * @param changedMs the timestamp of the write
      * @param newSequence the last sequence number used for duplicates
      */
     public WindowHeader after(long timeMs, long changedMs, int newSequence) {
+        if (timeMs <= observedMs && changedMs <= newestMs && newSequence == sequence) {
+            return this;
+        }
         return new WindowHeader(
                 Math.max(observedMs, timeMs),
                 Math.max(newestMs, changedMs),
