@@ -54,7 +54,7 @@ record PlannedTimeWindows<K extends @Nullable Object, V extends @Nullable Object
 
     private KTable<Windowed<K>, Long> countIn(
             Named named, Materialized<K, Long, WindowStore<Bytes, byte[]>> materialized) {
-        AggregateStep<K, V, Long> adding = AggregateStep.adding(() -> 0L, (key, value, count) -> count + 1);
+        AggregateStep<K, V, Long> adding = AggregateStep.counting();
         SerdePair<K, Long> fallback = new SerdePair<>(grouped.serdes().key(), Serdes.Long());
         return aggregateIn(
                 PlannedGroupedStream.AGGREGATE, named, materialized, fallback, adding, Optional.of(Combiner.COUNT));

@@ -13,6 +13,19 @@ public interface AggregateStep<K, V, A> {
     @Nullable
     A apply(K key, V value, @Nullable A aggregate);
 
+    /** Returns the step of {@code count}. */
+    static <K, V> AggregateStep<K, V, Long> counting() {
+        return new Counting<>();
+    }
+
+    /** The step of {@code count}, which operators may apply to many records at once. */
+    record Counting<K, V>() implements AggregateStep<K, V, Long> {
+        @Override
+        public Long apply(K key, V value, @Nullable Long count) {
+            return count == null ? 1 : count + 1;
+        }
+    }
+
     /** Returns a step that calls the initializer if there is no aggregate, and then the adder. */
     static <K, V, A> AggregateStep<K, V, A> adding(
             Initializer<A> initializer, Aggregator<? super K, ? super V, A> adder) {

@@ -14,9 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.Headers;
-import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,25 +70,13 @@ final class PendingUpdates<K, V> {
         pending.window = cause.key() instanceof Windowed<?> windowed ? windowed.window() : null;
         // A deletion has no row to take its time from.
         pending.timestamp = update.after().exists() ? update.timestamp() : cause.timestamp();
-        pending.headers = copy(cause.headerArray());
+        pending.headers = HeaderCopies.of(cause);
         pending.origin = context.recordMetadata().orElse(null);
     }
 
     private void count() {
         unforwarded++;
         context.countCachedUpdate();
-    }
-
-    private static @Nullable Headers copy(Header[] originals) {
-        if (originals.length == 0) {
-            return null;
-        }
-        Headers copy = new RecordHeaders();
-        for (Header header : originals) {
-            byte[] value = header.value();
-            copy.add(header.key(), value == null ? null : value.clone());
-        }
-        return copy;
     }
 
     /** Returns the last forwarded state of a row, given its current state in the store. */

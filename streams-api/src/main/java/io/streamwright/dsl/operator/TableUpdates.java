@@ -54,6 +54,11 @@ public abstract sealed class TableUpdates<K, V> {
      */
     public void enter(UnforwardedUpdates unforwarded, StateStore store) {}
 
+    /** Returns whether only the last update of each key in a transaction is forwarded. */
+    public final boolean isCached() {
+        return this instanceof WithCommit;
+    }
+
     /** Returns whether {@link #send} makes use of the old value. */
     abstract boolean usesOldValue();
 

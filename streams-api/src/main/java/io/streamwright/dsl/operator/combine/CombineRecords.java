@@ -1,8 +1,11 @@
 package io.streamwright.dsl.operator.combine;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElseGet;
 
 import io.streamwright.dsl.operator.DroppedRecords;
+import io.streamwright.dsl.operator.HeaderCopies;
+import io.streamwright.dsl.operator.Slice;
 import io.streamwright.kstream.TimeWindows;
 import io.streamwright.processor.api.ContextualProcessor;
 import io.streamwright.processor.api.EmitOnCommit;
@@ -14,7 +17,6 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.serialization.Serde;
@@ -102,7 +104,8 @@ public final class CombineRecords<K extends @Nullable Object, V extends @Nullabl
             return false;
         }
         Formats format = requireNonNull(formats);
-        Headers keyHeaders = headersOf(record);
+        Headers headers = requireNonNullElseGet(HeaderCopies.of(record), RecordHeaders::new);
+        Headers keyHeaders = new RecordHeaders(headers); // the sink serializes the key again, and keeps what that adds
         byte[] keyBytes;
         try {
             keyBytes = format.keys.serializer().serialize(format.topic, keyHeaders, key);
@@ -120,7 +123,7 @@ public final class CombineRecords<K extends @Nullable Object, V extends @Nullabl
         }
         // Measuring an immutable aggregate whenever its records have doubled follows its growth at little cost.
         boolean measure = held == null || Long.bitCount(held.records + 1) == 1;
-        Partial partial = format.partials.hold(aggregate, headersOf(record), measure);
+        Partial partial = format.partials.hold(aggregate, headers, measure);
         if (held == null) {
             Object ownKey = Immutables.include(key)
                     ? key
@@ -138,15 +141,6 @@ public final class CombineRecords<K extends @Nullable Object, V extends @Nullabl
         }
         batch.records++;
         return true;
-    }
-
-    private static Headers headersOf(Record<?, ?> record) {
-        Headers copy = new RecordHeaders();
-        for (Header header : record.headerArray()) {
-            byte[] value = header.value();
-            copy.add(header.key(), value == null ? null : value.clone());
-        }
-        return copy;
     }
 
     @Override

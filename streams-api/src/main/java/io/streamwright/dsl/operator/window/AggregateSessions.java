@@ -149,12 +149,15 @@ public final class AggregateSessions<K, V extends @Nullable Object, A>
                             + windows.gracePeriodMs());
             return;
         }
-        boolean isSingleInstant = startMs == endMs;
-
-        if (!isSingleInstant) {
-            near.forEach(session -> set(current, record, session.key, null));
+        SessionWindow window = new SessionWindow(startMs, endMs);
+        // The tombstone of a session that keeps its bounds would only be overwritten, unless it is forwarded at once.
+        boolean isOverwritten = startMs == endMs || emitsFinal || current.updates.isCached();
+        for (KeyValue<Windowed<K>, A> replaced : near) {
+            if (!isOverwritten || !replaced.key.window().equals(window)) {
+                set(current, record, replaced.key, null);
+            }
         }
-        Windowed<K> session = new Windowed<>(key, new SessionWindow(startMs, endMs));
+        Windowed<K> session = new Windowed<>(key, window);
         set(current, record, session, adding.apply(key, record.value(), merged));
     }
 

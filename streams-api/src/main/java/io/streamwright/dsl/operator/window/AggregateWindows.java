@@ -16,6 +16,7 @@ import io.streamwright.processor.api.Record;
 import io.streamwright.state.ValueAndTimestamp;
 import io.streamwright.topology.ExpiringStore;
 import io.streamwright.topology.OperatorClock;
+import io.streamwright.topology.OperatorNotes;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,6 +37,8 @@ public final class AggregateWindows<K, V extends @Nullable Object, A>
     private final TableRole role;
     private @Nullable WindowRows<K, V, A> rows;
     private @Nullable OperatorClock clock;
+    /** Null unless this is a count in hopping windows whose writes may wait for the commit. */
+    private @Nullable SliceCounts<K> slices;
 
     /** Emits each window's final result when it closes; null if results are emitted on every update. */
     private @Nullable FinalResults<K, ValueAndTimestamp<A>> finals;
@@ -58,6 +61,7 @@ public final class AggregateWindows<K, V extends @Nullable Object, A>
     public void init(ProcessorContext<Windowed<K>, Change<A>> context) {
         super.init(context);
         rows = new WindowRows<>(context, role, windowing, adding, emission);
+        slices = slicesOf(rows, OperatorNotes.of(context));
         String store = rows.store().name();
         boolean emitsFinal = emission == EmitStrategy.StrategyType.ON_WINDOW_CLOSE;
         clock = Clocks.open(
@@ -73,6 +77,19 @@ public final class AggregateWindows<K, V extends @Nullable Object, A>
         finals = emitsFinal ? FinalResults.open(context, role, rows.store(), clock, rows.closed()) : null;
     }
 
+    @SuppressWarnings("unchecked") // a count's aggregate is a Long
+    private @Nullable SliceCounts<K> slicesOf(WindowRows<K, V, A> all, OperatorNotes notes) {
+        boolean mayWait = adding instanceof AggregateStep.Counting<?, ?>
+                && all.isCached()
+                && role.unforwarded().isEmpty()
+                && !notes.sharesStore(all.store().name());
+        return windowing
+                .timeWindows()
+                .filter(windows -> mayWait && windows.advanceMs < windows.sizeMs)
+                .map(hopping -> new SliceCounts<>(hopping, (WindowRows<K, V, Long>) all, notes))
+                .orElse(null);
+    }
+
     @Override
     public void process(Record<@Nullable K, V> record) {
         K key = record.key();
@@ -82,7 +99,11 @@ public final class AggregateWindows<K, V extends @Nullable Object, A>
             return;
         }
         WindowRows<K, V, A> current = Objects.requireNonNull(rows, "store of an aggregation");
-        long closeMs = Objects.requireNonNull(clock).observe(record.timestamp()) - windowing.graceMs();
+        long timeMs = Objects.requireNonNull(clock).observe(record.timestamp());
+        if (slices != null && slices.hold(key, record, timeMs)) {
+            return;
+        }
+        long closeMs = timeMs - windowing.graceMs();
         emitClosed(); // before the record is stored, which may expire the closed windows
         if (!windowing.isUniform() && current.store() instanceof ExpiringStore store) {
             // The retention is derived from the nominal size, which a window may exceed.
@@ -93,8 +114,14 @@ public final class AggregateWindows<K, V extends @Nullable Object, A>
 
     @Override
     public void emitPending() {
-        if (rows != null) {
-            rows.emitPending();
+        try {
+            if (slices != null) {
+                slices.addToWindows();
+            }
+        } finally {
+            if (rows != null) {
+                rows.emitPending();
+            }
         }
     }
 

@@ -73,11 +73,16 @@ final class WindowRows<K, V extends @Nullable Object, A> {
      * which it may modify.
      */
     void add(Record<K, V> record, Window window) {
+        add(record, window, adding);
+    }
+
+    /** Adds a record with another function than the operator's. */
+    <T extends @Nullable Object> void add(Record<K, T> record, Window window, AggregateStep<K, T, A> step) {
         Windowed<K> key = new Windowed<>(record.key(), window);
         StoredRow<Windowed<K>, A> before = rows.row(key);
         ValueAndTimestamp<A> row = before.read();
         long timestamp = row == null ? record.timestamp() : Math.max(record.timestamp(), row.timestamp());
-        A after = adding.apply(record.key(), record.value(), ValueAndTimestamp.getValueOrNull(row));
+        A after = step.apply(record.key(), record.value(), ValueAndTimestamp.getValueOrNull(row));
         write(record, key, before, after, timestamp);
     }
 
@@ -99,7 +104,7 @@ final class WindowRows<K, V extends @Nullable Object, A> {
     }
 
     private void write(
-            Record<K, V> cause, Windowed<K> key, StoredRow<Windowed<K>, A> before, @Nullable A after, long timestamp) {
+            Record<K, ?> cause, Windowed<K> key, StoredRow<Windowed<K>, A> before, @Nullable A after, long timestamp) {
         RowUpdate<Windowed<K>, A> update = RowUpdate.write(rows, key, after, timestamp, before);
         if (forwardsChanges) {
             updates.send(cause.withKey(key), update);
@@ -120,6 +125,16 @@ final class WindowRows<K, V extends @Nullable Object, A> {
                 context,
                 window + " is closed: timestamp=" + record.timestamp() + ", and stream time minus the grace period is "
                         + closeMs);
+    }
+
+    /** Throws if the store cannot serialize a key. */
+    void checkKey(K key, Window window) {
+        var unused = rows.row(new Windowed<>(key, window));
+    }
+
+    /** Returns whether updates are forwarded only at commit. */
+    boolean isCached() {
+        return forwardsChanges && updates.isCached();
     }
 
     ClosedWindows<K, A> closed() {

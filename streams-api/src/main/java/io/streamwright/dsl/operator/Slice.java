@@ -1,4 +1,4 @@
-package io.streamwright.dsl.operator.combine;
+package io.streamwright.dsl.operator;
 
 import static com.google.common.math.LongMath.saturatedAdd;
 
@@ -10,10 +10,10 @@ import io.streamwright.kstream.TimeWindows;
  * @param endMs the next start or end of a window
  * @param closeMs the stream time at which the first of its windows closes
  */
-record Slice(long endMs, long closeMs) {
-    static final Slice UNWINDOWED = new Slice(Long.MAX_VALUE, Long.MAX_VALUE);
+public record Slice(long endMs, long closeMs) {
+    public static final Slice UNWINDOWED = new Slice(Long.MAX_VALUE, Long.MAX_VALUE);
 
-    static Slice of(long timestamp, TimeWindows windows) {
+    public static Slice of(long timestamp, TimeWindows windows) {
         long advanceMs = windows.advanceMs;
         long firstStartMs = Math.max(0, timestamp - windows.sizeMs + advanceMs) / advanceMs * advanceMs;
         long firstEndMs = saturatedAdd(firstStartMs, windows.sizeMs);

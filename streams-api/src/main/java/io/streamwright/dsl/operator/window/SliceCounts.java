@@ -1,0 +1,156 @@
+package io.streamwright.dsl.operator.window;
+
+import io.streamwright.dsl.operator.HeaderCopies;
+import io.streamwright.dsl.operator.Slice;
+import io.streamwright.kstream.TimeWindows;
+import io.streamwright.kstream.Window;
+import io.streamwright.processor.api.Record;
+import io.streamwright.processor.api.RecordMetadata;
+import io.streamwright.topology.ExpiringStore;
+import io.streamwright.topology.OperatorNotes;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import org.apache.kafka.common.header.Headers;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Counts the records of hopping windows by key and {@link Slice}, and adds each count to its windows once.
+ *
+ * <p><b>Invariant: the store and the forwarded updates are as if each record had been added at once.</b> That needs a
+ * table whose updates are cached, and whose store no other processor reads. Counts are added in the order of their last
+ * records, with the headers and origin of those, and before any record that is not counted here.
+ *
+ * <p>Confined to the task's thread.
+ */
+final class SliceCounts<K> {
+    /** Bounds the heap that is used here, and the writes that the task's limits do not see yet. */
+    private static final int MAX_HELD_ROWS = 20_000;
+
+    private final TimeWindows windows;
+    private final WindowRows<K, ?, Long> rows;
+    private final OperatorNotes notes;
+    private final long maxCells;
+    private Map<Cell, Count<K>> held = inOrderOfUse();
+
+    SliceCounts(TimeWindows windows, WindowRows<K, ?, Long> rows, OperatorNotes notes) {
+        this.windows = windows;
+        this.rows = rows;
+        this.notes = notes;
+        this.maxCells = MAX_HELD_ROWS / (windows.sizeMs / windows.advanceMs);
+    }
+
+    private static <K> Map<Cell, Count<K>> inOrderOfUse() {
+        return new LinkedHashMap<>(16, 0.75f, true);
+    }
+
+    /**
+     * Counts a record. Returns false if the caller must add it to its windows.
+     *
+     * @param streamTimeMs the time by which windows close
+     */
+    boolean hold(K key, Record<?, ?> record, long streamTimeMs) {
+        Slice slice = Slice.of(record.timestamp(), windows);
+        if (slice.closeMs() <= streamTimeMs || !isValue(key)) {
+            addToWindows();
+            return false;
+        }
+        Cell cell = new Cell(key, slice.endMs());
+        Count<K> count = held.get(cell);
+        if (count == null) {
+            if (held.size() > maxCells) {
+                addToWindows();
+            }
+            count = new Count<>(
+                    key, List.copyOf(windows.windowsFor(record.timestamp()).values()));
+            rows.checkKey(key, count.windows.get(0));
+            held.put(cell, count);
+            notes.countCachedUpdate();
+        }
+        count.records++;
+        count.timestamp = Math.max(count.timestamp, record.timestamp());
+        count.headers = HeaderCopies.of(record);
+        count.origin = notes.recordMetadata().orElse(null);
+        return true;
+    }
+
+    /** Returns whether a key cannot change, and equals only keys that no serializer can tell from it. */
+    private static boolean isValue(Object key) {
+        return key instanceof String || key instanceof Long || key instanceof Integer || key instanceof UUID;
+    }
+
+    /** Adds all counts to their windows. The first failure is thrown last, because a handler may let the transaction commit. */
+    void addToWindows() {
+        if (held.isEmpty()) {
+            return;
+        }
+        List<Count<K>> counts = new ArrayList<>(held.values());
+        held = inOrderOfUse();
+        // Time may have closed a window since its records were counted, and a write would then let it expire.
+        long[] neededFromMs = new long[counts.size() + 1];
+        neededFromMs[counts.size()] = Long.MAX_VALUE;
+        for (int index = counts.size() - 1; index >= 0; index--) {
+            neededFromMs[index] = Math.min(
+                    neededFromMs[index + 1], counts.get(index).windows.get(0).start());
+        }
+        List<RuntimeException> failures = new ArrayList<>();
+        for (int index = 0; index < counts.size(); index++) {
+            retainFrom(neededFromMs[index]);
+            Count<K> count = counts.get(index);
+            try {
+                notes.withOrigin(Optional.ofNullable(count.origin), count.timestamp, () -> add(count));
+            } catch (RuntimeException failure) {
+                failures.add(failure);
+            }
+        }
+        retainFrom(Long.MAX_VALUE);
+        if (!failures.isEmpty()) {
+            failures.stream().skip(1).forEach(failures.get(0)::addSuppressed);
+            throw failures.get(0);
+        }
+    }
+
+    private void retainFrom(long startMs) {
+        if (rows.store() instanceof ExpiringStore store) {
+            store.retainFrom(rows.store().name(), startMs);
+        }
+    }
+
+    private void add(Count<K> count) {
+        Record<K, Long> records = new Record<>(count.key, count.records, count.timestamp, count.headers);
+        for (Window window : count.windows) {
+            rows.add(records, window, (key, more, before) -> before == null ? more : Long.valueOf(before + more));
+        }
+    }
+
+    private record Cell(Object key, long sliceEndMs) {
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Cell that && sliceEndMs == that.sliceEndMs && key.equals(that.key);
+        }
+
+        @Override
+        public int hashCode() {
+            return 31 * key.hashCode() + Long.hashCode(sliceEndMs);
+        }
+    }
+
+    private static final class Count<K> {
+        private final K key;
+        /** Earliest first. */
+        private final List<Window> windows;
+
+        private long records;
+        private long timestamp;
+        private @Nullable Headers headers;
+        private @Nullable RecordMetadata origin;
+
+        Count(K key, List<Window> windows) {
+            this.key = key;
+            this.windows = windows;
+        }
+    }
+}
