@@ -2,6 +2,7 @@ package io.streamwright.task.input;
 
 import io.streamwright.log.FetchedRecords;
 import io.streamwright.log.LogRecord;
+import io.streamwright.topology.Prefetch;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -16,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to the task's thread.
  */
 public final class InputQueue {
+    private static final int PREFETCHED_RECORDS = 64;
+
     private final TopicPartition partition;
     private final InputSource source;
     // Keeps the fetched lists, to avoid copying each record.
@@ -118,6 +121,9 @@ public final class InputQueue {
     @Nullable
     public InputRecord peek() {
         while (firstBatch.head == null && size > 0) {
+            if (nextInFirst % PREFETCHED_RECORDS == 0) {
+                firstBatch.prefetch(nextInFirst);
+            }
             InputRecord decoded = source.decode(partition, first(), partitionTime);
             if (decoded == null) {
                 drop();
@@ -213,9 +219,23 @@ public final class InputQueue {
          */
         private @Nullable InputRecord head;
 
+        /** Keeps the compiler from removing the reads of {@link #prefetch}. */
+        @SuppressWarnings("UnusedVariable")
+        private int prefetchedSum;
+
         Batch(List<LogRecord> records, long bytes) {
             this.records = records;
             this.bytes = bytes;
+        }
+
+        /** Pulls the next records into the CPU cache, which they have left since a large poll. */
+        void prefetch(int first) {
+            int sum = 0;
+            for (int index = first; index < Math.min(records.size(), first + PREFETCHED_RECORDS); index++) {
+                LogRecord record = records.get(index);
+                sum += Prefetch.array(record.key()) + Prefetch.array(record.value());
+            }
+            prefetchedSum = sum;
         }
     }
 }
