@@ -87,8 +87,8 @@ public final class ProgressMeter {
      * behind a transaction that a failed producer has left open.
      */
     private Map<TopicPartition, Long> ends(Set<TopicPartition> partitions) {
-        Map<TopicPartition, Long> ends = new HashMap<>(log.topics().stableOffsets(partitions));
         Set<TopicPartition> own = Set.copyOf(Sets.filter(partitions, each -> repartitionTopics.contains(each.topic())));
+        Map<TopicPartition, Long> ends = new HashMap<>(log.topics().stableOffsets(Sets.difference(partitions, own)));
         if (!own.isEmpty()) {
             ends.putAll(log.topics().endOffsets(own));
         }

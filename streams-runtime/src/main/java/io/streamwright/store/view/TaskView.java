@@ -160,32 +160,17 @@ public final class TaskView {
 
     /** Returns whether the stores are open and reflect the last commit. */
     public boolean isCurrent() {
-        lock.readLock().lock();
-        try {
-            return status == Status.CURRENT;
-        } finally {
-            lock.readLock().unlock();
-        }
+        return status() == Status.CURRENT;
     }
 
     /** Returns whether the task does not know yet how far its stores are behind. */
     public boolean isOpening() {
-        lock.readLock().lock();
-        try {
-            return status == Status.OPENING;
-        } finally {
-            lock.readLock().unlock();
-        }
+        return status() == Status.OPENING;
     }
 
     /** Returns whether the task was closed. */
     public boolean isClosed() {
-        lock.readLock().lock();
-        try {
-            return status == Status.CLOSED;
-        } finally {
-            lock.readLock().unlock();
-        }
+        return status() == Status.CLOSED;
     }
 
     /** Returns the committed input offsets, omitting partitions that have none. */
@@ -284,6 +269,15 @@ public final class TaskView {
             StoreView view = new StoreView(task, store.name(), store.committed().snapshot(), consumed, views::remove);
             views.add(view);
             return view;
+        } finally {
+            lock.readLock().unlock();
+        }
+    }
+
+    private Status status() {
+        lock.readLock().lock();
+        try {
+            return status;
         } finally {
             lock.readLock().unlock();
         }
