@@ -127,9 +127,12 @@ final class HoppingCountTest {
                 if (random.nextBoolean()) {
                     headers.add("record-" + index, null);
                 }
-                long timestamp = index / 4 + random.nextInt(disorderMs);
-                input.pipeInput(
-                        new TestRecord<>("p" + random.nextInt(20), "k" + random.nextInt(4), headers, timestamp));
+                long timestamp = index / 4L + random.nextInt(disorderMs);
+                input.pipeInput(new TestRecord<>(
+                        "p" + random.nextInt(20),
+                        "k" + (random.nextBoolean() ? 0 : random.nextInt(12)),
+                        headers,
+                        timestamp));
                 if (index % 200 == 199) {
                     driver.commit();
                 }

@@ -100,7 +100,7 @@ class RecordBufferTest {
                 Reflection.newProxy(TransactionalWriter.class, (proxy, append, args) -> timestamps.add((Long) args[1])),
                 partition -> true);
 
-        assertThat(count).isEqualTo(2 * records);
+        assertThat(count).isEqualTo(2L * records);
         long[] nextOfBuffer = {0, 0};
         for (long timestamp : timestamps) {
             int buffer = timestamp == nextOfBuffer[0] ? 0 : 1;

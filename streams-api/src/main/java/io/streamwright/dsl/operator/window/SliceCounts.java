@@ -6,9 +6,9 @@ import io.streamwright.kstream.TimeWindows;
 import io.streamwright.kstream.Window;
 import io.streamwright.processor.api.Record;
 import io.streamwright.processor.api.RecordMetadata;
-import io.streamwright.topology.ExpiringStore;
 import io.streamwright.topology.OperatorNotes;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Invariant: the store and the forwarded updates are as if each record had been added at once.</b> That needs a
  * table whose updates are cached, and whose store no other processor reads. Counts are added in the order of their last
- * records, with the headers and origin of those, and before any record that is not counted here.
+ * records, with the headers and origin of those, and before any record that is not counted here. In that order no
+ * window expires before its count is added: the watermark moves a store's expiry only after the commit's emission.
  *
  * <p>Confined to the task's thread.
  */
@@ -87,35 +88,19 @@ final class SliceCounts<K> {
         if (held.isEmpty()) {
             return;
         }
-        List<Count<K>> counts = new ArrayList<>(held.values());
+        Collection<Count<K>> counts = held.values();
         held = inOrderOfUse();
-        // Time may have closed a window since its records were counted, and a write would then let it expire.
-        long[] neededFromMs = new long[counts.size() + 1];
-        neededFromMs[counts.size()] = Long.MAX_VALUE;
-        for (int index = counts.size() - 1; index >= 0; index--) {
-            neededFromMs[index] = Math.min(
-                    neededFromMs[index + 1], counts.get(index).windows.get(0).start());
-        }
         List<RuntimeException> failures = new ArrayList<>();
-        for (int index = 0; index < counts.size(); index++) {
-            retainFrom(neededFromMs[index]);
-            Count<K> count = counts.get(index);
+        for (Count<K> count : counts) {
             try {
                 notes.withOrigin(Optional.ofNullable(count.origin), count.timestamp, () -> add(count));
             } catch (RuntimeException failure) {
                 failures.add(failure);
             }
         }
-        retainFrom(Long.MAX_VALUE);
         if (!failures.isEmpty()) {
             failures.stream().skip(1).forEach(failures.get(0)::addSuppressed);
             throw failures.get(0);
-        }
-    }
-
-    private void retainFrom(long startMs) {
-        if (rows.store() instanceof ExpiringStore store) {
-            store.retainFrom(rows.store().name(), startMs);
         }
     }
 
@@ -140,7 +125,6 @@ final class SliceCounts<K> {
 
     private static final class Count<K> {
         private final K key;
-        /** Earliest first. */
         private final List<Window> windows;
 
         private long records;
