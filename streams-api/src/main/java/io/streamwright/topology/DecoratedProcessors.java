@@ -37,7 +37,7 @@ public final class DecoratedProcessors {
         return created;
     }
 
-    /** Returns the supplier to pass to a wrapper. Only one of {@link EmitOnCommit} processors is replaced. */
+    /** Returns the supplier to pass to a wrapper: the given one, unless it creates {@link EmitOnCommit} processors. */
     static <K, V, KOut, VOut> ProcessorSupplier<K, V, KOut, VOut> noting(
             ProcessorSupplier<K, V, KOut, VOut> supplier, ProcessorWrapper wrapper) {
         if (!mayBeHidden(supplier, wrapper)) {

@@ -7,7 +7,8 @@ package io.streamwright.processor.api;
  * records, such as the last value of each key. On an abort the processor is closed and recreated, so its buffered
  * results are discarded and then recomputed from the reprocessed input.
  *
- * <p>It is also called behind the decorator of a {@link ProcessorWrapper}, unless that implements this interface itself.
+ * <p>Behind the decorator of a {@link ProcessorWrapper}, it is called only if it was created in the wrapped supplier's
+ * {@code get()} or the decorator's {@code init}. A decorator that implements this interface must pass the call on.
  *
  * <p>Called on the task's worker thread.
  */

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Counts the records of hopping windows by key and {@link Slice}, and adds each count to its windows once.
  *
- * <p><b>Invariant: the store and the forwarded updates are as if each record had been added at once.</b> That needs a
+ * <p><b>Invariant: the store and the forwarded updates are the same as if each record were added on arrival.</b> That needs a
  * table whose updates are cached, and whose store no other processor reads. Counts are added in the order of their last
  * records, with the headers and origin of those, and before any record that is not counted here. In that order no
  * window expires before its count is added: the watermark moves a store's expiry only after the commit's emission.
@@ -83,7 +83,7 @@ final class SliceCounts<K> {
         return key instanceof String || key instanceof Long || key instanceof Integer || key instanceof UUID;
     }
 
-    /** Adds all counts to their windows. The first failure is thrown last, because a handler may let the transaction commit. */
+    /** Adds all counts to their windows. A failure is thrown only at the end, because a handler may let the transaction commit. */
     void addToWindows() {
         if (held.isEmpty()) {
             return;
