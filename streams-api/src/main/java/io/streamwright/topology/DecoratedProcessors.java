@@ -7,7 +7,6 @@ import io.streamwright.processor.api.Processor;
 import io.streamwright.processor.api.ProcessorSupplier;
 import io.streamwright.processor.api.ProcessorWrapper;
 import io.streamwright.state.StoreBuilder;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -24,25 +23,18 @@ public final class DecoratedProcessors {
 
     private DecoratedProcessors() {}
 
-    /** Creates and initializes a node's processor, and returns the {@link EmitOnCommit} processors that this has created. */
-    public static List<EmitOnCommit> createdBy(Runnable creation) {
-        List<EmitOnCommit> outer = CREATED.get();
-        List<EmitOnCommit> created = new ArrayList<>();
+    /**
+     * Sets where the {@link EmitOnCommit} processors go that the calling thread creates from now on. A decorator can
+     * create one at any time, so a task calls this whenever it enters or leaves a node.
+     *
+     * @param created null if no decorated node is running
+     */
+    public static void collectIn(@Nullable List<EmitOnCommit> created) {
         CREATED.set(created);
-        try {
-            creation.run();
-        } finally {
-            CREATED.set(outer);
-        }
-        return created;
     }
 
-    /** Returns the supplier to pass to a wrapper: the given one, unless it creates {@link EmitOnCommit} processors. */
-    static <K, V, KOut, VOut> ProcessorSupplier<K, V, KOut, VOut> noting(
-            ProcessorSupplier<K, V, KOut, VOut> supplier, ProcessorWrapper wrapper) {
-        if (!mayBeHidden(supplier, wrapper)) {
-            return supplier;
-        }
+    /** Returns the supplier to pass to a wrapper if {@link #mayBeHidden} is true. */
+    static <K, V, KOut, VOut> ProcessorSupplier<K, V, KOut, VOut> noting(ProcessorSupplier<K, V, KOut, VOut> supplier) {
         return new ProcessorSupplier<>() {
             @Override
             public Processor<K, V, KOut, VOut> get() {
@@ -57,10 +49,7 @@ public final class DecoratedProcessors {
     }
 
     static <K, V, VOut> FixedKeyProcessorSupplier<K, V, VOut> notingFixedKey(
-            FixedKeyProcessorSupplier<K, V, VOut> supplier, ProcessorWrapper wrapper) {
-        if (!mayBeHidden(supplier, wrapper)) {
-            return supplier;
-        }
+            FixedKeyProcessorSupplier<K, V, VOut> supplier) {
         return new FixedKeyProcessorSupplier<>() {
             @Override
             public FixedKeyProcessor<K, V, VOut> get() {
@@ -74,7 +63,7 @@ public final class DecoratedProcessors {
         };
     }
 
-    private static boolean mayBeHidden(Supplier<?> supplier, ProcessorWrapper wrapper) {
+    static boolean mayBeHidden(Supplier<?> supplier, ProcessorWrapper wrapper) {
         return !(wrapper instanceof UnwrappedProcessors) && supplier.get() instanceof EmitOnCommit;
     }
 

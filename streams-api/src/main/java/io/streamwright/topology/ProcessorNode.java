@@ -32,6 +32,9 @@ public record ProcessorNode(String name, List<String> parents, Work work, Set<St
          */
         boolean isBuiltIn();
 
+        /** Returns whether a wrapper may have put an {@code EmitOnCommit} processor behind a decorator. */
+        boolean isDecorated();
+
         /** Returns why it forwards its records later, if it is such a DSL operator. */
         default Optional<DelaysRecords.Cause> delay() {
             return Optional.empty();
@@ -45,7 +48,10 @@ public record ProcessorNode(String name, List<String> parents, Work work, Set<St
      * @param isBuiltIn whether the processor is a DSL operator rather than user code
      */
     public record FreeKey(
-            Supplier<? extends Processor<?, ?, ?, ?>> supplier, boolean isBuiltIn, Optional<DelaysRecords.Cause> delay)
+            Supplier<? extends Processor<?, ?, ?, ?>> supplier,
+            boolean isBuiltIn,
+            boolean isDecorated,
+            Optional<DelaysRecords.Cause> delay)
             implements Work {}
 
     /**
@@ -54,6 +60,7 @@ public record ProcessorNode(String name, List<String> parents, Work work, Set<St
      * @param supplier returns a new processor at each call
      * @param isBuiltIn whether the processor is a DSL operator rather than user code
      */
-    public record FixedKey(Supplier<? extends FixedKeyProcessor<?, ?, ?>> supplier, boolean isBuiltIn)
+    public record FixedKey(
+            Supplier<? extends FixedKeyProcessor<?, ?, ?>> supplier, boolean isBuiltIn, boolean isDecorated)
             implements Work {}
 }

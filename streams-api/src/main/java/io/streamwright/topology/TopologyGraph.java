@@ -204,14 +204,16 @@ public final class TopologyGraph {
     public void addProcessor(String name, ProcessorSupplier<?, ?, ?, ?> supplier, List<String> parents) {
         requireNonNull(supplier, "processor supplier cannot be null");
         checkPlace(name, parents);
-        ProcessorSupplier<?, ?, ?, ?> wrapped =
-                returned(name, wrapper.wrapProcessorSupplier(name, DecoratedProcessors.noting(supplier, wrapper)));
+        boolean isDecorated = DecoratedProcessors.mayBeHidden(supplier, wrapper);
+        ProcessorSupplier<?, ?, ?, ?> original = isDecorated ? DecoratedProcessors.noting(supplier) : supplier;
+        ProcessorSupplier<?, ?, ?, ?> wrapped = returned(name, wrapper.wrapProcessorSupplier(name, original));
         checkSupplier(name, wrapped);
         addProcessor(
                 name,
                 new ProcessorNode.FreeKey(
                         wrapped,
                         isBuiltIn(supplier),
+                        isDecorated,
                         supplier instanceof DelaysRecords delays ? Optional.of(delays.cause()) : Optional.empty()),
                 wrapped,
                 parents);
@@ -228,11 +230,13 @@ public final class TopologyGraph {
     public void addFixedKeyProcessor(String name, FixedKeyProcessorSupplier<?, ?, ?> supplier, List<String> parents) {
         requireNonNull(supplier, "processor supplier cannot be null");
         checkPlace(name, parents);
-        FixedKeyProcessorSupplier<?, ?, ?> wrapped = returned(
-                name,
-                wrapper.wrapFixedKeyProcessorSupplier(name, DecoratedProcessors.notingFixedKey(supplier, wrapper)));
+        boolean isDecorated = DecoratedProcessors.mayBeHidden(supplier, wrapper);
+        FixedKeyProcessorSupplier<?, ?, ?> original =
+                isDecorated ? DecoratedProcessors.notingFixedKey(supplier) : supplier;
+        FixedKeyProcessorSupplier<?, ?, ?> wrapped =
+                returned(name, wrapper.wrapFixedKeyProcessorSupplier(name, original));
         checkSupplier(name, wrapped);
-        addProcessor(name, new ProcessorNode.FixedKey(wrapped, isBuiltIn(supplier)), wrapped, parents);
+        addProcessor(name, new ProcessorNode.FixedKey(wrapped, isBuiltIn(supplier), isDecorated), wrapped, parents);
     }
 
     /**
@@ -298,7 +302,7 @@ public final class TopologyGraph {
         add(new ProcessorNode(
                 processor,
                 List.of(source.name()),
-                new ProcessorNode.FreeKey(supplier, false, Optional.empty()),
+                new ProcessorNode.FreeKey(supplier, false, false, Optional.empty()),
                 Set.of()));
         stores.put(builder.name(), builder);
         noteCaller(storeCallSites, builder.name());

@@ -7,8 +7,8 @@ package io.streamwright.processor.api;
  * records, such as the last value of each key. On an abort the processor is closed and recreated, so its buffered
  * results are discarded and then recomputed from the reprocessed input.
  *
- * <p>Behind the decorator of a {@link ProcessorWrapper}, it is called only if it was created in the wrapped supplier's
- * {@code get()} or the decorator's {@code init}. A decorator that implements this interface must pass the call on.
+ * <p>Behind the decorator of a {@link ProcessorWrapper} it is called too, after the decorator if that implements this
+ * interface. The decorator must get it from the wrapped supplier on the task's thread, and need not pass the call on.
  *
  * <p>Called on the task's worker thread.
  */
@@ -17,7 +17,7 @@ public interface EmitOnCommit {
     /**
      * Forwards all buffered results as part of the current transaction.
      *
-     * <p>Called before each commit, upstream processors first, before changelogs and offsets are written. Records may
+     * <p>Called at least once before each commit, upstream processors first, before changelogs and offsets are written. Records may
      * still arrive afterwards, from the {@code emitPending()} of a processor that is not upstream of this one; they
      * stay buffered until the next transaction.
      */

@@ -4,6 +4,7 @@ import io.streamwright.log.LogRecord;
 import io.streamwright.processor.api.Record;
 import io.streamwright.processor.api.RecordMetadata;
 import io.streamwright.store.view.CurrentRecord;
+import io.streamwright.topology.DecoratedProcessors;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.TopicPartition;
@@ -32,6 +33,8 @@ public final class Cursor implements CurrentRecord {
      * storing a reference into an old object costs a memory fence with G1.
      */
     private Frame frame = new Frame();
+
+    private boolean hasDecoratedNodes;
 
     /** Moves to a record that is about to be deserialized. */
     public void enterRecord(@Nullable TopicPartition partition, LogRecord raw) {
@@ -70,6 +73,14 @@ public final class Cursor implements CurrentRecord {
 
     public void moveTo(@Nullable GraphNode node) {
         frame.node = node;
+        if (hasDecoratedNodes) {
+            DecoratedProcessors.collectIn(node instanceof ProcessorStep step ? step.decorated() : null);
+        }
+    }
+
+    /** From now on, assigns each processor that a decorator creates to the node that is running. */
+    void followDecorators() {
+        hasDecoratedNodes = true;
     }
 
     /** Returns the current record's timestamp in ms since the epoch; -1 before the first record. */

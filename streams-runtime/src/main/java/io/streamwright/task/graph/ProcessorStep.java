@@ -7,9 +7,9 @@ import io.streamwright.processor.api.InternalFixedKeyRecordFactory;
 import io.streamwright.processor.api.Processor;
 import io.streamwright.processor.api.Record;
 import io.streamwright.task.fault.RecordFaults;
-import io.streamwright.topology.DecoratedProcessors;
 import io.streamwright.topology.DelaysRecords;
 import io.streamwright.topology.ProcessorNode;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,8 +29,8 @@ final class ProcessorStep extends GraphNode {
     private final RecordFaults faults;
     private final boolean followsSource;
     private @Nullable Running running;
-    /** The running processor if it emits at commit, and otherwise those behind it that do. */
-    private List<EmitOnCommit> holders = List.of();
+    /** The {@link EmitOnCommit} processors that the wrapped supplier has created. The running one may be among them. */
+    private final List<EmitOnCommit> decorated = new ArrayList<>();
 
     ProcessorStep(
             ProcessorNode definition, TaskContext task, RecordFaults faults, Map<String, GraphNode> earlierNodes) {
@@ -43,6 +43,13 @@ final class ProcessorStep extends GraphNode {
         this.followsSource =
                 definition.parents().stream().map(earlierNodes::get).anyMatch(SourceStep.class::isInstance);
         this.context = new NodeContext(task, this, faults, definition.stores(), earlierNodes);
+        if (definition.work().isDecorated()) {
+            task.cursor().followDecorators();
+        }
+    }
+
+    List<EmitOnCommit> decorated() {
+        return decorated;
     }
 
     Set<String> stores() {
@@ -66,18 +73,13 @@ final class ProcessorStep extends GraphNode {
     void init() {
         context.bindToThread();
         context.task().cursor().moveTo(this);
-        List<EmitOnCommit> decorated = DecoratedProcessors.createdBy(this::create);
-        holders = run().processor() instanceof EmitOnCommit holder ? List.of(holder) : decorated;
-        context.task().cursor().moveTo(null);
-    }
-
-    private void create() {
         Running created = definition.work() instanceof ProcessorNode.FixedKey fixed
                 ? new FixedKeyRun(this.<FixedKeyProcessor<?, ?, ?>>newInstance(fixed.supplier()))
                 : new FreeKeyRun(this.<Processor<?, ?, ?, ?>>newInstance(
                         ((ProcessorNode.FreeKey) definition.work()).supplier()));
         running = created;
         created.init(context);
+        context.task().cursor().moveTo(null);
     }
 
     private <P> P newInstance(Supplier<? extends P> supplier) {
@@ -106,9 +108,18 @@ final class ProcessorStep extends GraphNode {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality") // a wrapper that does not decorate returns the same object
     void emitPending() {
         emit(super::emitPending);
-        holders.forEach(holder -> emit(holder::emitPending));
+        Object outer = running == null ? null : running.processor();
+        if (outer instanceof EmitOnCommit holder) {
+            emit(holder::emitPending);
+        }
+        for (int index = 0; index < decorated.size(); index++) { // the list may grow meanwhile
+            if (decorated.get(index) != outer) {
+                emit(decorated.get(index)::emitPending);
+            }
+        }
     }
 
     private void emit(Runnable emission) {
@@ -137,7 +148,7 @@ final class ProcessorStep extends GraphNode {
     void close() {
         Running closing = running;
         running = null;
-        holders = List.of();
+        decorated.clear();
         if (closing != null) {
             context.release();
             closing.close();
