@@ -34,6 +34,8 @@ public final class StateMemory {
     private final AtomicInteger flushes = new AtomicInteger();
 
     private volatile long maxBytes = Long.MAX_VALUE;
+    /** The store that has yet to finish {@link Member#evictAhead}, so that not every commit compares all stores. */
+    private volatile @Nullable Member evictingAhead;
 
     /** Creates a budget that is separate from the process's. */
     public StateMemory() {}
@@ -45,6 +47,7 @@ public final class StateMemory {
 
     synchronized void leave(Member member) {
         members.remove(member);
+        evictingAhead = null;
         maxBytes = members.values().stream().min(Long::compare).orElse(Long.MAX_VALUE);
     }
 
@@ -96,10 +99,14 @@ public final class StateMemory {
      * the disk. The caller must hold no storage lock.
      */
     void reclaimAhead() {
-        Member largest = isBelow(EVICT_AHEAD_ABOVE) ? null : largest();
-        if (largest != null && largest.evictableBytes() > 0) {
-            largest.evictAhead();
+        if (isBelow(EVICT_AHEAD_ABOVE)) {
+            return;
         }
+        Member chosen = evictingAhead;
+        if (chosen == null || !members.containsKey(chosen)) {
+            chosen = largest();
+        }
+        evictingAhead = chosen == null || chosen.evictableBytes() == 0 || chosen.evictAhead() ? null : chosen;
     }
 
     private @Nullable Member largest() {
@@ -120,7 +127,10 @@ public final class StateMemory {
          */
         void evict();
 
-        /** Like {@link #evict}, but only starts writing the store's changes; a later call frees what has been written. */
-        void evictAhead();
+        /**
+         * Like {@link #evict}, but waits neither for the disk nor for the store's task. Returns false if a later call
+         * has to free the memory.
+         */
+        boolean evictAhead();
     }
 }

@@ -129,8 +129,9 @@ public final class TieredStorage implements CommittedStorage {
     private boolean isFlushDue() {
         // Tasks that started together are due together. Taking turns leaves the workers their processors.
         long maxDeferralMs = (memory.isBusyFlushing() ? 2 : 1) * limits.maxDeferralMs();
-        boolean mayDefer =
-                !hasUnloggedChanges && TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - flushedAtNanos) < maxDeferralMs;
+        boolean isRecent = TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - flushedAtNanos) < maxDeferralMs;
+        // A flush would make the worker wait for the write that is running.
+        boolean mayDefer = !hasUnloggedChanges && (isRecent || writeBehind.isWriting());
         return limits.isReached(unflushedBytes, unflushedRecords, mayDefer)
                 || writeBehind.dirtyBytes() > MAX_DIRTY_BYTES;
     }

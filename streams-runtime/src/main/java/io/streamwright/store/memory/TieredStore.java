@@ -332,20 +332,30 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
     }
 
     @Override
-    public void evictAhead() {
-        evicting(() -> {
+    public boolean evictAhead() {
+        if (!lock.exclusive().tryLock()) {
+            return false;
+        }
+        try {
             if (writeBehind.isWriting()) {
-                return;
+                return false;
             }
-            writeBehind.await();
-            if (hasWrittenAhead
-                    || 2 * resident.table().dirtyBytes() <= resident.table().liveBytes()) {
-                evictWritten();
-            } else {
-                writeBehind.startWrite();
-                hasWrittenAhead = true;
-            }
-        });
+            evicting(this::evictOrWriteAhead);
+            return !hasWrittenAhead;
+        } finally {
+            lock.exclusive().unlock();
+        }
+    }
+
+    private void evictOrWriteAhead() {
+        writeBehind.await();
+        if (hasWrittenAhead
+                || 2 * resident.table().dirtyBytes() <= resident.table().liveBytes()) {
+            evictWritten();
+        } else {
+            writeBehind.startWrite();
+            hasWrittenAhead = true;
+        }
     }
 
     private void evicting(Runnable eviction) {

@@ -12,6 +12,7 @@ import io.streamwright.store.committed.CommittedStore;
 import io.streamwright.store.committed.FlushLimits;
 import io.streamwright.store.committed.KeyRange;
 import io.streamwright.store.committed.StoreUpdate;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -104,6 +105,21 @@ final class TieredStorageTest {
             others.forEach(TieredStorage::close);
         }
         assertThat(memory.isBusyFlushing()).isFalse();
+    }
+
+    @Test
+    void dueFlush_doesNotWaitForTheWriteThatIsRunning() {
+        try (TieredStorage storage = open(disk, AMPLE)) {
+            synchronized (disk) { // blocks the background write
+                commit(storage, 0, 1, 1);
+                storage.flush();
+                nowMs += 2 * LIMITS.maxDeferralMs();
+
+                assertThat(CompletableFuture.runAsync(() -> commit(storage, 0, LIMITS.flushAfterRecords(), 2)))
+                        .succeedsWithin(Duration.ofSeconds(30));
+            }
+        }
+        assertThat(disk.position(STORE)).hasValue(2);
     }
 
     @Test
