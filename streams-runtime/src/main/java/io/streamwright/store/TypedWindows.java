@@ -194,10 +194,7 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V>
         }
         StoreBytes bytes = binding.bytes();
 
-        bytes.put(layout().stored(windowKey), row.stored(), row.headersOfDeletion());
-        if (layout().holdsTwice()) {
-            bytes.put(layout().scanned(windowKey), row.stored(), row.headersOfDeletion());
-        }
+        layout().forEachPlace(windowKey, place -> bytes.put(place, row.stored(), row.headersOfDeletion()));
         long changedMs = binding.serdes().layout().timestamp(row.stored(), bytes.currentTimestamp());
         WindowHeader after = header.after(timeMs, changedMs, spec.form().sequenceOf(windowKey));
         if (timeMs > header.observedMs() || header.retainedFromMs() != WindowHeader.NOT_RETAINED) {

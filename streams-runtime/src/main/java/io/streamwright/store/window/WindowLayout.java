@@ -83,11 +83,6 @@ public record WindowLayout(WindowsSpec spec, long segmentIntervalMs, Order order
                 : inSegment(segmentOf(timeMs), windowKey);
     }
 
-    /** Returns whether each window also has a copy that is sorted by time, under its {@link #scanned} key. */
-    public boolean holdsTwice() {
-        return order.isTwice;
-    }
-
     /**
      * Passes to {@code places} each store key of the window with the changelog key {@code windowKey}: two if the store
      * is sorted both by key and by time, otherwise one.
