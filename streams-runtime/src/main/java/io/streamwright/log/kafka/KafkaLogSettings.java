@@ -80,6 +80,12 @@ record KafkaLogSettings(String address, Map<String, ?> config) {
      */
     static final int INPUT_FETCH_WAIT_MS = 20;
 
+    /**
+     * Records that are not polled yet stay in the fetched buffer. Polled ones are several objects each, which the garbage
+     * collector copies while they wait, and G1 answers that with a larger heap.
+     */
+    private static final int INPUT_POLL_RECORDS = 2_000;
+
     /** Lets the operating system size a socket buffer; the clients' fixed sizes are smaller than a batch. */
     private static final int AUTOMATIC_SOCKET_BUFFER = -1;
 
@@ -110,12 +116,14 @@ record KafkaLogSettings(String address, Map<String, ?> config) {
             case GLOBAL -> GLOBAL_CONSUMER_PREFIX;
         };
         Map<String, Object> settings = clients().loneConsumer(clientName() + "-consumer-" + number, special);
-        settings.putIfAbsent(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, options.maxPollRecords());
         settings.putIfAbsent(ConsumerConfig.FETCH_MAX_BYTES_CONFIG, options.maxPollBytes());
         settings.putIfAbsent(ConsumerConfig.RECEIVE_BUFFER_CONFIG, AUTOMATIC_SOCKET_BUFFER);
         if (options.purpose() == ReaderOptions.Purpose.INPUT) {
             settings.putIfAbsent(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, INPUT_FETCH_WAIT_MS);
+            settings.putIfAbsent(
+                    ConsumerConfig.MAX_POLL_RECORDS_CONFIG, Math.min(options.maxPollRecords(), INPUT_POLL_RECORDS));
         }
+        settings.putIfAbsent(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, options.maxPollRecords());
         long fetchWaitMs = number(settings, ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, DEFAULT_FETCH_WAIT_MS);
         settings.putIfAbsent(
                 ConsumerConfig.REQUEST_TIMEOUT_MS_CONFIG, Ints.saturatedCast(REQUEST_TIMEOUT_MS + fetchWaitMs));
