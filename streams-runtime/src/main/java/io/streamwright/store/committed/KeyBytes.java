@@ -93,6 +93,23 @@ public final class KeyBytes {
         return head ^ Long.MIN_VALUE;
     }
 
+    /** Reads a big-endian long. Unlike a {@code ByteBuffer}, this allocates nothing and is cheap to compile. */
+    public static long longAt(byte[] bytes, int index) {
+        return (long) LONGS.get(bytes, index);
+    }
+
+    public static int intAt(byte[] bytes, int index) {
+        return (int) INTS.get(bytes, index);
+    }
+
+    public static void setLong(byte[] bytes, int index, long value) {
+        LONGS.set(bytes, index, value);
+    }
+
+    public static void setInt(byte[] bytes, int index, int value) {
+        INTS.set(bytes, index, value);
+    }
+
     /** Returns a new array with {@code prefix} as eight big-endian bytes, followed by {@code key}. */
     public static byte[] withPrefix(long prefix, byte[] key) {
         byte[] bytes = new byte[Long.BYTES + key.length];

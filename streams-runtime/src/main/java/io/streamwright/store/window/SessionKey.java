@@ -1,6 +1,7 @@
 package io.streamwright.store.window;
 
-import java.nio.ByteBuffer;
+import io.streamwright.store.committed.KeyBytes;
+import java.util.Arrays;
 
 /**
  * Encodes the changelog key of a session, as in Kafka Streams: the serialized key, the session end and the session
@@ -14,24 +15,23 @@ public final class SessionKey {
 
     /** Encodes a changelog key. */
     public static byte[] of(byte[] key, long startMs, long endMs) {
-        return ByteBuffer.allocate(key.length + SUFFIX_BYTES)
-                .put(key)
-                .putLong(endMs)
-                .putLong(startMs)
-                .array();
+        byte[] bytes = Arrays.copyOf(key, key.length + SUFFIX_BYTES);
+        KeyBytes.setLong(bytes, key.length, endMs);
+        KeyBytes.setLong(bytes, key.length + Long.BYTES, startMs);
+        return bytes;
     }
 
     /**
      * Returns the session's end timestamp from its changelog key or its local store key, which end in the same bytes.
      */
     public static long endOf(byte[] sessionKey) {
-        return ByteBuffer.wrap(sessionKey).getLong(sessionKey.length - SUFFIX_BYTES);
+        return KeyBytes.longAt(sessionKey, sessionKey.length - SUFFIX_BYTES);
     }
 
     /**
      * Returns the session's start timestamp from its changelog key or its local store key, which end in the same bytes.
      */
     public static long startOf(byte[] sessionKey) {
-        return ByteBuffer.wrap(sessionKey).getLong(sessionKey.length - Long.BYTES);
+        return KeyBytes.longAt(sessionKey, sessionKey.length - Long.BYTES);
     }
 }

@@ -1,6 +1,6 @@
 package io.streamwright.store.window;
 
-import java.nio.ByteBuffer;
+import io.streamwright.store.committed.KeyBytes;
 import java.util.Arrays;
 
 /**
@@ -15,18 +15,17 @@ public final class WindowKey {
 
     /** Encodes a changelog key. */
     public static byte[] of(byte[] key, long startMs, int sequence) {
-        return ByteBuffer.allocate(key.length + SUFFIX_BYTES)
-                .put(key)
-                .putLong(startMs)
-                .putInt(sequence)
-                .array();
+        byte[] bytes = Arrays.copyOf(key, key.length + SUFFIX_BYTES);
+        KeyBytes.setLong(bytes, key.length, startMs);
+        KeyBytes.setInt(bytes, key.length + Long.BYTES, sequence);
+        return bytes;
     }
 
     /**
      * Returns the window's start timestamp from its changelog key or its local store key, which end in the same bytes.
      */
     public static long startOf(byte[] windowKey) {
-        return ByteBuffer.wrap(windowKey).getLong(windowKey.length - SUFFIX_BYTES);
+        return KeyBytes.longAt(windowKey, windowKey.length - SUFFIX_BYTES);
     }
 
     /**
@@ -34,7 +33,7 @@ public final class WindowKey {
      * key.
      */
     public static int sequenceOf(byte[] windowKey) {
-        return ByteBuffer.wrap(windowKey).getInt(windowKey.length - Integer.BYTES);
+        return KeyBytes.intAt(windowKey, windowKey.length - Integer.BYTES);
     }
 
     /** Returns the serialized record key from a window's changelog key. */

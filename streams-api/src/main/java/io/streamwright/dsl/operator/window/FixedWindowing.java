@@ -1,5 +1,6 @@
 package io.streamwright.dsl.operator.window;
 
+import io.streamwright.kstream.TimeWindow;
 import io.streamwright.kstream.TimeWindows;
 import io.streamwright.kstream.UnlimitedWindows;
 import io.streamwright.kstream.Window;
@@ -103,12 +104,23 @@ record FixedWindowing(Windows<?> windows) implements Windowing {
 
     @Override
     public <K, V extends @Nullable Object, A> void add(Record<K, V> record, WindowRows<K, V, A> rows, long closeMs) {
-        for (Window window : windows.windowsFor(record.timestamp()).values()) {
-            if (window.end() > closeMs) {
-                rows.add(record, window);
-            } else {
-                rows.dropAsLate(record, "window [" + window.start() + "," + window.end() + ")", closeMs);
-            }
+        long timestamp = record.timestamp();
+        if (windows instanceof TimeWindows time && time.advanceMs == time.sizeMs) { // saves a map for each record
+            long startMs = timestamp - timestamp % time.sizeMs;
+            addTo(new TimeWindow(startMs, startMs + time.sizeMs), record, rows, closeMs);
+            return;
+        }
+        for (Window window : windows.windowsFor(timestamp).values()) {
+            addTo(window, record, rows, closeMs);
+        }
+    }
+
+    private static <K, V extends @Nullable Object, A> void addTo(
+            Window window, Record<K, V> record, WindowRows<K, V, A> rows, long closeMs) {
+        if (window.end() > closeMs) {
+            rows.add(record, window);
+        } else {
+            rows.dropAsLate(record, "window [" + window.start() + "," + window.end() + ")", closeMs);
         }
     }
 }
