@@ -11,6 +11,12 @@ public interface CacheAccounting {
     void countCachedUpdate();
 
     /**
+     * Adds to the estimated size of the store writes that the processor has put off, which count toward the limit on
+     * uncommitted state. It subtracts them when it writes them.
+     */
+    default void addDeferredBytes(long bytes) {}
+
+    /**
      * Lets the processor load its cached updates into the CPU cache before they are needed. The task may call {@code
      * prefetch} between records, with the {@link StoredRow#idHash} of the keys of the next records.
      */

@@ -63,7 +63,7 @@ final class TransactionLimits {
     /** Returns whether the transaction must commit before it takes another record. */
     boolean isFull() {
         long maxBytes = settings.uncommittedMaxBytes();
-        return isFullAfterRecord() || (maxBytes >= 0 && context.stores().uncommittedBytes() > maxBytes);
+        return isFullAfterRecord() || (maxBytes >= 0 && context.uncommittedBytes() > maxBytes);
     }
 
     /**

@@ -23,8 +23,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Random;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.serialization.LongDeserializer;
 import org.apache.kafka.common.serialization.LongSerializer;
@@ -42,6 +42,8 @@ final class HoppingCountTest {
     private static final Duration SIZE = Duration.ofMillis(10);
     private static final TimeWindows WINDOWS =
             TimeWindows.ofSizeWithNoGrace(SIZE).advanceBy(Duration.ofMillis(2));
+
+    private final List<Long> written = new ArrayList<>();
 
     @ParameterizedTest
     @CsvSource({"2, 0, 1, 1", "4, 3, 14, 1", "3, 0, 1, 3", "4, 5, 14, 3", "1, 20, 14, 3"})
@@ -61,19 +63,55 @@ final class HoppingCountTest {
 
     @Test
     void recordsOfASlice_writeEachWindowOnce() {
-        var writes = new AtomicInteger();
-        Serde<Long> counting = Serdes.serdeFrom(
-                (topic, count) -> {
-                    writes.incrementAndGet();
-                    return new LongSerializer().serialize(topic, count);
-                },
-                new LongDeserializer());
         var builder = new StreamsBuilder();
-        builder.<String, String>stream("in").groupByKey().windowedBy(WINDOWS).count(Materialized.with(null, counting));
+        builder.<String, String>stream("in").groupByKey().windowedBy(WINDOWS).count(countingWrites());
 
         pipeThree(builder);
 
-        assertThat(writes).hasValue(5);
+        assertThat(written).containsExactly(3L, 3L, 3L, 3L, 3L);
+    }
+
+    @Test
+    void partialCountsOfASlice_writeEachWindowOnce() {
+        var builder = new StreamsBuilder();
+        builder.<String, String>stream("in")
+                .groupBy((key, value) -> value)
+                .windowedBy(WINDOWS)
+                .count(countingWrites());
+
+        try (var driver = driver(builder, 3, Map.of("dsl.combine.counts", true))) {
+            var input = driver.createInputTopic("in", new StringSerializer(), new StringSerializer());
+            IntStream.range(0, 30).forEach(key -> input.pipeInput("p" + key, "a", 100));
+            driver.commit();
+        }
+
+        assertThat(written)
+                .as("the sums of several of the three partial counts")
+                .filteredOn(count -> count > 15)
+                .containsExactly(30L, 30L, 30L, 30L, 30L);
+    }
+
+    @Test
+    void heldCounts_countAsUncommittedState() {
+        var builder = new StreamsBuilder();
+        builder.<String, String>stream("in").groupByKey().windowedBy(WINDOWS).count(countingWrites());
+
+        try (var driver = driver(builder, 1, Map.of("statestore.uncommitted.max.bytes", 10_000))) {
+            var input = driver.createInputTopic("in", new StringSerializer(), new StringSerializer());
+            IntStream.range(0, 100).forEach(key -> input.pipeInput("k" + key, "a", 100));
+
+            assertThat(written).as("the task has committed early").isNotEmpty();
+        }
+    }
+
+    private Materialized<String, Long, WindowStore<Bytes, byte[]>> countingWrites() {
+        Serde<Long> noting = Serdes.serdeFrom(
+                (topic, count) -> {
+                    written.add(count);
+                    return new LongSerializer().serialize(topic, count);
+                },
+                new LongDeserializer());
+        return Materialized.with(null, noting);
     }
 
     @Test
@@ -153,7 +191,12 @@ final class HoppingCountTest {
     }
 
     private static TopologyTestDriver driver(StreamsBuilder builder, int partitions) {
+        return driver(builder, partitions, Map.of());
+    }
+
+    private static TopologyTestDriver driver(StreamsBuilder builder, int partitions, Map<String, ?> more) {
         var settings = new Properties();
+        settings.putAll(more);
         settings.put("application.id", "app");
         settings.put("default.key.serde", Serdes.StringSerde.class);
         settings.put("default.value.serde", Serdes.StringSerde.class);

@@ -3,6 +3,7 @@ package io.streamwright.dsl.operator;
 import io.streamwright.kstream.Aggregator;
 import io.streamwright.kstream.Initializer;
 import io.streamwright.kstream.Reducer;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Adds a value to an aggregate, or subtracts one from it. */
@@ -15,14 +16,18 @@ public interface AggregateStep<K, V, A> {
 
     /** Returns the step of {@code count}. */
     static <K, V> AggregateStep<K, V, Long> counting() {
-        return new Counting<>();
+        return new Counting<>(value -> 1);
     }
 
-    /** The step of {@code count}, which operators may apply to many records at once. */
-    record Counting<K, V>() implements AggregateStep<K, V, Long> {
+    /**
+     * The step of {@code count}, which operators may apply to many records at once.
+     *
+     * @param weight how many records a value stands for
+     */
+    record Counting<K, V>(ToLongFunction<V> weight) implements AggregateStep<K, V, Long> {
         @Override
         public Long apply(K key, V value, @Nullable Long count) {
-            return count == null ? 1 : count + 1;
+            return (count == null ? 0 : count) + weight.applyAsLong(value);
         }
     }
 

@@ -92,6 +92,11 @@ final class NodeContext
     }
 
     @Override
+    public void addDeferredBytes(long bytes) {
+        task.addDeferredBytes(bytes);
+    }
+
+    @Override
     public void prefetchWith(Consumer<int[]> prefetch) {
         cachePrefetch = prefetch;
     }

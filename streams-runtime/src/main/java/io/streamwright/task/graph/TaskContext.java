@@ -53,6 +53,7 @@ public final class TaskContext implements TransactionalState {
     private boolean commitRequested;
     private boolean hasOutput;
     private long cachedUpdates;
+    private long deferredBytes;
     private @Nullable TransactionId transactionId;
 
     /**
@@ -149,6 +150,15 @@ public final class TaskContext implements TransactionalState {
         cachedUpdates = 0;
     }
 
+    void addDeferredBytes(long bytes) {
+        deferredBytes += bytes;
+    }
+
+    /** Returns the size of the uncommitted store writes, including those that operators have put off. */
+    public long uncommittedBytes() {
+        return stores.uncommittedBytes() + deferredBytes;
+    }
+
     public void requestCommit() {
         commitRequested = true;
     }
@@ -239,5 +249,6 @@ public final class TaskContext implements TransactionalState {
         commitRequested = false;
         hasOutput = false;
         cachedUpdates = 0;
+        deferredBytes = 0;
     }
 }

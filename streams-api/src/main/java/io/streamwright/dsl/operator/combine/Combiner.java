@@ -18,9 +18,7 @@ import org.jspecify.annotations.Nullable;
 public record Combiner(
         AggregateStep<Object, Object, Object> adding, Merger<Object, Object> merger, boolean isDeclared) {
     public static final Combiner COUNT = new Combiner(
-            (key, value, count) -> count == null ? 1L : (Long) count + 1,
-            (key, count, partial) -> (Long) count + (Long) partial,
-            false);
+            untyped(AggregateStep.counting()), (key, count, partial) -> (Long) count + (Long) partial, false);
 
     /** Returns the combiner of a reducer; empty unless it is declared combinable. */
     @SuppressWarnings({"unchecked", "NullAway"}) // types were checked at the DSL call
@@ -53,11 +51,21 @@ public record Combiner(
 
     /** Returns the step behind the topic, which takes partial aggregates as well as single records. */
     public AggregateStep<Object, Object, Object> merging() {
+        AggregateStep<?, ?, ?> step = adding;
+        if (step instanceof AggregateStep.Counting<?, ?>) { // still a count, which hopping windows add by slice
+            return untyped(new AggregateStep.Counting<>(
+                    value -> value instanceof Partial partial ? (Long) partial.aggregate() : 1));
+        }
         return (key, value, aggregate) -> {
             if (value instanceof Partial partial) {
                 return aggregate == null ? partial.aggregate() : merger.apply(key, aggregate, partial.aggregate());
             }
             return adding.apply(key, value, aggregate);
         };
+    }
+
+    @SuppressWarnings("unchecked") // a count's aggregate is a Long
+    private static AggregateStep<Object, Object, Object> untyped(AggregateStep<Object, Object, Long> counting) {
+        return (AggregateStep<Object, Object, Object>) (AggregateStep<?, ?, ?>) counting;
     }
 }

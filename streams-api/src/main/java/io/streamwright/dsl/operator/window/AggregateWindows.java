@@ -38,7 +38,7 @@ public final class AggregateWindows<K, V extends @Nullable Object, A>
     private @Nullable WindowRows<K, V, A> rows;
     private @Nullable OperatorClock clock;
     /** Null unless this is a count in hopping windows whose writes may wait for the commit. */
-    private @Nullable SliceCounts<K> slices;
+    private @Nullable SliceCounts<K, V> slices;
 
     /** Emits each window's final result when it closes; null if results are emitted on every update. */
     private @Nullable FinalResults<K, ValueAndTimestamp<A>> finals;
@@ -78,7 +78,7 @@ public final class AggregateWindows<K, V extends @Nullable Object, A>
     }
 
     @SuppressWarnings("unchecked") // a count's aggregate is a Long
-    private @Nullable SliceCounts<K> slicesOf(WindowRows<K, V, A> all, OperatorNotes notes) {
+    private @Nullable SliceCounts<K, V> slicesOf(WindowRows<K, V, A> all, OperatorNotes notes) {
         boolean mayWait = adding instanceof AggregateStep.Counting<?, ?>
                 && all.isCached()
                 && role.unforwarded().isEmpty()
@@ -86,7 +86,8 @@ public final class AggregateWindows<K, V extends @Nullable Object, A>
         return windowing
                 .timeWindows()
                 .filter(windows -> mayWait && windows.advanceMs < windows.sizeMs)
-                .map(hopping -> new SliceCounts<>(hopping, (WindowRows<K, V, Long>) all, notes))
+                .map(hopping -> new SliceCounts<>(
+                        hopping, (WindowRows<K, V, Long>) all, ((AggregateStep.Counting<K, V>) adding).weight(), notes))
                 .orElse(null);
     }
 

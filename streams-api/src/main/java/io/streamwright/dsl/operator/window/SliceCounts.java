@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.ToLongFunction;
 import org.apache.kafka.common.header.Headers;
 import org.jspecify.annotations.Nullable;
 
@@ -27,21 +28,27 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Confined to the task's thread.
  */
-final class SliceCounts<K> {
-    /** Bounds the heap that is used here, and the writes that the task's limits do not see yet. */
-    private static final int MAX_HELD_ROWS = 20_000;
+final class SliceCounts<K, V extends @Nullable Object> {
+    /** The estimated heap for a count, and for each row that it will write. */
+    private static final int ENTRY_BYTES = 100;
 
     private final TimeWindows windows;
     private final WindowRows<K, ?, Long> rows;
+    private final ToLongFunction<V> weight;
     private final OperatorNotes notes;
-    private final long maxCells;
+    private final long bytesPerCount;
     private Map<Cell, Count<K>> held = inOrderOfUse();
+    /** The windows of the slice that ends at {@code lastSliceEndMs}, which its counts share. */
+    private List<Window> lastWindows = List.of();
 
-    SliceCounts(TimeWindows windows, WindowRows<K, ?, Long> rows, OperatorNotes notes) {
+    private long lastSliceEndMs = -1;
+
+    SliceCounts(TimeWindows windows, WindowRows<K, ?, Long> rows, ToLongFunction<V> weight, OperatorNotes notes) {
         this.windows = windows;
         this.rows = rows;
+        this.weight = weight;
         this.notes = notes;
-        this.maxCells = MAX_HELD_ROWS / (windows.sizeMs / windows.advanceMs);
+        this.bytesPerCount = ENTRY_BYTES * (1 + windows.sizeMs / windows.advanceMs);
     }
 
     private static <K> Map<Cell, Count<K>> inOrderOfUse() {
@@ -53,7 +60,7 @@ final class SliceCounts<K> {
      *
      * @param streamTimeMs the time by which windows close
      */
-    boolean hold(K key, Record<?, ?> record, long streamTimeMs) {
+    boolean hold(K key, Record<?, V> record, long streamTimeMs) {
         Slice slice = Slice.of(record.timestamp(), windows);
         if (slice.closeMs() <= streamTimeMs || !isValue(key)) {
             addToWindows();
@@ -62,16 +69,17 @@ final class SliceCounts<K> {
         Cell cell = new Cell(key, slice.endMs());
         Count<K> count = held.get(cell);
         if (count == null) {
-            if (held.size() > maxCells) {
-                addToWindows();
+            if (slice.endMs() != lastSliceEndMs) {
+                lastSliceEndMs = slice.endMs();
+                lastWindows = List.copyOf(windows.windowsFor(record.timestamp()).values());
             }
-            count = new Count<>(
-                    key, List.copyOf(windows.windowsFor(record.timestamp()).values()));
+            count = new Count<>(key, lastWindows);
             rows.checkKey(key, count.windows.get(0));
             held.put(cell, count);
             notes.countCachedUpdate();
+            notes.addDeferredBytes(bytesPerCount);
         }
-        count.records++;
+        count.records += weight.applyAsLong(record.value());
         count.timestamp = Math.max(count.timestamp, record.timestamp());
         count.headers = HeaderCopies.of(record);
         count.origin = notes.recordMetadata().orElse(null);
@@ -90,6 +98,7 @@ final class SliceCounts<K> {
         }
         Collection<Count<K>> counts = held.values();
         held = inOrderOfUse();
+        notes.addDeferredBytes(-bytesPerCount * counts.size());
         List<RuntimeException> failures = new ArrayList<>();
         for (Count<K> count : counts) {
             try {
