@@ -74,7 +74,7 @@ public final class Cursor implements CurrentRecord {
     public void moveTo(@Nullable GraphNode node) {
         frame.node = node;
         if (hasDecoratedNodes) {
-            DecoratedProcessors.collectIn(node instanceof ProcessorStep step ? step.decorated() : null);
+            DecoratedProcessors.collectIn(node == null ? null : node.decorated());
         }
     }
 

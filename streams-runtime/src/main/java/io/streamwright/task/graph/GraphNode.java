@@ -6,6 +6,7 @@ import io.streamwright.metrics.BusyTimer;
 import io.streamwright.metrics.MetricGroup;
 import io.streamwright.metrics.Sampler;
 import io.streamwright.metrics.Samples;
+import io.streamwright.processor.api.EmitOnCommit;
 import io.streamwright.processor.api.Record;
 import io.streamwright.task.time.NodeTime;
 import java.util.List;
@@ -130,6 +131,12 @@ public abstract class GraphNode {
      */
     void emitPending() {
         time.advance();
+    }
+
+    /** Returns the list for the processors that a wrapper's decorator creates in this node; null if it runs no processor. */
+    @Nullable
+    List<EmitOnCommit> decorated() {
+        return null;
     }
 
     /** Forwards cached table updates ahead of the commit. */

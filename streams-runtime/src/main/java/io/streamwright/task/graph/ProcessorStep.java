@@ -48,6 +48,7 @@ final class ProcessorStep extends GraphNode {
         }
     }
 
+    @Override
     List<EmitOnCommit> decorated() {
         return decorated;
     }
