@@ -328,6 +328,7 @@ final class RunningApp {
                         services.board(),
                         log,
                         () -> workers.held().size() + globalTasks,
+                        engine.writers()::mayHoldBackOutput,
                         engine.upstream(),
                         engine.repartitionTopics())
                 .read();

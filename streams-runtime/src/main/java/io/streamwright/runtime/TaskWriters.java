@@ -121,6 +121,14 @@ final class TaskWriters {
                 .orElseGet(() -> tasks.stream().map(this::ownId).collect(Collectors.toSet()));
     }
 
+    /**
+     * Returns whether committed output may wait behind a transaction that a committer has left open. A task with a
+     * producer of its own does not continue before it has ended such a transaction.
+     */
+    boolean mayHoldBackOutput() {
+        return committers.map(Committers::isOpening).orElse(false);
+    }
+
     /** Returns the transactional id that a task has to itself; empty if it shares transactions. */
     Optional<String> exclusiveId(TaskId task) {
         return committers.isPresent() ? Optional.empty() : Optional.of(ownId(task));

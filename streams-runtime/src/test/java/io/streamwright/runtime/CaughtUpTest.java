@@ -3,15 +3,23 @@ package io.streamwright.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.reflect.Reflection;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.kstream.Repartitioned;
+import io.streamwright.log.LogClient;
+import io.streamwright.log.LogProvider;
 import io.streamwright.log.LogRecord;
+import io.streamwright.log.Logs;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.WriterOptions;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.ProducerFencedException;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -47,6 +55,67 @@ final class CaughtUpTest {
                 assertThat(app.awaitCaughtUp(AppHarness.LONG)).isTrue();
                 assertThat(harness.read("out")).containsExactly("k=v@0");
             }
+        }
+    }
+
+    @Test
+    void resultsWaitBehindATransactionThatACommitterAbandoned_isNotCaughtUp(@TempDir Path directory) throws Exception {
+        var builder = new StreamsBuilder();
+        builder.stream("in").to("out");
+        var logs = new AbandoningLog();
+        try (var harness = new AppHarness(directory)) {
+            harness.createTopic("in", 1);
+            harness.createTopic("out", 1);
+            harness.write("in", "k", "v".repeat(300_000), "l", "v".repeat(300_000)); // fills a batch
+            try (var app = new StreamsApp(
+                    builder.build(), harness.settings("transaction.timeout.ms", "60000"), new GroupCommitLog(logs))) {
+                app.start();
+                await().atMost(AppHarness.LONG).until(() -> app.progress().transactions() > 0);
+
+                assertThat(harness.read("out"))
+                        .as("behind the open transaction")
+                        .isEmpty();
+                assertThat(app.awaitCaughtUp(Duration.ofSeconds(1))).isFalse();
+                logs.mayReopen = true;
+                assertThat(app.awaitCaughtUp(AppHarness.LONG)).isTrue();
+                assertThat(harness.read("out")).hasSize(2);
+            }
+        }
+    }
+
+    /** Fails the first transaction with offsets and, like Kafka, leaves it open until its id is opened again. */
+    private static final class AbandoningLog implements LogProvider {
+        private final AtomicReference<String> abandonedId = new AtomicReference<>();
+        private volatile boolean mayReopen;
+
+        @Override
+        public boolean accepts(String address) {
+            return true;
+        }
+
+        @Override
+        public LogClient open(String address, Map<String, ?> config) {
+            LogClient log = Logs.installed().open(address, config);
+            return Reflection.newProxy(
+                    LogClient.class,
+                    (proxy, method, args) -> method.getName().equals("openWriter")
+                            ? openWriter(log, (WriterOptions) args[0])
+                            : GroupCommitLog.call(log, method, args));
+        }
+
+        private TransactionalWriter openWriter(LogClient log, WriterOptions options) {
+            String id = options.transactionalId();
+            if (id.equals(abandonedId.get()) && !mayReopen) {
+                throw new TimeoutException("the coordinator is not available");
+            }
+            TransactionalWriter writer = log.openWriter(options);
+            return Reflection.newProxy(TransactionalWriter.class, (proxy, method, args) -> {
+                if (method.getName().equals("addOffsets") && abandonedId.compareAndSet(null, id)) {
+                    throw new ProducerFencedException("the producer is unusable");
+                }
+                boolean staysOpen = method.getName().equals("close") && id.equals(abandonedId.get()) && !mayReopen;
+                return staysOpen ? null : GroupCommitLog.call(writer, method, args);
+            });
         }
     }
 }

@@ -12,6 +12,7 @@ import io.streamwright.task.time.UpstreamMonitor;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import org.apache.kafka.common.TopicPartition;
 
@@ -26,6 +27,7 @@ public final class ProgressMeter {
     private final StatusBoard board;
     private final LogClient log;
     private final IntSupplier tasks;
+    private final BooleanSupplier isOutputHeldBack;
     private final UpstreamMonitor upstream;
     private final Set<String> repartitionTopics;
 
@@ -33,11 +35,13 @@ public final class ProgressMeter {
      * Creates a meter.
      *
      * @param tasks supplies the number of local tasks, including the global task
+     * @param isOutputHeldBack tells whether readers may not see committed output yet
      */
     public ProgressMeter(
             StatusBoard board,
             LogClient log,
             IntSupplier tasks,
+            BooleanSupplier isOutputHeldBack,
             UpstreamMonitor upstream,
             Set<String> repartitionTopics) {
         this.repartitionTopics = repartitionTopics;
@@ -45,13 +49,14 @@ public final class ProgressMeter {
         this.board = board;
         this.log = log;
         this.tasks = tasks;
+        this.isOutputHeldBack = isOutputHeldBack;
     }
 
     public AppProgress read() {
         StatusBoard.Snapshot before = board.snapshot();
         Map<TopicPartition, Long> consumed = new HashMap<>();
         TaskCounters counted = before.former();
-        boolean settled = before.statuses().size() == tasks.getAsInt();
+        boolean settled = before.statuses().size() == tasks.getAsInt() && !isOutputHeldBack.getAsBoolean();
         Map<TaskId, WaitingWindows> waiting = new HashMap<>();
         before.statuses().forEach((task, status) -> status.waiting().ifPresent(windows -> waiting.put(task, windows)));
         for (TaskStatus status : before.statuses().values()) {

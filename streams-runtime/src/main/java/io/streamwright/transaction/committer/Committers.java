@@ -109,6 +109,11 @@ public final class Committers implements AutoCloseable {
         return resources.settings().transactionalIds(resources.settings().instance());
     }
 
+    /** Returns whether a transactional id has yet to be opened, which ends the transaction that its last producer left. */
+    public boolean isOpening() {
+        return openings.openProducers() < COUNT;
+    }
+
     /** Returns the heap that the tasks' uncommitted records use. */
     public long bufferedBytes() {
         return budget.usedBytes();

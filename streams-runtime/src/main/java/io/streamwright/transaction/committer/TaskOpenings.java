@@ -64,6 +64,10 @@ final class TaskOpenings implements SteppedLoop {
         wake.run();
     }
 
+    int openProducers() {
+        return producers.get();
+    }
+
     void producerClosed() {
         producers.decrementAndGet();
     }
