@@ -147,6 +147,10 @@ final class Testbed implements AutoCloseable {
         try (TopicReader<byte[], byte[]> output = trial.openOutput()) {
             long committed = trial.input().dataset().check(output.readAll());
             verify(committed >= steps, "the output accounts for only %s of %s steps", committed, steps);
+        } catch (OutOfMemoryError e) {
+            throw new IllegalStateException(
+                    "checking the output needs more heap than the benchmark's own process has; lower --scale, or raise -Xmx in STREAMWRIGHT_JAVA_OPTIONS",
+                    e);
         }
     }
 
