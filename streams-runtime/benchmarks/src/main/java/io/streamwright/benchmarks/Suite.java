@@ -114,9 +114,11 @@ final class Suite {
                 .spread(WholeRuns::warmSpeed)
                 .ratio("warm vs ks", Engine::isKafkaStreams, WholeRuns::warmSpeed)
                 .ratio("warm vs Flink", Engine::isFlink, WholeRuns::warmSpeed)
+                .ratioToOneThread("warm vs 1 thread", WholeRuns::warmSpeed)
                 .median("cold s", "%.1f", WholeRuns::coldSeconds)
                 .ratio("cold vs ks", Engine::isKafkaStreams, WholeRuns::coldSpeed)
                 .median("app CPU s/M", "%.2f", run -> 1e6 * run.cpuSeconds() / records)
+                .ratioToOneThread("CPU vs 1 thread", WholeRuns::cpuSeconds)
                 .median("peak RSS MB", "%.0f", WholeRuns::peakRssMegabytes)
                 .print(console);
     }
@@ -193,7 +195,8 @@ final class Suite {
                 .ratio("vs peer", Set.of(Engine.KS_DEFAULT, Engine.KS_TUNED)::contains, rate)
                 .ratio("vs best ks", Engine::isKafkaStreams, rate)
                 .ratio("vs Flink", Engine::isFlink, rate)
-                .ratio("vs plain", Engine.PLAIN_CLIENTS::equals, rate);
+                .ratio("vs plain", Engine.PLAIN_CLIENTS::equals, rate)
+                .ratioToOneThread("vs 1 thread", rate);
         if (workload == Workload.SUM) {
             sumAtFourPartitions = results;
         } else if (workload == Workload.PARTITIONS_64) {
@@ -202,7 +205,8 @@ final class Suite {
                     "%.2fx",
                     engine -> results.median(engine, rate) / sumAtFourPartitions.median(engine, rate));
         }
-        table.median("app CPU s/M", "%.2f", run -> 1e6 * run.cpuSeconds() / run.records())
+        table.median("app CPU s/M", "%.2f", Throughput::cpuSecondsPerMillion)
+                .ratioToOneThread("CPU vs 1 thread", Throughput::cpuSecondsPerMillion)
                 .median("broker CPU s/M", "%.2f", run -> 1e6 * run.brokerCpuSeconds() / run.records())
                 .median("peak RSS MB", "%.0f", Throughput::peakRssMegabytes)
                 .median("measured s", "%.1f", Throughput::seconds)
@@ -325,7 +329,7 @@ final class Suite {
             compare(trials, LATENCY_WARM_UP_ROUNDS, Latency.class, result -> load.records(), latencies);
         }
         rates.print("watermarks, records/s", "%,.0f", Throughput::recordsPerSecond, console);
-        rates.print("watermarks, app CPU s/M", "%.1f", run -> 1e6 * run.cpuSeconds() / run.records(), console);
+        rates.print("watermarks, app CPU s/M", "%.1f", Throughput::cpuSecondsPerMillion, console);
         latencies.print("watermarks, p50 ms", "%.0f", Latency::p50Ms, console);
         latencies.print("watermarks, p99 ms", "%.0f", Latency::p99Ms, console);
     }

@@ -10,7 +10,7 @@ import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 
-/** A Markdown table with one row for each engine. Columns without any figure are left out. */
+/** A Markdown table with one row for each engine. Columns and tables without any figure are left out. */
 final class Table<R> {
     private final String title;
     private final Results<R> results;
@@ -33,6 +33,16 @@ final class Table<R> {
         return column(heading, "%.2fx", engine -> results.ratio(engine, peers, figure));
     }
 
+    /** Adds the ratio of two stream threads to one, on the embedded log. */
+    Table<R> ratioToOneThread(String heading, ToDoubleFunction<R> figure) {
+        return column(
+                heading,
+                "%.2fx",
+                engine -> engine == Engine.STREAMWRIGHT_2_THREADS
+                        ? results.ratio(engine, Engine.STREAMWRIGHT_EMBEDDED::equals, figure)
+                        : Double.NaN);
+    }
+
     Table<R> column(String heading, String format, ToDoubleFunction<Engine> value) {
         if (results.runs().keySet().stream().mapToDouble(value).anyMatch(Double::isFinite)) {
             columns.add(new Column(heading, format, value));
@@ -41,6 +51,9 @@ final class Table<R> {
     }
 
     void print(Console console) {
+        if (columns.isEmpty()) {
+            return;
+        }
         console.printLine("%n### %s%n", title);
         console.printLine("| %-22s |%s", "engine", cells(Column::heading));
         console.printLine("| %s |%s", "-".repeat(22), cells(column -> "-".repeat(column.heading.length() - 1) + ":"));

@@ -95,6 +95,9 @@ enum Workload {
         if (engine == Engine.STREAMWRIGHT_COMBINING) {
             return EnumSet.of(Q5, Q7, Q17, Q19, UNIQUE_KEYS).contains(this);
         }
+        if (engine == Engine.STREAMWRIGHT_2_THREADS) {
+            return NEXMARK.contains(this) || QUICK.contains(this) || this == JSON;
+        }
         return switch (this) {
             case PASS_THROUGH -> true;
             case WORD_COUNT, SUM, JOIN, JSON, BEYOND_MEMORY, PARTITIONS_64, TENFOLD_INPUT, Q5, Q7, Q8, Q11, Q17, Q19 ->

@@ -2,11 +2,14 @@ package io.streamwright.benchmarks.data;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
 
 /** Counts the steps of the one engine in this JVM. Static, because Flink serializes user functions. Thread-safe. */
 public final class Probe {
-    private static final AtomicLong STEPS = new AtomicLong();
-    private static volatile long failingStep = -1;
+    /** Striped, so that stream threads do not contend for a counter that only the benchmark has. */
+    private static final LongAdder STEPS = new LongAdder();
+
+    private static final AtomicLong STEPS_TO_FAILURE = new AtomicLong();
     private static volatile CompletableFuture<Boolean> input = new CompletableFuture<>();
 
     private Probe() {}
@@ -30,21 +33,22 @@ public final class Probe {
     /** Starts counting again; no engine may be running. */
     public static void reset() {
         input = new CompletableFuture<>();
-        STEPS.set(0);
+        STEPS.reset();
     }
 
     public static void step() {
-        if (STEPS.incrementAndGet() == failingStep) {
+        STEPS.increment();
+        if (STEPS_TO_FAILURE.get() > 0 && STEPS_TO_FAILURE.decrementAndGet() == 0) {
             throw new IllegalStateException("failure injected by the benchmark");
         }
     }
 
     public static long steps() {
-        return STEPS.get();
+        return STEPS.sum();
     }
 
-    /** Makes user code throw once, at this step. */
+    /** Makes user code throw once, at this step. No engine may have run yet. */
     public static void failAt(long step) {
-        failingStep = step;
+        STEPS_TO_FAILURE.set(step);
     }
 }

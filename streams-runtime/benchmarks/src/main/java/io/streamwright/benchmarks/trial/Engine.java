@@ -17,7 +17,9 @@ public enum Engine {
     PLAIN_CLIENTS,
     FLINK_HEAP,
     FLINK_ROCKSDB,
-    STREAMWRIGHT_EMBEDDED;
+    STREAMWRIGHT_EMBEDDED,
+    /** On the embedded log. */
+    STREAMWRIGHT_2_THREADS;
 
     public boolean isKafkaStreams() {
         return EnumSet.of(KS_DEFAULT, KS_TUNED, KS_TRANSACTIONAL, KS_SAME_MEMORY)
@@ -29,13 +31,13 @@ public enum Engine {
     }
 
     public boolean isEmbedded() {
-        return this == STREAMWRIGHT_EMBEDDED;
+        return this == STREAMWRIGHT_EMBEDDED || this == STREAMWRIGHT_2_THREADS;
     }
 
     /** Starts processing. Closing the result commits everything processed so far. */
     AutoCloseable start(Trial trial) throws Exception {
         return switch (this) {
-            case STREAMWRIGHT_KAFKA, STREAMWRIGHT_EMBEDDED ->
+            case STREAMWRIGHT_KAFKA, STREAMWRIGHT_EMBEDDED, STREAMWRIGHT_2_THREADS ->
                 trial.input()
                         .pipeline()
                         .service()

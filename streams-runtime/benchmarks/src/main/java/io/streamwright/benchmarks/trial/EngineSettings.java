@@ -34,7 +34,7 @@ public final class EngineSettings {
         settings.setProperty("bootstrap.servers", trial.address());
         settings.setProperty("state.dir", trial.directory().resolve("state").toString());
         settings.setProperty("processing.guarantee", "exactly_once_v2");
-        settings.setProperty("num.stream.threads", "1");
+        settings.setProperty("num.stream.threads", engine == Engine.STREAMWRIGHT_2_THREADS ? "2" : "1");
         if (engine.isKafkaStreams() && engine != Engine.KS_DEFAULT) {
             tune(trial, settings);
         }

@@ -29,6 +29,10 @@ public record Throughput(
         return records / seconds;
     }
 
+    public double cpuSecondsPerMillion() {
+        return 1e6 * cpuSeconds / records;
+    }
+
     @SuppressWarnings("try") // the engines run on their own threads
     static Throughput measure(Trial trial) throws Exception {
         Dataset dataset = trial.input().dataset();
