@@ -2,9 +2,6 @@ package io.streamwright.store.committed;
 
 import io.streamwright.state.SessionStoreSpec;
 import io.streamwright.state.StoreSpec;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
-import java.nio.ByteOrder;
 import java.util.Arrays;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +20,6 @@ public enum ValueLayout {
     HEADERS(true, false);
 
     private static final Header[] NO_HEADERS = {};
-    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
     private final boolean hasHeaders;
     private final int timestampBytes;
@@ -54,7 +50,7 @@ public enum ValueLayout {
     public byte[] encode(byte[] value, long timestamp, Header[] headers) {
         byte[] stored = new byte[timestampBytes + value.length];
         if (hasTimestamp()) {
-            LONGS.set(stored, 0, timestamp);
+            KeyBytes.setLong(stored, 0, timestamp);
         }
         System.arraycopy(value, 0, stored, stored.length - value.length, value.length);
         return hasHeaders ? HeaderBytes.before(headers, stored) : stored;
@@ -71,9 +67,9 @@ public enum ValueLayout {
     public byte[] encodeLong(long value, long timestamp) {
         byte[] stored = new byte[timestampBytes + Long.BYTES];
         if (hasTimestamp()) {
-            LONGS.set(stored, 0, timestamp);
+            KeyBytes.setLong(stored, 0, timestamp);
         }
-        LONGS.set(stored, timestampBytes, value);
+        KeyBytes.setLong(stored, timestampBytes, value);
         return stored;
     }
 
@@ -84,12 +80,12 @@ public enum ValueLayout {
 
     /** Returns a serialized value of eight bytes as a big-endian number. */
     public long longValue(byte[] stored) {
-        return (long) LONGS.get(stored, stored.length - Long.BYTES);
+        return KeyBytes.longAt(stored, stored.length - Long.BYTES);
     }
 
     /** Returns the stored timestamp, or a fallback for a deletion (null) and for a layout without timestamps. */
     public long timestamp(byte @Nullable [] stored, long fallback) {
-        return stored != null && hasTimestamp() ? (long) LONGS.get(stored, headersEnd(stored)) : fallback;
+        return stored != null && hasTimestamp() ? KeyBytes.longAt(stored, headersEnd(stored)) : fallback;
     }
 
     /** Returns the stored timestamp; -1 for a layout without timestamps. */
