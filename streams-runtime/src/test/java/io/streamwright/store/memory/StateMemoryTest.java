@@ -1,0 +1,90 @@
+package io.streamwright.store.memory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class StateMemoryTest {
+    private static final long BUDGET_BYTES = 1_000;
+
+    private final StateMemory memory = new StateMemory();
+    private final List<String> evictions = new ArrayList<>();
+
+    @Test
+    void evictionAhead_startsAtSevenEighthsOfTheBudget() {
+        Store store = new Store("only", 874);
+        memory.reclaimAhead();
+        assertThat(evictions).isEmpty();
+
+        store.grow(1);
+        memory.reclaimAhead();
+
+        assertThat(evictions).containsExactly("only");
+    }
+
+    @Test
+    void unfinishedEviction_isFinishedBeforeALargerStoreIsChosen() {
+        Store first = new Store("first", 450);
+        Store second = new Store("second", 440);
+        memory.reclaimAhead();
+
+        second.grow(50);
+        first.isFlushed = true;
+        memory.reclaimAhead();
+        memory.reclaimAhead();
+
+        assertThat(evictions).containsExactly("first", "first", "second");
+    }
+
+    @Test
+    void storeThatClosesDuringAnEviction_isNotAskedAgain() {
+        Store first = new Store("first", 450);
+        Store second = new Store("second", 440);
+        memory.reclaimAhead();
+
+        memory.leave(first);
+        second.grow(10);
+        memory.reclaimAhead();
+
+        assertThat(evictions).containsExactly("first", "second");
+    }
+
+    /** Frees a byte for each eviction, once it is flushed. */
+    private final class Store implements StateMemory.Member {
+        private final String name;
+        private long bytes;
+        private boolean isFlushed;
+
+        Store(String name, long bytes) {
+            this.name = name;
+            memory.join(this, BUDGET_BYTES);
+            grow(bytes);
+        }
+
+        void grow(long more) {
+            bytes += more;
+            memory.add(more);
+        }
+
+        @Override
+        public long evictableBytes() {
+            return bytes;
+        }
+
+        @Override
+        public void evict() {
+            throw new AssertionError("eviction ahead must not wait for the disk");
+        }
+
+        @Override
+        public boolean evictAhead() {
+            evictions.add(name);
+            if (isFlushed) {
+                grow(-1);
+            }
+            return isFlushed;
+        }
+    }
+}
