@@ -9,6 +9,7 @@ package io.streamwright.processor.api;
  *
  * <p>Behind the decorator of a {@link ProcessorWrapper} it is called too, after the decorator if that implements this
  * interface. The decorator must get it from the wrapped supplier on the task's thread, and need not pass the call on.
+ * Every instance that it gets is kept, and called, until the decorator is closed.
  *
  * <p>Called on the task's worker thread.
  */
