@@ -69,16 +69,13 @@ class BacklogMigrationTest {
                 .toStream(
                         (window, count) -> window.key() + "@" + window.window().start())
                 .to(orders.out(), org.apache.kafka.streams.kstream.Produced.valueSerde(Serdes.Long()));
-        Properties settings = orders.harness()
-                .settings(
-                        "application.id",
-                        orders.id(),
-                        "processing.guarantee",
-                        "exactly_once_v2",
-                        "commit.interval.ms",
-                        commitIntervalMs,
-                        "producer.transaction.timeout.ms",
-                        "600000");
+        Properties settings = orders.settings(
+                "processing.guarantee",
+                "exactly_once_v2",
+                "commit.interval.ms",
+                commitIntervalMs,
+                "producer.transaction.timeout.ms",
+                "600000");
         try (var streams = new KafkaStreams(builder.build(), settings)) {
             streams.start();
             await().atMost(LONG).until(done);

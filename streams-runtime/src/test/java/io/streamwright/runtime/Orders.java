@@ -22,7 +22,7 @@ record Orders(AppHarness harness, String id) {
     static final int COUNT = 2_000;
     static final Duration HOUR = Duration.ofHours(1);
 
-    /** Recent enough for a broker's retention. */
+    /** Recent enough for a broker's retention, with the {@link #settings} of the application. */
     static final long START_MS = (System.currentTimeMillis() / HOUR.toMillis() - 40) * HOUR.toMillis();
 
     static Orders create(AppHarness harness, int partitions) {
@@ -61,9 +61,15 @@ record Orders(AppHarness harness, String id) {
                 .toStream(
                         (window, count) -> window.key() + "@" + window.window().start())
                 .to(out(), Produced.valueSerde(Serdes.Long()));
-        Properties all = harness.settings(settings);
+        return harness.app(builder.build(), settings(settings));
+    }
+
+    /** With the default retention of a day, the broker may delete changelog records of the oldest orders at once. */
+    Properties settings(String... more) {
+        Properties all = harness.settings(more);
         all.put("application.id", id);
-        return harness.app(builder.build(), all);
+        all.put("windowstore.changelog.additional.retention.ms", Long.toString(7 * 24 * HOUR.toMillis()));
+        return all;
     }
 
     StreamsApp start(boolean suppress, String... settings) {
