@@ -46,12 +46,14 @@ final class MigrationTest {
     /** Brokers drop what is older than the retention of a changelog, by their own clock. */
     private static final long START_MS = System.currentTimeMillis() / LEG_MS * LEG_MS - 10 * LEG_MS;
 
+    /** An order of the input topics in which the joins have the same results as in timestamp order. */
+    private static final List<String> FEEDING_ORDER = List.of("names", "purchases", "payments", "orders", "cities");
+
     @TempDir(factory = InMemoryTempDir.class)
     private Path directory;
 
     private final KafkaBroker broker = KafkaBroker.shared();
     private final LogClient log = Logs.open(broker.address(), Map.of());
-    private final List<Future<?>> sent = new ArrayList<>();
     private KafkaProducer<String, String> producer;
 
     @BeforeEach
@@ -132,16 +134,14 @@ final class MigrationTest {
         try (KafkaStreams uninterrupted = staying.startBefore("at_least_once")) {
             for (int leg = 0; leg < 4; leg++) {
                 boolean isHere = leg % 2 == 1;
-                writeLeg(moving, leg, isHere);
-                writeLeg(staying, leg, isHere);
-                awaitWritten();
+                feedLeg(staying, leg, isHere);
+                writeLeg(moving, moving.inputs(), leg, isHere);
                 if (isHere) {
                     moving.runAfter();
                 } else {
                     moving.runBefore(leg == 0 ? "at_least_once" : "exactly_once_v2");
                 }
             }
-            staying.awaitCommitted();
             uninterrupted.close();
         }
         SoftAssertions all = new SoftAssertions();
@@ -166,16 +166,14 @@ final class MigrationTest {
         MovingApp app = app(shop, "left-");
         app.settings().put("consumer.session.timeout.ms", 6_000);
         app.settings().put("consumer.heartbeat.interval.ms", 1_000);
-        writeLeg(app, 0, false);
-        awaitWritten();
+        writeLeg(app, app.inputs(), 0, false);
         // given
         try (KafkaStreams streams = app.startBefore("at_least_once")) {
             app.awaitCommitted();
         }
         assertThat(membersOf(app)).isNotEmpty();
         // when
-        writeLeg(app, 1, true);
-        awaitWritten();
+        writeLeg(app, app.inputs(), 1, true);
         app.runAfter();
         // then it has worked, and is not in the way of who comes next
         assertThat(table("left-by-article"))
@@ -203,44 +201,57 @@ final class MigrationTest {
                 log, settings(topics + "app"), topics, application.inputs, application.before, application.after);
     }
 
-    private void writeLeg(MovingApp app, int leg, boolean isHere) {
+    /**
+     * Writes a leg for a running application, and waits after each topic until it is processed. Kafka Streams takes a
+     * partition whose last fetch was empty to be idle, so topics written together are processed in any order.
+     */
+    private void feedLeg(MovingApp app, int leg, boolean isHere) throws Exception {
+        for (String topic : FEEDING_ORDER) {
+            if (app.inputs().contains(topic)) {
+                writeLeg(app, Set.of(topic), leg, isHere);
+                app.awaitCommitted();
+            }
+        }
+    }
+
+    private void writeLeg(MovingApp app, Set<String> topics, int leg, boolean isHere) throws Exception {
+        List<Future<?>> sent = leg(leg, isHere).stream()
+                .filter(input -> topics.contains(input.topic()))
+                .<Future<?>>map(input -> producer.send(new ProducerRecord<>(
+                        app.topics() + input.topic(), null, input.timestampMs(), input.key(), input.value())))
+                .toList();
+        for (Future<?> record : sent) {
+            record.get();
+        }
+    }
+
+    private static List<Input> leg(int leg, boolean isHere) {
+        List<Input> inputs = new ArrayList<>();
         long nowMs = START_MS + leg * LEG_MS + 5_000;
         for (int number = 0; number < 6; number++) {
             String customer = "customer-" + number;
             if (isHere) {
                 // Kafka Streams does not know after a restart that this is late
-                write(app, "purchases", customer, "late", nowMs - LEG_MS - 30_000);
+                inputs.add(new Input("purchases", customer, "late", nowMs - LEG_MS - 30_000));
             }
-            write(app, "purchases", customer, "article-" + (number + leg) % 4, nowMs);
-            write(app, "purchases", customer, "article-" + number % 2, nowMs - 10_000);
-            write(app, "purchases", customer, "late", nowMs - 40_000);
+            inputs.add(new Input("purchases", customer, "article-" + (number + leg) % 4, nowMs));
+            inputs.add(new Input("purchases", customer, "article-" + number % 2, nowMs - 10_000));
+            inputs.add(new Input("purchases", customer, "late", nowMs - 40_000));
             if (leg == 0 || number % 3 == leg % 3) {
-                write(app, "names", customer, "name " + leg, nowMs - 50_000);
+                inputs.add(new Input("names", customer, "name " + leg, nowMs - 50_000));
             }
             if (number % 2 == leg % 2) {
-                write(app, "cities", customer, number == leg ? null : "city " + leg, nowMs + 1);
+                inputs.add(new Input("cities", customer, number == leg ? null : "city " + leg, nowMs + 1));
             }
             if (number % 3 == leg % 3) {
-                // A later payment would make Kafka Streams emit the older purchase at once if it is fetched first.
-                write(app, "payments", customer, "card " + leg, nowMs);
+                inputs.add(new Input("payments", customer, "card " + leg, nowMs));
             }
-            write(app, "orders", "order-" + number, "customer-" + (number + leg) % 6, nowMs);
+            inputs.add(new Input("orders", "order-" + number, "customer-" + (number + leg) % 6, nowMs));
         }
+        return inputs;
     }
 
-    private void awaitWritten() throws Exception {
-        producer.flush();
-        for (Future<?> record : sent) {
-            record.get();
-        }
-        sent.clear();
-    }
-
-    private void write(MovingApp app, String topic, String key, String value, long timestampMs) {
-        if (app.inputs().contains(topic)) {
-            sent.add(producer.send(new ProducerRecord<>(app.topics() + topic, null, timestampMs, key, value)));
-        }
-    }
+    private record Input(String topic, String key, String value, long timestampMs) {}
 
     /**
      * A topology written for both libraries.

@@ -76,8 +76,9 @@ record MovingApp(
                                     partitions.add(new TopicPartition(name, partition));
                                 }
                             });
-                    var ends = log.topics().stableOffsets(partitions);
+                    // In this order, the end offsets cover the output of what was committed.
                     var committed = log.topics().committedOffsets(id, partitions);
+                    var ends = log.topics().stableOffsets(partitions);
                     assertThat(partitions).allSatisfy(partition -> {
                         long end = ends.get(partition);
                         long offset = committed.containsKey(partition)
