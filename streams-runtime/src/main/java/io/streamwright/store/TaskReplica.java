@@ -9,6 +9,7 @@ import io.streamwright.store.committed.KeyRange;
 import io.streamwright.store.committed.StoreInvariantException;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -55,6 +56,13 @@ public final class TaskReplica implements Replica {
         try (BytesIterator entries = store.storage().store(name()).iterate(KeyRange.ALL, true)) {
             return store.definition().writesChangelog() && entries.isValid();
         }
+    }
+
+    @Override
+    public OptionalLong firstLiveWindowMs() {
+        return store.keys() instanceof WindowKeys windows
+                ? OptionalLong.of(windows.firstLiveMs(store.bytes()))
+                : OptionalLong.empty();
     }
 
     @Override

@@ -58,6 +58,12 @@ record WindowKeys(WindowLayout layout, StoreBytes entries) implements StoreKeys 
                 + kind + ": give the " + kind + " another name, or reset the application");
     }
 
+    /** Returns the earliest window start or session end that has not expired in the committed store. */
+    long firstLiveMs(TransactionalStore store) {
+        WindowHeader header = WindowHeader.of(store.committedValue(WindowHeader.KEY));
+        return layout.firstLiveMs(header == null ? layout.fresh() : header);
+    }
+
     @Override
     public @Nullable Logged toChangelog(Overlay.Write write, ValueLayout values) {
         Bytes stored = Bytes.wrap(write.key());

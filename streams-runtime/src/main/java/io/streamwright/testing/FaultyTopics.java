@@ -86,6 +86,11 @@ final class FaultyTopics implements LogTopics {
     }
 
     @Override
+    public OptionalLong wallClockRetentionMs(String topic) {
+        return topics.wallClockRetentionMs(topic);
+    }
+
+    @Override
     public OptionalInt maxOffsetMetadataLength() {
         return topics.maxOffsetMetadataLength();
     }

@@ -6,10 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.streamwright.loop.Clock;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.StoreLocation;
+import io.streamwright.state.Stores;
 import io.streamwright.store.changelog.ChangelogCursor;
 import io.streamwright.store.changelog.ChangelogFollower;
 import io.streamwright.store.changelog.ChangelogFollower.Role;
 import io.streamwright.store.committed.StoreInvariantException;
+import io.streamwright.store.window.WindowKey;
+import io.streamwright.testing.Warnings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,6 +27,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.serialization.Serdes;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,6 +39,7 @@ final class ChangelogFollowerTest {
     private static final String STORE = "store";
     private static final TopicPartition CHANGELOG = TaskSetup.changelogOf(STORE);
     private static final Duration RETENTION = Duration.ofDays(1);
+    private static final String VERIFIER = "io.streamwright.store.changelog.ReplicaVerifier";
 
     @TempDir
     private Path directory;
@@ -98,6 +103,33 @@ final class ChangelogFollowerTest {
         changelog.startAt(4);
 
         assertThat(reopen(Role.RESTORE)).containsExactly("a", "b", "c");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"RESTORE", "STANDBY"})
+    void deletedWindows_areReportedOnceByTheRunThatEndsTheRestore(Role role) {
+        log.wallClockRetentionMs = OptionalLong.of(RETENTION.toMillis());
+        FakeLog.Partition windows = log.partition(TaskSetup.changelogOf("windows"));
+        for (byte key = 0; key < 9; key++) {
+            windows.record(WindowKey.of(new byte[] {key}, 0, 0), new byte[] {1}, 0);
+        }
+        windows.startAt(1).stableAt(5);
+        setup.logged(Stores.windowStoreBuilder(
+                Stores.persistentWindowStore("windows", RETENTION, RETENTION, false),
+                Serdes.ByteArray(),
+                Serdes.ByteArray()));
+        try (TaskStores stores = setup.open();
+                ChangelogFollower interrupted = follow(stores, role)) {
+            assertThat(interrupted.isCaughtUp()).isFalse();
+            assertThat(stores.position("windows")).isEqualTo(5);
+        }
+        windows.stableAt(9);
+
+        assertThat(Warnings.of(VERIFIER, () -> reopen(role)))
+                .singleElement()
+                .asString()
+                .contains("store windows may lack windows", "up to offset 1");
+        assertThat(Warnings.of(VERIFIER, () -> reopen(role))).isEmpty();
     }
 
     @Test

@@ -44,6 +44,7 @@ final class FakeLog implements LogClient {
 
     Uuid topicId = new Uuid(1, 1);
     OptionalLong tombstoneRetentionMs = OptionalLong.empty();
+    OptionalLong wallClockRetentionMs = OptionalLong.empty();
 
     /** Runs the blocking calls; a test may queue them instead. */
     Executor calls = Runnable::run;
@@ -192,6 +193,12 @@ final class FakeLog implements LogClient {
         public OptionalLong tombstoneRetentionMs(String topic) {
             requests++;
             return tombstoneRetentionMs;
+        }
+
+        @Override
+        public OptionalLong wallClockRetentionMs(String topic) {
+            requests++;
+            return wallClockRetentionMs;
         }
 
         @Override

@@ -17,7 +17,11 @@ public final class Warnings {
     private Warnings() {}
 
     public static List<String> of(Class<?> source, Runnable action) {
-        return capture(source.getName(), "WARN", LocationAwareLogger.WARN_INT, captured -> action.run());
+        return of(source.getName(), action);
+    }
+
+    public static List<String> of(String source, Runnable action) {
+        return capture(source, "WARN", LocationAwareLogger.WARN_INT, captured -> action.run());
     }
 
     /** Captures the lines at level info. The action is given the text so far, so that it can wait for a line. */

@@ -29,6 +29,7 @@ public final class PartitionLookups {
     private final LogClient log;
     private final BatchedLookup<Uuid> topicIds;
     private final BatchedLookup<OptionalLong> tombstoneRetentions;
+    private final BatchedLookup<OptionalLong> wallClockRetentions;
     private final Map<OffsetQuery, BatchedLookup<Long>> offsets = new ConcurrentHashMap<>();
     private final Map<Duration, BatchedLookup<Long>> offsetsByAge = new ConcurrentHashMap<>();
     private final Map<String, BatchedLookup<Long>> lastCommittedByGroup = new ConcurrentHashMap<>();
@@ -38,6 +39,7 @@ public final class PartitionLookups {
         this.log = log;
         this.topicIds = ofTopic(topic -> log.topics().topicIds(Set.of(topic)).getOrDefault(topic, Uuid.ZERO_UUID));
         this.tombstoneRetentions = ofTopic(topic -> log.topics().tombstoneRetentionMs(topic));
+        this.wallClockRetentions = ofTopic(topic -> log.topics().wallClockRetentionMs(topic));
     }
 
     private <V> BatchedLookup<V> ofTopic(Function<String, V> property) {
@@ -56,6 +58,11 @@ public final class PartitionLookups {
     /** Looks up {@code delete.retention.ms} of a partition's topic; empty if it is not compacted. */
     public CompletableFuture<OptionalLong> tombstoneRetentionMs(TopicPartition partition) {
         return only(tombstoneRetentions.get(Set.of(partition)));
+    }
+
+    /** Looks up the age by the log's clock at which a partition's records may be deleted; empty if there is none. */
+    public CompletableFuture<OptionalLong> wallClockRetentionMs(TopicPartition partition) {
+        return only(wallClockRetentions.get(Set.of(partition)));
     }
 
     /** Looks up an offset of each partition. */

@@ -31,7 +31,8 @@ final class BrokerSettings {
     /** The broker setting that limits the metadata of a committed offset. It counts characters, despite its name. */
     static final String MAX_OFFSET_METADATA = "offset.metadata.max.bytes";
 
-    private static final long DEFAULT_DELETE_RETENTION_MS = 86_400_000;
+    /** Kafka's default for tombstones, and the least that a changelog of windows has by default. */
+    private static final long ASSUMED_RETENTION_MS = 86_400_000;
 
     private final Admin admin;
     private final NewTopics newTopics;
@@ -83,14 +84,26 @@ final class BrokerSettings {
 
     /** Returns {@code delete.retention.ms} of a compacted topic; Kafka's default if the settings may not be read. */
     OptionalLong tombstoneRetentionMs(String topic) {
-        return ofTopic(topic)
-                .map(settings -> settings.get(TopicConfig.CLEANUP_POLICY_CONFIG)
+        return retentionMs(topic, TopicConfig.CLEANUP_POLICY_COMPACT, TopicConfig.DELETE_RETENTION_MS_CONFIG);
+    }
+
+    /** Returns {@code retention.ms} of a topic whose records expire; a day if the settings may not be read. */
+    OptionalLong retentionMs(String topic) {
+        return retentionMs(topic, TopicConfig.CLEANUP_POLICY_DELETE, TopicConfig.RETENTION_MS_CONFIG);
+    }
+
+    private OptionalLong retentionMs(String topic, String policy, String setting) {
+        Config settings = ofTopic(topic).orElse(null);
+        if (settings == null) {
+            return OptionalLong.of(ASSUMED_RETENTION_MS);
+        }
+        long retentionMs = Long.parseLong(settings.get(setting).value());
+        return retentionMs >= 0
+                        && settings.get(TopicConfig.CLEANUP_POLICY_CONFIG)
                                 .value()
-                                .contains(TopicConfig.CLEANUP_POLICY_COMPACT)
-                        ? OptionalLong.of(Long.parseLong(settings.get(TopicConfig.DELETE_RETENTION_MS_CONFIG)
-                                .value()))
-                        : OptionalLong.empty())
-                .orElse(OptionalLong.of(DEFAULT_DELETE_RETENTION_MS));
+                                .contains(policy)
+                ? OptionalLong.of(retentionMs)
+                : OptionalLong.empty();
     }
 
     private Optional<Config> ofTopic(String topic) {

@@ -290,6 +290,11 @@ record KafkaTopics(
     }
 
     @Override
+    public OptionalLong wallClockRetentionMs(String topic) {
+        return settings.retentionMs(topic);
+    }
+
+    @Override
     public OptionalInt maxOffsetMetadataLength() {
         return settings.read(BrokerSettings.MAX_OFFSET_METADATA).stream()
                 .mapToInt(Ints::saturatedCast)

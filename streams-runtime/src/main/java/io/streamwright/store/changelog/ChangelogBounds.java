@@ -16,6 +16,7 @@ import org.apache.kafka.common.Uuid;
  *
  * @param timeMs the wall-clock time just before the lookup
  * @param tombstoneRetentionMs the topic's {@code delete.retention.ms}; empty if it is not compacted
+ * @param windowRetentionMs the topic's {@code retention.ms} if it holds windows and has lost records; otherwise empty
  * @param tombstoneHorizons for each partition, the offset below which compaction may have removed tombstones; empty if
  *     the log does not report them
  * @param committed the application's committed offsets if the changelog is a source topic; 0 where it has none
@@ -24,6 +25,7 @@ record ChangelogBounds(
         long timeMs,
         Uuid topicId,
         OptionalLong tombstoneRetentionMs,
+        OptionalLong windowRetentionMs,
         Map<TopicPartition, Long> startOffsets,
         Map<TopicPartition, Long> highWatermarks,
         Map<TopicPartition, Long> tombstoneHorizons,
@@ -46,11 +48,16 @@ record ChangelogBounds(
         var retentionMs = lookups.tombstoneRetentionMs(partitions.get(0));
         var starts = lookups.offsets(partitions, OffsetQuery.START);
         var ends = lookups.offsets(partitions, OffsetQuery.END);
-        return CompletableFuture.allOf(topicId, committed, starts, ends, retentionMs)
+        boolean hasWindows = replica.firstLiveWindowMs().isPresent();
+        var windowRetentionMs = starts.thenCompose(found -> hasWindows && offset(found, partitions.get(0)) > 0
+                ? lookups.wallClockRetentionMs(partitions.get(0))
+                : CompletableFuture.completedFuture(OptionalLong.empty()));
+        return CompletableFuture.allOf(topicId, committed, starts, ends, retentionMs, windowRetentionMs)
                 .thenApply(done -> new ChangelogBounds(
                         timeMs,
                         topicId.join(),
                         retentionMs.join(),
+                        windowRetentionMs.join(),
                         starts.join(),
                         ends.join(),
                         tombstoneHorizons,

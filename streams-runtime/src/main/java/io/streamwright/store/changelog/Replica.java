@@ -4,6 +4,7 @@ import io.streamwright.log.FetchedRecords;
 import io.streamwright.store.committed.Checkpoint;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.apache.kafka.common.TopicPartition;
 
 /** A store that is the local copy of partitions of one topic. Called by the thread of its {@link ChangelogFollower}. */
@@ -30,6 +31,14 @@ public interface Replica {
     /** Returns whether the store has entries and its topic is an internal changelog, which an application reset empties. */
     default boolean hasEntriesOfInternalTopic() {
         return false;
+    }
+
+    /**
+     * Returns the earliest window start or session end that has not expired in the store, 0 if it has seen none; empty
+     * if it is not a store of windows or sessions.
+     */
+    default OptionalLong firstLiveWindowMs() {
+        return OptionalLong.empty();
     }
 
     /**

@@ -4,6 +4,7 @@ import io.streamwright.log.FetchedRecords;
 import io.streamwright.loop.Clock;
 import io.streamwright.store.changelog.Divergence.Kind;
 import io.streamwright.store.committed.Checkpoint;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,6 +24,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A log that reports the offset below which it has removed tombstones needs no such estimate: the store must not be
  * behind that offset.
+ *
+ * <p>Brokers also expire the changelog of a window store by their clock, whereas its windows expire in stream time. A
+ * restore that starts after deleted records therefore warns if stream time is so far behind that they may still matter.
  *
  * <p>Confined to the thread that reads the changelog.
  */
@@ -210,11 +214,40 @@ final class ReplicaVerifier {
                     replica.name(),
                     outdated.get().reason());
         }
+        if (wasRestoredFromScratch()) {
+            warnOfDeletedWindows(bounds);
+        }
         long timeMs = outdated.isPresent() ? clock.nowMs() : bounds.timeMs(); // or the next goal would be late too
         replica.checkpoint(new Checkpoint(bounds.topicId(), timeMs, endOffset(bounds)));
         phase = Phase.FOLLOWING;
         goal = null;
         return true;
+    }
+
+    /** The checkpoint of an empty store stays until its restore ends, even across a restart. */
+    private boolean wasRestoredFromScratch() {
+        return replica.checkpoint().filter(last -> last.endOffset() == 0).isPresent();
+    }
+
+    private void warnOfDeletedWindows(ChangelogBounds bounds) {
+        if (bounds.windowRetentionMs().isEmpty()) {
+            return;
+        }
+        long retentionMs = bounds.windowRetentionMs().getAsLong();
+        long deletedBeforeMs = bounds.timeMs() - retentionMs;
+        if (replica.firstLiveWindowMs().orElseThrow() < deletedBeforeMs) {
+            TopicPartition partition = replica.partitions().get(0);
+            LOG.warn(
+                    "store {} may lack windows before {} that have not expired in stream time: with retention.ms={},"
+                            + " the brokers have deleted {} up to offset {}. Further results for those windows can be"
+                            + " incomplete. Raise the topic's retention.ms by the longest time that input is behind or"
+                            + " paused, and reset the application if the windows must be computed again",
+                    replica.name(),
+                    Instant.ofEpochMilli(deletedBeforeMs),
+                    retentionMs,
+                    partition,
+                    bounds.startOffset(partition));
+        }
     }
 
     /**

@@ -1,0 +1,130 @@
+package io.streamwright.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
+
+import io.streamwright.StreamsBuilder;
+import io.streamwright.kstream.KGroupedStream;
+import io.streamwright.kstream.Materialized;
+import io.streamwright.kstream.SessionWindows;
+import io.streamwright.kstream.TimeWindows;
+import io.streamwright.log.LogTopics;
+import io.streamwright.log.Logs;
+import io.streamwright.log.kafka.KafkaBroker;
+import io.streamwright.testing.Warnings;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A restore reports windows that brokers may have deleted from a changelog before they expired in stream time. */
+@Tag("broker")
+final class DeletedWindowsOnKafkaTest {
+    private static final Duration HOUR = Duration.ofHours(1);
+    private static final Duration DAY = Duration.ofDays(1);
+    private static final Duration THREE_DAYS = Duration.ofDays(3);
+    private static final List<String> STORES = List.of("hours", "sessions");
+
+    private final String id = "deleted-" + UUID.randomUUID();
+    private AppHarness harness;
+
+    @BeforeEach
+    void createInput(@TempDir(factory = InMemoryTempDir.class) Path directory) {
+        harness =
+                new AppHarness(directory, Logs.installed(), KafkaBroker.shared().address());
+        harness.createTopic(id, 1);
+    }
+
+    @AfterEach
+    void closeLog() {
+        harness.close();
+    }
+
+    @Test
+    void changelogDeletedWhileInputPaused_isReported() {
+        countOrderOfAge(THREE_DAYS);
+        setRetention(DAY);
+        deleteChangelogRecords();
+
+        assertThat(restore())
+                .hasSize(2)
+                .allSatisfy(line -> assertThat(line).contains("retention.ms=86400000", "Raise"))
+                .anySatisfy(line -> assertThat(line).contains("store hours may lack", id + "-hours-changelog-0"))
+                .anySatisfy(line -> assertThat(line).contains("store sessions may lack"));
+    }
+
+    @Test
+    void deletedStartOfChangelog_isReportedOnlyWhileStreamTimeIsBehindItsRetention() {
+        countOrderOfAge(THREE_DAYS);
+        deleteChangelogRecords();
+        countOrderOfAge(THREE_DAYS);
+        assertThat(restore()).as("with a retention of a week").isEmpty();
+
+        setRetention(DAY);
+        assertThat(restore()).hasSize(2);
+
+        countOrderOfAge(Duration.ZERO);
+        assertThat(restore()).as("after stream time has caught up").isEmpty();
+    }
+
+    @Test
+    void completeChangelogOfOldInput_isNotReported() {
+        countOrderOfAge(THREE_DAYS);
+        setRetention(DAY); // its commit marker is recent, and keeps the segment
+
+        assertThat(restore()).isEmpty();
+    }
+
+    private void countOrderOfAge(Duration age) {
+        long timestampMs = System.currentTimeMillis() - age.toMillis();
+        harness.write(id, List.of(new ProducerRecord<>(id, null, timestampMs, "customer", "order")));
+        run();
+    }
+
+    private void setRetention(Duration retention) {
+        Map<String, String> settings = Map.of("retention.ms", Long.toString(retention.toMillis()));
+        changelogs().forEach(changelog -> harness.log().topics().alterConfig(changelog.topic(), settings, Set.of()));
+    }
+
+    private void deleteChangelogRecords() {
+        LogTopics topics = harness.log().topics();
+        topics.deleteRecordsBefore(topics.endOffsets(changelogs()));
+    }
+
+    private List<TopicPartition> changelogs() {
+        return STORES.stream()
+                .map(store -> new TopicPartition(id + "-" + store + "-changelog", 0))
+                .toList();
+    }
+
+    /** Returns the warnings of a restore from scratch. */
+    private List<String> restore() {
+        return Warnings.of("io.streamwright.store.changelog.ReplicaVerifier", this::run);
+    }
+
+    private void run() {
+        StreamsBuilder builder = new StreamsBuilder();
+        KGroupedStream<String, String> orders =
+                builder.<String, String>stream(id).groupByKey();
+        orders.windowedBy(TimeWindows.ofSizeWithNoGrace(HOUR)).count(Materialized.as("hours"));
+        orders.windowedBy(SessionWindows.ofInactivityGapWithNoGrace(HOUR)).count(Materialized.as("sessions"));
+        assertThatNoException()
+                .isThrownBy(() -> harness.runToEnd(
+                        builder.build(),
+                        "application.id",
+                        id,
+                        "dsl.store.suppliers.class",
+                        AppHarness.IN_MEMORY,
+                        "windowstore.changelog.additional.retention.ms",
+                        Long.toString(Duration.ofDays(7).toMillis())));
+    }
+}
