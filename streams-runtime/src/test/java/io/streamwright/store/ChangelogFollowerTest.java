@@ -109,15 +109,11 @@ final class ChangelogFollowerTest {
     @EnumSource(names = {"RESTORE", "STANDBY"})
     void deletedWindows_areReportedOnceByTheRunThatEndsTheRestore(Role role) {
         log.wallClockRetentionMs = OptionalLong.of(RETENTION.toMillis());
-        FakeLog.Partition windows = log.partition(TaskSetup.changelogOf("windows"));
+        FakeLog.Partition windows = addWindowStore();
         for (byte key = 0; key < 9; key++) {
             windows.record(WindowKey.of(new byte[] {key}, 0, 0), new byte[] {1}, 0);
         }
         windows.startAt(1).stableAt(5);
-        setup.logged(Stores.windowStoreBuilder(
-                Stores.persistentWindowStore("windows", RETENTION, RETENTION, false),
-                Serdes.ByteArray(),
-                Serdes.ByteArray()));
         try (TaskStores stores = setup.open();
                 ChangelogFollower interrupted = follow(stores, role)) {
             assertThat(interrupted.isCaughtUp()).isFalse();
@@ -130,6 +126,30 @@ final class ChangelogFollowerTest {
                 .asString()
                 .contains("store windows may lack windows", "up to offset 1");
         assertThat(Warnings.of(VERIFIER, () -> reopen(role))).isEmpty();
+    }
+
+    @Test
+    void windowsThatAStandbyReadBeforeTheirDeletion_areNotReported() {
+        log.wallClockRetentionMs = OptionalLong.of(RETENTION.toMillis());
+        FakeLog.Partition windows = addWindowStore();
+
+        try (TaskStores stores = setup.open();
+                ChangelogFollower follower = follow(stores, Role.STANDBY)) {
+            windows.record(WindowKey.of(new byte[] {1}, 0, 0), new byte[] {1}, 0);
+            drain(follower);
+            windows.startAt(1);
+            clock.advance(Duration.ofMinutes(1));
+
+            assertThat(Warnings.of(VERIFIER, () -> drain(follower))).isEmpty();
+        }
+    }
+
+    private FakeLog.Partition addWindowStore() {
+        setup.logged(Stores.windowStoreBuilder(
+                Stores.persistentWindowStore("windows", RETENTION, RETENTION, false),
+                Serdes.ByteArray(),
+                Serdes.ByteArray()));
+        return log.partition(TaskSetup.changelogOf("windows"));
     }
 
     @Test

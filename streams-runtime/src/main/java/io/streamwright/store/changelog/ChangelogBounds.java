@@ -16,7 +16,8 @@ import org.apache.kafka.common.Uuid;
  *
  * @param timeMs the wall-clock time just before the lookup
  * @param tombstoneRetentionMs the topic's {@code delete.retention.ms}; empty if it is not compacted
- * @param windowRetentionMs the topic's {@code retention.ms} if it holds windows and has lost records; otherwise empty
+ * @param windowRetentionMs the topic's {@code retention.ms} if a store of windows may be rebuilt after deleted
+ *     records; otherwise empty
  * @param tombstoneHorizons for each partition, the offset below which compaction may have removed tombstones; empty if
  *     the log does not report them
  * @param committed the application's committed offsets if the changelog is a source topic; 0 where it has none
@@ -35,21 +36,23 @@ record ChangelogBounds(
      * Starts to look up the bounds of a store's changelog. Called by the store's thread.
      *
      * @param timeMs the current wall-clock time
+     * @param mayRebuild whether the store can be restored from scratch within these bounds
      */
     static CompletableFuture<ChangelogBounds> lookUp(
             PartitionLookups lookups,
             String groupId,
             Replica replica,
             Map<TopicPartition, Long> tombstoneHorizons,
-            long timeMs) {
+            long timeMs,
+            boolean mayRebuild) {
         List<TopicPartition> partitions = replica.partitions();
         var committed = committedOffsets(lookups, groupId, replica);
         var topicId = lookups.topicId(partitions.get(0));
         var retentionMs = lookups.tombstoneRetentionMs(partitions.get(0));
         var starts = lookups.offsets(partitions, OffsetQuery.START);
         var ends = lookups.offsets(partitions, OffsetQuery.END);
-        boolean hasWindows = replica.firstLiveWindowMs().isPresent();
-        var windowRetentionMs = starts.thenCompose(found -> hasWindows && offset(found, partitions.get(0)) > 0
+        boolean mayLackWindows = mayRebuild && replica.firstLiveWindowMs().isPresent();
+        var windowRetentionMs = starts.thenCompose(found -> mayLackWindows && offset(found, partitions.get(0)) > 0
                 ? lookups.wallClockRetentionMs(partitions.get(0))
                 : CompletableFuture.completedFuture(OptionalLong.empty()));
         return CompletableFuture.allOf(topicId, committed, starts, ends, retentionMs, windowRetentionMs)

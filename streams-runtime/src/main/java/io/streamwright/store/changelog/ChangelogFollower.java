@@ -215,13 +215,13 @@ public final class ChangelogFollower implements AutoCloseable {
             this.cursors = replica.partitions().stream()
                     .map(partition -> new ChangelogCursor(replica, partition, stopsAtEnd))
                     .toList();
-            this.newBounds = new PeriodicLookup<>(BOUNDS_INTERVAL_MS, this::lookUpBounds);
+            this.newBounds = new PeriodicLookup<>(BOUNDS_INTERVAL_MS, () -> lookUpBounds(false));
             this.newCommittedOffsets = new PeriodicLookup<>(
                     COMMITTED_OFFSETS_INTERVAL_MS, () -> lookups.lastCommitted(groupId, replica.partitions()));
         }
 
-        private CompletableFuture<ChangelogBounds> lookUpBounds() {
-            return ChangelogBounds.lookUp(lookups, groupId, replica, tombstoneHorizons(), clock.nowMs());
+        private CompletableFuture<ChangelogBounds> lookUpBounds(boolean mayRebuild) {
+            return ChangelogBounds.lookUp(lookups, groupId, replica, tombstoneHorizons(), clock.nowMs(), mayRebuild);
         }
 
         /** Does not block: only the embedded log reports horizons. */
@@ -235,7 +235,7 @@ public final class ChangelogFollower implements AutoCloseable {
                 return false;
             }
             if (lookup == null) {
-                lookup = lookUpBounds();
+                lookup = lookUpBounds(true);
             }
             if (!lookup.isDone()) {
                 return false;
