@@ -280,10 +280,11 @@ final class QueriesTest {
         harness.runToEnd(topology);
         new StreamsApp(topology, harness.settings(), faults).cleanUp();
         Fault restoring = faults.at(LogCall.RESTORE).always().hold();
-        StreamsApp app = new StreamsApp(topology, harness.settings(), faults);
+        // A held restore blocks its worker, which could not open a second task.
+        StreamsApp app = new StreamsApp(topology, harness.settings("num.stream.threads", "2"), faults);
         try {
             app.start();
-            restoring.awaitFired(AppHarness.LONG);
+            restoring.awaitFired(2, AppHarness.LONG);
             ReadOnlyKeyValueStore<String, Long> counts = counts(app);
             assertThatThrownBy(() -> counts.get("apple"))
                     .isInstanceOfSatisfying(

@@ -236,12 +236,13 @@ final class QueryRequestsTest {
         harness.runToEnd(counting(true));
         new StreamsApp(counting(true), harness.settings(), faults).cleanUp();
         Fault restoring = faults.at(LogCall.RESTORE).always().hold();
-        StreamsApp app = app();
+        // A held restore blocks its worker, which could not open a second task.
+        StreamsApp app = new StreamsApp(counting(true), harness.settings("num.stream.threads", "2"), faults);
         StateQueryRequest<Long> request =
                 StateQueryRequest.inStore(COUNTS).withQuery(KeyQuery.<String, Long>withKey("apple"));
         try {
             app.start();
-            restoring.awaitFired(AppHarness.LONG);
+            restoring.awaitFired(2, AppHarness.LONG);
             Map<Integer, QueryResult<Long>> results = app.query(request).getPartitionResults();
             assertThat(results.values())
                     .extracting(QueryResult::getFailureReason)
