@@ -37,16 +37,8 @@ final class CaughtUpTest {
                             harness.log().openWriter(new WriterOptions("failed", AppHarness.LONG, AppHarness.LONG))) {
                 app.start();
                 assertThat(app.awaitCaughtUp(AppHarness.LONG)).isTrue();
-                var shuffle = new TopicPartition("app-shuffle-repartition", 0);
                 failed.begin();
-                failed.append(shuffle, 0, null, new byte[300_000], LogRecord.NO_HEADERS); // fills a batch
-                failed.append(shuffle, 0, null, new byte[300_000], LogRecord.NO_HEADERS);
-                await().atMost(AppHarness.LONG)
-                        .until(() -> harness.log()
-                                        .topics()
-                                        .endOffsets(Set.of(shuffle))
-                                        .get(shuffle)
-                                > 0);
+                appendUntilItIsInTheLog(harness.log(), failed, new TopicPartition("app-shuffle-repartition", 0));
 
                 harness.write("in", "k", "v");
 
@@ -66,7 +58,7 @@ final class CaughtUpTest {
         try (var harness = new AppHarness(directory)) {
             harness.createTopic("in", 1);
             harness.createTopic("out", 1);
-            harness.write("in", "k", "v".repeat(300_000), "l", "v".repeat(300_000)); // fills a batch
+            harness.write("in", "k", "v");
             try (var app = new StreamsApp(
                     builder.build(), harness.settings("transaction.timeout.ms", "60000"), new GroupCommitLog(logs))) {
                 app.start();
@@ -78,9 +70,17 @@ final class CaughtUpTest {
                 assertThat(app.awaitCaughtUp(Duration.ofSeconds(1))).isFalse();
                 logs.mayReopen = true;
                 assertThat(app.awaitCaughtUp(AppHarness.LONG)).isTrue();
-                assertThat(harness.read("out")).hasSize(2);
+                assertThat(harness.read("out")).containsExactly("k=v@0");
             }
         }
+    }
+
+    /** A writer keeps its records until they fill a batch, and holds back no reader before that. */
+    private static void appendUntilItIsInTheLog(LogClient log, TransactionalWriter writer, TopicPartition empty) {
+        writer.append(empty, 0, null, new byte[300_000], LogRecord.NO_HEADERS);
+        writer.append(empty, 0, null, new byte[300_000], LogRecord.NO_HEADERS);
+        await().atMost(AppHarness.LONG)
+                .until(() -> log.topics().endOffsets(Set.of(empty)).get(empty) > 0);
     }
 
     /** Fails the first transaction with offsets and, like Kafka, leaves it open until its id is opened again. */
@@ -111,6 +111,7 @@ final class CaughtUpTest {
             TransactionalWriter writer = log.openWriter(options);
             return Reflection.newProxy(TransactionalWriter.class, (proxy, method, args) -> {
                 if (method.getName().equals("addOffsets") && abandonedId.compareAndSet(null, id)) {
+                    appendUntilItIsInTheLog(log, writer, new TopicPartition("out", 0));
                     throw new ProducerFencedException("the producer is unusable");
                 }
                 boolean staysOpen = method.getName().equals("close") && id.equals(abandonedId.get()) && !mayReopen;
