@@ -39,6 +39,7 @@ final class KafkaAppTest {
     private static final String COUNTED = "counted";
 
     private final KafkaBroker broker = KafkaBroker.shared();
+    private final BrokerOutage outage = new BrokerOutage(broker);
 
     @TempDir
     private Path directory;
@@ -125,34 +126,19 @@ final class KafkaAppTest {
     void wordCount_isExact_whileTheBrokerIsRestarted() throws InterruptedException {
         try (StreamsApp app = new StreamsApp(wordCount(), settings())) {
             app.start();
-            List<String> expected = new ArrayList<>();
-            for (int round = 0; round < 3; round++) {
-                for (int line = 0; line < 8; line++) {
-                    harness.write(in, Integer.toString(line), "x y");
-                    expected.add("x=" + (expected.size() / 2 + 1));
-                    expected.add("y=" + (expected.size() / 2 + 1));
-                    if (line == 6 && round < 2) {
-                        restart(round == 0);
-                    }
-                }
-            }
+            writeLines(4);
+            outage.restart(KafkaBroker::stop, () -> writeLines(4), app);
+            writeLines(4);
+            outage.restart(KafkaBroker::kill, () -> writeLines(4), app);
+            writeLines(4);
 
             assertThat(app.awaitCaughtUp(AppHarness.LONG))
                     .as(() -> app.status() + "\n" + broker.endOfLog())
                     .isTrue();
 
             assertThat(app.state()).isEqualTo(State.RUNNING);
-            assertThat(allCounts()).containsExactlyInAnyOrderElementsOf(expected);
+            assertEachWordWasCountedUpTo(20);
         }
-    }
-
-    private void restart(boolean inOrder) {
-        if (inOrder) {
-            broker.stop();
-        } else {
-            broker.kill();
-        }
-        broker.start();
     }
 
     @Test
@@ -180,8 +166,12 @@ final class KafkaAppTest {
             awaitTasks(first, 4);
             assertThat(first.awaitCaughtUp(AppHarness.LONG)).isTrue();
         }
+        assertEachWordWasCountedUpTo(40);
+    }
+
+    private void assertEachWordWasCountedUpTo(int lines) {
         List<String> expected = new ArrayList<>();
-        for (int count = 1; count <= 40; count++) {
+        for (int count = 1; count <= lines; count++) {
             expected.add("x=" + count);
             expected.add("y=" + count);
         }
@@ -213,6 +203,7 @@ final class KafkaAppTest {
     private Topology wordCount() {
         StreamsBuilder builder = new StreamsBuilder();
         builder.<String, String>stream(in)
+                .peek((key, line) -> outage.onRecord())
                 .flatMapValues(line -> Arrays.asList(line.split(" ", -1)))
                 .groupBy((key, word) -> word, Grouped.as("words"))
                 .count(Materialized.as(COUNTED))

@@ -90,16 +90,15 @@ final class SharedTasksOnKafkaTest extends SharedTasksFixture {
 
     @Test
     void brokerIsRestarted_whileInstancesCome() throws Exception {
+        var outage = new BrokerOutage(broker);
+        onRecord = (instance, record) -> outage.onRecord();
         StreamsApp first = start("first");
-        write();
-        broker.kill();
-        broker.start();
+        outage.restart(KafkaBroker::kill, this::write, first);
         StreamsApp second = start("second");
         write();
         awaitShare(first, 2);
         awaitShare(second, 2);
-        broker.stop();
-        broker.start();
+        outage.restart(KafkaBroker::stop, this::write, first, second);
         write();
         awaitCaughtUp(first, second);
         assertCountedOnce();
