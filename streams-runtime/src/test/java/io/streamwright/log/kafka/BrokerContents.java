@@ -2,12 +2,16 @@ package io.streamwright.log.kafka;
 
 import static io.streamwright.log.kafka.KafkaFailures.await;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTransactionsOptions;
+import org.apache.kafka.clients.admin.RemoveMembersFromConsumerGroupOptions;
 import org.apache.kafka.clients.admin.TransactionListing;
 import org.apache.kafka.clients.admin.TransactionState;
+import org.apache.kafka.common.errors.GroupNotEmptyException;
+import org.awaitility.Awaitility;
 
 /** Reads a broker's user-visible state. */
 final class BrokerContents {
@@ -22,9 +26,24 @@ final class BrokerContents {
                 .map(TransactionListing::transactionalId)
                 .toList();
         await(admin.fenceProducers(open).all());
-        Set<String> groups = VersionedCalls.groupIds(admin);
-        await(admin.deleteConsumerGroups(groups).all());
+        Awaitility.await()
+                .pollDelay(Duration.ZERO)
+                .atMost(Duration.ofSeconds(60))
+                .ignoreExceptions() // a member can time out while it is being removed
+                .until(() -> VersionedCalls.groupIds(admin).stream().allMatch(group -> delete(admin, group)));
         Set<String> topics = await(admin.listTopics().names());
         await(admin.deleteTopics(topics).all());
+    }
+
+    /** Deletes a group, or else removes the members that an earlier test left in it and returns false. */
+    private static boolean delete(Admin admin, String group) {
+        try {
+            await(admin.deleteConsumerGroups(Set.of(group)).all());
+            return true;
+        } catch (GroupNotEmptyException hasMembers) {
+            await(admin.removeMembersFromConsumerGroup(group, new RemoveMembersFromConsumerGroupOptions())
+                    .all());
+            return false;
+        }
     }
 }
