@@ -94,6 +94,25 @@
                     </sourceFileIncludes>
                 </configuration>
             </plugin>
+            <!-- The reader of released API lists and archives, which the JDBC module's tests use too. -->
+            <plugin>
+                <artifactId>maven-jar-plugin</artifactId>
+                <executions>
+                    <execution>
+                        <id>test-fixtures</id>
+                        <goals>
+                            <goal>test-jar</goal>
+                        </goals>
+                        <configuration>
+                            <!-- Also without tests, as the JDBC module refers to it in any case. -->
+                            <skip>false</skip>
+                            <includes>
+                                <include>io/streamwright/released/Release.class</include>
+                            </includes>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
             <plugin>
                 <artifactId>maven-dependency-plugin</artifactId>
                 <executions>

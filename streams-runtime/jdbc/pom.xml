@@ -37,6 +37,13 @@
             <scope>test</scope>
         </dependency>
         <dependency>
+            <groupId>io.streamwright</groupId>
+            <artifactId>streams-runtime</artifactId>
+            <version>${project.version}</version>
+            <type>test-jar</type>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
             <groupId>org.xerial</groupId>
             <artifactId>sqlite-jdbc</artifactId>
             <version>${sqlite.version}</version>

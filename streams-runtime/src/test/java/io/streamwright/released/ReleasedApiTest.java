@@ -1,39 +1,22 @@
 package io.streamwright.released;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.io.Resources;
-import com.google.common.reflect.TypeToken;
 import java.io.IOException;
-import java.lang.reflect.Executable;
-import java.lang.reflect.Field;
-import java.lang.reflect.Member;
-import java.lang.reflect.Method;
-import java.lang.reflect.Modifier;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * Checks that every released type and member still exists. A line of the list is a type's binary name, optionally
- * followed by the erased signature of a member. A member may move to a supertype.
- */
+/** Checks that every released type and member of the API and the runtime still exists. */
 class ReleasedApiTest {
     @ParameterizedTest
-    @CsvSource({"662b8c2, 2715", "e77903f3, 3338"})
+    @CsvSource({"662b8c2, 2715", "e77903f3, 3338", "bdb322fd, 3540"})
     void everyReleasedTypeAndMember_stillExists(String release, int lines) throws IOException {
-        List<String> released =
-                Resources.readLines(Resources.getResource(getClass(), "api-" + release + ".txt"), UTF_8);
+        List<String> released = Release.api(release);
 
         assertThat(released).hasSize(lines);
-        assertThat(missing(released)).isEmpty();
+        assertThat(Release.missing(released)).isEmpty();
     }
 
     @Test
@@ -43,62 +26,6 @@ class ReleasedApiTest {
                 "io.streamwright.Topology void describe()",
                 "io.streamwright.runtime.Worker");
 
-        assertThat(missing(names)).isEqualTo(names);
-    }
-
-    private static List<String> missing(List<String> lines) {
-        Set<String> present = new HashSet<>();
-        lines.stream().map(line -> line.split(" ", 2)[0]).distinct().forEach(type -> present.addAll(apiOf(type)));
-        return lines.stream().filter(line -> !present.contains(line)).toList();
-    }
-
-    /** Returns the lines for a type in this build, or none if user code cannot refer to the type. */
-    private static List<String> apiOf(String typeName) {
-        Class<?> type;
-        try {
-            type = Class.forName(typeName, false, ReleasedApiTest.class.getClassLoader());
-        } catch (ClassNotFoundException removed) {
-            return List.of();
-        }
-        for (Class<?> enclosing = type; enclosing != null; enclosing = enclosing.getDeclaringClass()) {
-            if (!Modifier.isPublic(enclosing.getModifiers()) && !Modifier.isProtected(enclosing.getModifiers())) {
-                return List.of();
-            }
-        }
-        List<String> lines = new ArrayList<>(List.of(typeName));
-        for (Member member : membersOf(type)) {
-            if (isAccessible(member, type)) {
-                lines.add(typeName + " " + signature(member));
-            }
-        }
-        return lines;
-    }
-
-    private static List<Member> membersOf(Class<?> type) {
-        List<Member> members = new ArrayList<>(List.of(type.getDeclaredConstructors()));
-        for (Class<?> supertype : TypeToken.of(type).getTypes().rawTypes()) {
-            if (supertype != Object.class) {
-                members.addAll(List.of(supertype.getDeclaredMethods()));
-                members.addAll(List.of(supertype.getDeclaredFields()));
-            }
-        }
-        return members;
-    }
-
-    private static boolean isAccessible(Member member, Class<?> type) {
-        boolean bySubclass = Modifier.isProtected(member.getModifiers()) && !Modifier.isFinal(type.getModifiers());
-        return !member.isSynthetic() && (Modifier.isPublic(member.getModifiers()) || bySubclass);
-    }
-
-    private static String signature(Member member) {
-        String prefix = Modifier.isStatic(member.getModifiers()) ? "static " : "";
-        if (member instanceof Field field) {
-            return prefix + field.getType().getTypeName() + " " + field.getName();
-        }
-        String name =
-                member instanceof Method method ? method.getReturnType().getTypeName() + " " + method.getName() : "new";
-        return Arrays.stream(((Executable) member).getParameterTypes())
-                .map(Class::getTypeName)
-                .collect(joining(",", prefix + name + "(", ")"));
+        assertThat(Release.missing(names)).isEqualTo(names);
     }
 }

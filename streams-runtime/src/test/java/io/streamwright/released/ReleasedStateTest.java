@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Iterables;
-import com.google.common.io.Resources;
 import io.streamwright.StreamsConfig;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.Logs;
@@ -19,7 +18,6 @@ import io.streamwright.log.TopicWriter;
 import io.streamwright.log.embedded.Ledger;
 import io.streamwright.runtime.StreamsApp;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -28,8 +26,6 @@ import java.util.Objects;
 import java.util.Properties;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipInputStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.serialization.Serdes;
@@ -38,6 +34,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -78,7 +75,7 @@ class ReleasedStateTest {
     @ParameterizedTest
     @ValueSource(strings = {"closed", "killed"})
     void directoryOf662b8c2_continuesWithTheSameOutputs(String name, @TempDir Path directory) throws Exception {
-        unzip("state-662b8c2-" + name + ".zip", directory);
+        Release.unzip("state-662b8c2-" + name + ".zip", directory);
         String address = "embedded:" + directory.resolve(name);
 
         try (LogClient log = Logs.open(address, Map.of())) {
@@ -93,9 +90,10 @@ class ReleasedStateTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"closed", "killed"})
-    void directoryOfE77903f3_continuesWithTheSameOutputs(String name, @TempDir Path directory) throws Exception {
-        unzip("state-e77903f3-" + name + ".zip", directory);
+    @CsvSource({"e77903f3, closed", "e77903f3, killed", "bdb322fd, killed"})
+    void directoryOfLaterRelease_continuesWithTheSameOutputs(String release, String name, @TempDir Path directory)
+            throws Exception {
+        Release.unzip("state-" + release + "-" + name + ".zip", directory);
         String address = "embedded:" + directory.resolve(name);
 
         writeInput(address, STORED_RECORDS, ALL_RECORDS);
@@ -106,7 +104,7 @@ class ReleasedStateTest {
 
     @Test
     void releasedTopics_getDistinctIdsThatSurviveReopening(@TempDir Path directory) throws IOException {
-        unzip("state-662b8c2-closed.zip", directory);
+        Release.unzip("state-662b8c2-closed.zip", directory);
         String address = "embedded:" + directory.resolve("closed");
         Map<String, Uuid> ids;
         try (LogClient log = Logs.open(address, Map.of())) {
@@ -126,7 +124,7 @@ class ReleasedStateTest {
     /** The archive is of a halted process, and has compacted batches, expired records and a deleted topic. */
     @Test
     void logOfFormat2_opensWhole(@TempDir Path directory) throws IOException {
-        unzip("log-format-2.zip", directory);
+        Release.unzip("log-format-2.zip", directory);
 
         assertThat(Ledger.verify(directory)).isEqualTo(65);
     }
@@ -142,19 +140,6 @@ class ReleasedStateTest {
                 .map(topic -> log.topics().unconfirmedConfig(topic).get("cleanup.policy"))
                 .filter(Objects::nonNull)
                 .toList();
-    }
-
-    static void unzip(String resource, Path directory) throws IOException {
-        try (var zip = new ZipInputStream(
-                Resources.getResource(ReleasedStateTest.class, resource).openStream())) {
-            for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
-                if (entry.isDirectory()) {
-                    Files.createDirectories(directory.resolve(entry.getName()));
-                } else {
-                    Files.copy(zip, directory.resolve(entry.getName()));
-                }
-            }
-        }
     }
 
     /** Writes a range of the input. A record depends only on its index, and one in ten is out of order. */

@@ -30,8 +30,9 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Checks that this build continues from the open windows and watermarks that a released build stored behind two
@@ -51,9 +52,10 @@ class ReleasedTimeTest {
     private static final Duration TEN_MINUTES = Duration.ofMinutes(10);
     private static final Serde<Long> LONG = Serdes.Long();
 
-    @Test
-    void openWindowsOfE77903f3_closeWithTheResultsOfABatch(@TempDir Path directory) throws Exception {
-        ReleasedStateTest.unzip("state-e77903f3-time.zip", directory);
+    @ParameterizedTest
+    @ValueSource(strings = {"e77903f3", "bdb322fd"})
+    void openWindows_closeWithTheResultsOfABatch(String release, @TempDir Path directory) throws Exception {
+        Release.unzip("state-" + release + "-time.zip", directory);
         String address = "embedded:" + directory.resolve("time");
         try (var orders = TopicWriter.open(address, "orders", STRING.serializer(), STRING.serializer())) {
             for (int order = STORED_ORDERS; order < ALL_ORDERS; order++) {
