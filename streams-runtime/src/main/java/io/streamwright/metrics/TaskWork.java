@@ -7,9 +7,9 @@ package io.streamwright.metrics;
  */
 public record TaskWork(
         long records, long punctuations, long punctuateNanos, long restoredRecords, long restoredBatches) {
-    static final TaskWork NONE = new TaskWork(0, 0, 0, 0, 0);
+    public static final TaskWork NONE = new TaskWork(0, 0, 0, 0, 0);
 
-    TaskWork minus(TaskWork earlier) {
+    public TaskWork minus(TaskWork earlier) {
         return new TaskWork(
                 records - earlier.records,
                 punctuations - earlier.punctuations,

@@ -101,7 +101,7 @@ public final class WorkerMeter {
     }
 
     /** Records a task's turn, and returns the part of its duration that was spent processing records. */
-    long ran(long nanos, TaskWork work) {
+    public long ran(long nanos, TaskWork work) {
         long inPunctuations = Math.min(nanos, work.punctuateNanos());
         long rest = nanos - inPunctuations;
         records += work.records();
@@ -126,30 +126,30 @@ public final class WorkerMeter {
         return 0;
     }
 
-    long processNanos() {
+    public long processNanos() {
         return processNanos;
     }
 
-    void committed(long count, double latestMs) {
+    public void committed(long count, double latestMs) {
         commits += count;
         commitMs.record(latestMs);
     }
 
-    void aborted(long count) {
+    public void aborted(long count) {
         aborts += count;
     }
 
-    void restoringTasksChanged(int change) {
+    public void restoringTasksChanged(int change) {
         restoringTasks += change;
     }
 
     /** Returns the group for a new task's metrics. The caller ticks it, and calls {@link #taskClosed} later. */
-    MetricGroup taskCreated(String taskId) {
+    public MetricGroup taskCreated(String taskId) {
         tasksCreated++;
         return thread.detached("stream-task-metrics", "task-id", taskId);
     }
 
-    void taskClosed() {
+    public void taskClosed() {
         tasksClosed++;
     }
 

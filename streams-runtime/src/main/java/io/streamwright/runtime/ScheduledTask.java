@@ -1,7 +1,6 @@
 package io.streamwright.runtime;
 
 import com.google.common.primitives.Longs;
-import io.streamwright.metrics.TaskMeter;
 import io.streamwright.task.Task;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;

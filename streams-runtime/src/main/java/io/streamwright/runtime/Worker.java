@@ -11,7 +11,6 @@ import io.streamwright.log.client.PartitionLookups;
 import io.streamwright.loop.LastSteps;
 import io.streamwright.loop.Mailbox;
 import io.streamwright.metrics.MetricGroup;
-import io.streamwright.metrics.TaskMeter;
 import io.streamwright.metrics.WorkerMeter;
 import io.streamwright.processor.TaskId;
 import io.streamwright.runtime.reading.RunLoop;
@@ -453,7 +452,7 @@ final class Worker {
         if (task.isClosed()) {
             services.board().errors().closed(task.id());
         }
-        scheduled.meter().report(status.reading(task.openIterators()), task.drops());
+        scheduled.meter().report(status, task.openIterators(), task.drops());
     }
 
     /** Returns how often a task that does no work is reported. That would otherwise occupy a worker with many tasks. */

@@ -19,17 +19,14 @@ import io.streamwright.store.changelog.Replica;
 import io.streamwright.store.committed.Checkpoint;
 import io.streamwright.store.committed.StoreInvariantException;
 import io.streamwright.store.view.TaskView;
-import io.streamwright.task.fault.FaultCounts;
 import io.streamwright.task.fault.RecordFault;
 import io.streamwright.task.graph.StoreFeed;
 import io.streamwright.task.graph.TaskContext;
 import io.streamwright.task.graph.TaskEnvironment;
-import io.streamwright.task.time.TimeStatus;
 import io.streamwright.topology.CallSite;
 import io.streamwright.topology.SubTopology;
 import io.streamwright.topology.TableJoins;
 import io.streamwright.topology.TopologyNode;
-import io.streamwright.transaction.TransactionCounters;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -310,24 +307,13 @@ public final class GlobalTask implements TaskDefinition.GlobalStores, AutoClosea
     /** Returns a status snapshot for other threads, with the given state name. */
     public TaskStatus status(String state) {
         long records = 0;
-        FaultCounts faults = FaultCounts.NONE;
+        long dropped = context.dropped();
         for (StoreFeed feed : feeds.values()) {
             records += feed.records();
-            faults = faults.plus(feed.faults().counts());
+            dropped += feed.faults().counts().allDropped();
         }
         boolean settled = inUse && !context.stores().hasChanges();
-        return new TaskStatus(
-                state,
-                records,
-                context.dropped(),
-                faults,
-                TransactionCounters.NONE,
-                Map.copyOf(consumed),
-                Optional.empty(),
-                settled,
-                Long.MAX_VALUE,
-                TimeStatus.NONE,
-                TaskActivity.NONE);
+        return TaskStatus.withoutTransactions(state, TaskStatus.Stage.READY, records, dropped, consumed, settled);
     }
 
     /** Closes the stores. All threads that read them must have ended. */

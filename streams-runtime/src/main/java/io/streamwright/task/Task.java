@@ -12,8 +12,8 @@ import io.streamwright.metrics.TaskWork;
 import io.streamwright.processor.StateStore;
 import io.streamwright.processor.TaskId;
 import io.streamwright.store.view.TaskView;
-import io.streamwright.task.TaskActivity.Stage;
 import io.streamwright.task.TaskPhase.Event;
+import io.streamwright.task.TaskStatus.Stage;
 import io.streamwright.task.fault.RecordFault;
 import io.streamwright.task.fault.RecordFaults;
 import io.streamwright.task.graph.OperatorWait;
@@ -636,8 +636,7 @@ public final class Task {
         return new TaskStatus(
                 phase == TaskPhase.RUNNING ? transaction.stateName() : phase.name(),
                 pipeline.records(),
-                context.dropped(),
-                faults.counts(),
+                context.dropped() + faults.counts().allDropped(),
                 transaction.counters(),
                 pipeline.positions(),
                 processing ? context.stores().waiting(queues::slowest) : Optional.empty(),
@@ -648,17 +647,16 @@ public final class Task {
                         && pipeline.time().isSettled(),
                 pipeline.time().progressVersion(),
                 processing ? time() : time,
-                new TaskActivity(
-                        stage(),
-                        started,
-                        transaction.calledAtMs(),
-                        Math.max(resumeAtMs, transaction.notBeforeMs()),
-                        queues.size(),
-                        queues.awaited(),
-                        pipeline.tableWait(),
-                        processing ? operatorWait : Optional.empty(),
-                        pace.lastRecordMs(),
-                        pace.slowRecordMs()));
+                stage(),
+                started,
+                transaction.calledAtMs(),
+                Math.max(resumeAtMs, transaction.notBeforeMs()),
+                queues.size(),
+                queues.awaited(),
+                pipeline.tableWait(),
+                processing ? operatorWait : Optional.empty(),
+                pace.lastRecordMs(),
+                pace.slowRecordMs());
     }
 
     private TimeStatus time() {

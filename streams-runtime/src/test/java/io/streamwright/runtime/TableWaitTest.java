@@ -219,7 +219,7 @@ final class TableWaitTest {
             app.processAndStartCommit();
             app.sendCommits();
             app.run();
-            assertThat(app.task().status().activity().tableWait()).isPresent();
+            assertThat(app.task().status().tableWait()).isPresent();
         }
 
         try (ManualCommitApp app = start()) {
@@ -381,7 +381,7 @@ final class TableWaitTest {
                     .contains("Consumed.withLoadFirst()");
 
             assertThat(unmatched(app)).isEqualTo(KEYS);
-            assertThat(app.task().status().counters().dropped()).isZero();
+            assertThat(app.task().status().dropped()).isZero();
         }
     }
 

@@ -210,7 +210,7 @@ class WatermarkIdleTest {
 
     private static long fewestCommits(ManualCommitApp app) {
         return app.stepped().tasks().stream()
-                .mapToLong(task -> task.status().counters().commits())
+                .mapToLong(task -> task.status().transactions().commits())
                 .min()
                 .orElseThrow();
     }

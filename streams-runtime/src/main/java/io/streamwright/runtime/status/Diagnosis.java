@@ -15,9 +15,8 @@ import io.streamwright.runtime.Wait;
 import io.streamwright.runtime.Wait.Kind;
 import io.streamwright.runtime.status.StatusBoard.OpenTask;
 import io.streamwright.store.rocksdb.DiskSpaceWait;
-import io.streamwright.task.TaskActivity;
-import io.streamwright.task.TaskActivity.Stage;
 import io.streamwright.task.TaskStatus;
+import io.streamwright.task.TaskStatus.Stage;
 import io.streamwright.task.graph.TaskEnvironment;
 import io.streamwright.task.graph.TaskWatch.Sighting;
 import io.streamwright.task.time.TimeStatus;
@@ -121,7 +120,7 @@ final class Diagnosis {
     Wait ofActive(OpenTask task, List<Input> inputs) {
         TaskId id = task.spec().id();
         TaskStatus status = seen.statuses().get(id);
-        Stage stage = status == null ? Stage.OPENING : status.activity().stage();
+        Stage stage = status == null ? Stage.OPENING : status.stage();
         if (stage == Stage.FAILED || stage == Stage.CLOSED) {
             return stopped(id, stage);
         }
@@ -135,22 +134,22 @@ final class Diagnosis {
         if (heldUp.isPresent() || status == null) {
             return heldUp.orElseGet(() -> opening(id));
         }
-        return backoff(id, status.activity())
-                .or(() -> transaction(id, status.activity()))
+        return backoff(id, status)
+                .or(() -> transaction(id, status))
                 .or(() -> failedRead(task.thread()))
                 .or(this::paused)
-                .or(() -> operator(status.activity(), OperatorWork.Kind.SINK, Kind.SINK))
-                .or(() -> operator(status.activity(), OperatorWork.Kind.CALL, Kind.CALL))
-                .or(() -> table(status.activity(), inputs))
-                .or(() -> queuedRecords(task, status.activity(), inputs))
+                .or(() -> operator(status, OperatorWork.Kind.SINK, Kind.SINK))
+                .or(() -> operator(status, OperatorWork.Kind.CALL, Kind.CALL))
+                .or(() -> table(status, inputs))
+                .or(() -> queuedRecords(task, status, inputs))
                 .or(() -> status.time().failure().map(Diagnosis::unreadableProgress))
                 .or(() -> status.time().laggingWriter().map(writer -> upstream(writer, status.time())))
                 .or(() -> openTransaction(inputs))
                 .or(() -> status.time().silentWriter().map(writer -> silentUpstream(writer, status.time())))
                 .or(() -> status.time().pending().map(pending -> streamTime(task.spec(), pending)))
-                .or(() -> keepingUp(status.activity()))
+                .or(() -> keepingUp(status))
                 .or(() -> localUpstream(id, inputs))
-                .or(() -> operator(status.activity(), OperatorWork.Kind.TIMER, Kind.TIMER))
+                .or(() -> operator(status, OperatorWork.Kind.TIMER, Kind.TIMER))
                 .orElseGet(() -> input(inputs));
     }
 
@@ -241,9 +240,9 @@ final class Diagnosis {
                         + at.record().map(record -> " on " + record).orElse("") + ".");
     }
 
-    private Optional<Wait> backoff(TaskId id, TaskActivity activity) {
-        long leftMs = activity.backoffEndMs() > seen.nowMs() ? activity.backoffEndMs() - seen.nowMs() : 0;
-        boolean repeats = leftMs > 0 || activity.stage() == Stage.OPENING;
+    private Optional<Wait> backoff(TaskId id, TaskStatus status) {
+        long leftMs = status.backoffEndMs() > seen.nowMs() ? status.backoffEndMs() - seen.nowMs() : 0;
+        boolean repeats = leftMs > 0 || status.stage() == Stage.OPENING;
         return lastError(error -> repeats && isRetried(error) && error.task().equals(Optional.of(id)))
                 .map(error -> new Wait(
                         Kind.BACKOFF,
@@ -261,8 +260,8 @@ final class Diagnosis {
                                 + "."));
     }
 
-    private Optional<Wait> transaction(TaskId id, TaskActivity activity) {
-        return switch (activity.stage()) {
+    private Optional<Wait> transaction(TaskId id, TaskStatus status) {
+        return switch (status.stage()) {
             case OPENING -> Optional.of(opening(id));
             case RESTORING -> found(Kind.RESTORE, "Compares its stores with their changelogs.");
             case CLOSING ->
@@ -270,10 +269,10 @@ final class Diagnosis {
                         sources.supervisor().isActive() ? Kind.REBALANCE : Kind.STOPPED,
                         "Finishes " + transactionOf(id) + " in order to close.");
             case ENDING ->
-                isNoticeable(activity.callSentMs())
+                isNoticeable(status.callSentMs())
                         ? found(
                                 Kind.TRANSACTION,
-                                "Has waited " + duration(seen.nowMs() - activity.callSentMs()) + " for the log to end "
+                                "Has waited " + duration(seen.nowMs() - status.callSentMs()) + " for the log to end "
                                         + transactionOf(id) + ".")
                         : Optional.empty();
             case READY, FAILED, CLOSED -> Optional.empty();
@@ -296,15 +295,15 @@ final class Diagnosis {
 
     // ---- the task has records
 
-    private static Optional<Wait> operator(TaskActivity activity, OperatorWork.Kind work, Kind kind) {
-        return activity.operatorWait()
+    private static Optional<Wait> operator(TaskStatus status, OperatorWork.Kind work, Kind kind) {
+        return status.operatorWait()
                 .filter(wait -> wait.kind() == work)
                 .map(wait -> new Wait(kind, "Operator " + wait.operator() + " " + wait.description() + "."));
     }
 
-    private Optional<Wait> table(TaskActivity activity, List<Input> inputs) {
-        return activity.tableWait()
-                .filter(wait -> wait.isLoading() || isNoticeable(activity.lastRecordMs()))
+    private Optional<Wait> table(TaskStatus status, List<Input> inputs) {
+        return status.tableWait()
+                .filter(wait -> wait.isLoading() || isNoticeable(status.lastRecordMs()))
                 .map(wait -> new Wait(
                         Kind.TABLE,
                         "Holds the records of " + wait.stream() + " back until the table in " + wait.table()
@@ -323,22 +322,22 @@ final class Diagnosis {
         return lag > 0 ? ", with " + count(lag, "offset") + " to go" : "";
     }
 
-    private Optional<Wait> queuedRecords(OpenTask task, TaskActivity activity, List<Input> inputs) {
-        if (activity.queued() == 0) {
+    private Optional<Wait> queuedRecords(OpenTask task, TaskStatus status, List<Input> inputs) {
+        if (status.queued() == 0) {
             return Optional.empty();
         }
-        if (!activity.awaitedInputs().isEmpty() && isNoticeable(activity.lastRecordMs())) {
+        if (!status.awaitedInputs().isEmpty() && isNoticeable(status.lastRecordMs())) {
             return found(
                     Kind.EMPTY_PARTITION,
-                    "Holds " + count(activity.queued(), "record") + " back to keep timestamp order with "
-                            + names(activity.awaitedInputs()) + ", where none has arrived (max.task.idle.ms="
+                    "Holds " + count(status.queued(), "record") + " back to keep timestamp order with "
+                            + names(status.awaitedInputs()) + ", where none has arrived (max.task.idle.ms="
                             + sources.settings().task().maxIdleMs() + ").");
         }
-        long lag = Math.max(activity.queued(), lag(inputs));
-        if (activity.slowRecordMs() > 0) {
+        long lag = Math.max(status.queued(), lag(inputs));
+        if (status.slowRecordMs() > 0) {
             return found(
                     Kind.PROCESSOR,
-                    "Needs " + duration(activity.slowRecordMs()) + " for each record"
+                    "Needs " + duration(status.slowRecordMs()) + " for each record"
                             + task.watch()
                                     .sampleOperator()
                                     .map(operator -> ", mostly in operator " + operator)
@@ -352,8 +351,8 @@ final class Diagnosis {
         return new Wait(Kind.NOTHING, "Is processing, with " + count(lag, "offset") + " to go.");
     }
 
-    private Optional<Wait> keepingUp(TaskActivity activity) {
-        return activity.queued() > 0 || !isNoticeable(activity.lastRecordMs())
+    private Optional<Wait> keepingUp(TaskStatus status) {
+        return status.queued() > 0 || !isNoticeable(status.lastRecordMs())
                 ? found(Kind.NOTHING, "Is processing, and keeps up with its input.")
                 : Optional.empty();
     }

@@ -1,9 +1,7 @@
 package io.streamwright.runtime.status;
 
-import io.streamwright.metrics.TaskCounters;
 import io.streamwright.runtime.TaskReport;
 import io.streamwright.runtime.Wait;
-import io.streamwright.task.TaskStatus;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +18,7 @@ final class PeriodicSummary {
     private final long intervalMs;
 
     private long lastMs;
-    private TaskCounters last = TaskCounters.NONE;
+    private Totals last = Totals.NONE;
 
     /** Creates a summary that is never logged if the interval is negative. */
     PeriodicSummary(StatusSources sources, long intervalMs) {
@@ -36,9 +34,7 @@ final class PeriodicSummary {
             return;
         }
         lastMs += elapsedMs;
-        StatusBoard.Snapshot board = sources.board().snapshot();
-        TaskCounters total =
-                board.statuses().values().stream().map(TaskStatus::counters).reduce(board.former(), TaskCounters::plus);
+        Totals total = sources.board().snapshot().total();
         List<TaskReport> tasks = new TaskReports(sources).all();
         Map<Wait.Kind, Integer> waits = new EnumMap<>(Wait.Kind.class);
         tasks.forEach(task -> waits.merge(task.waitingFor().kind(), 1, Integer::sum));
@@ -46,7 +42,7 @@ final class PeriodicSummary {
                 "application {} in the last {}: records={} commits={} aborts={} dropped={} errors={}; now lag={} tasks={} waiting.for={}",
                 sources.settings().applicationId(),
                 Wording.duration(elapsedMs),
-                total.processed() - last.processed(),
+                total.records() - last.records(),
                 total.commits() - last.commits(),
                 total.aborts() - last.aborts(),
                 total.dropped() - last.dropped(),
@@ -63,7 +59,7 @@ final class PeriodicSummary {
         }
     }
 
-    private static long errors(TaskCounters counters) {
+    private static long errors(Totals counters) {
         return counters.errors().values().stream().mapToLong(Long::longValue).sum();
     }
 }

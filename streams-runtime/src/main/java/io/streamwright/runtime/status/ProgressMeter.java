@@ -3,7 +3,6 @@ package io.streamwright.runtime.status;
 import com.google.common.collect.Sets;
 import io.streamwright.WaitingWindows;
 import io.streamwright.log.LogClient;
-import io.streamwright.metrics.TaskCounters;
 import io.streamwright.processor.TaskId;
 import io.streamwright.runtime.AppProgress;
 import io.streamwright.task.TaskStatus;
@@ -55,17 +54,16 @@ public final class ProgressMeter {
     public AppProgress read() {
         StatusBoard.Snapshot before = board.snapshot();
         Map<TopicPartition, Long> consumed = new HashMap<>();
-        TaskCounters counted = before.former();
+        Totals counted = before.total();
         boolean settled = before.statuses().size() == tasks.getAsInt() && !isOutputHeldBack.getAsBoolean();
         Map<TaskId, WaitingWindows> waiting = new HashMap<>();
         before.statuses().forEach((task, status) -> status.waiting().ifPresent(windows -> waiting.put(task, windows)));
         for (TaskStatus status : before.statuses().values()) {
             consumed.putAll(status.consumed());
             settled &= status.settled();
-            counted = counted.plus(status.counters());
         }
         TaskStatus global = before.statuses().get(TaskEnvironment.GLOBAL);
-        long records = counted.processed() - (global == null ? 0 : global.records()); // these belong to no task
+        long records = counted.records() - (global == null ? 0 : global.records()); // these belong to no task
         long lag = 0;
         for (Map.Entry<TopicPartition, Long> end : ends(consumed.keySet()).entrySet()) {
             lag += Math.max(0, end.getValue() - consumed.getOrDefault(end.getKey(), 0L));

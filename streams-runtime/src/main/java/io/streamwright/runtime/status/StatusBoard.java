@@ -2,7 +2,6 @@ package io.streamwright.runtime.status;
 
 import io.streamwright.assign.TaskSpec;
 import io.streamwright.loop.Clock;
-import io.streamwright.metrics.TaskCounters;
 import io.streamwright.processor.TaskId;
 import io.streamwright.task.TaskStatus;
 import io.streamwright.task.graph.TaskWatch;
@@ -35,7 +34,7 @@ public final class StatusBoard {
      * The summed counters, such as records and commits, of tasks that were revoked or moved to another thread. Keeps
      * the instance's totals from dropping.
      */
-    private TaskCounters former = TaskCounters.NONE;
+    private Totals former = Totals.NONE;
 
     private long version;
 
@@ -113,7 +112,7 @@ public final class StatusBoard {
         try {
             TaskStatus last = statuses.remove(task);
             if (last != null) {
-                former = former.plus(last.counters());
+                former = former.plus(last);
             }
             version++;
             changed.signalAll();
@@ -170,7 +169,16 @@ public final class StatusBoard {
      * @param former the summed counters, such as records and commits, of tasks that were revoked or moved to another
      *     thread
      */
-    public record Snapshot(long version, Map<TaskId, TaskStatus> statuses, TaskCounters former) {}
+    public record Snapshot(long version, Map<TaskId, TaskStatus> statuses, Totals former) {
+        /** Returns the instance's totals. */
+        Totals total() {
+            Totals total = former;
+            for (TaskStatus status : statuses.values()) {
+                total = total.plus(status);
+            }
+            return total;
+        }
+    }
 
     /**
      * An active task and the name of the thread that has opened it.

@@ -12,7 +12,6 @@ import io.streamwright.runtime.status.StatusBoard.OpenTask;
 import io.streamwright.store.view.Catchup;
 import io.streamwright.task.TaskStatus;
 import io.streamwright.task.graph.TaskEnvironment;
-import io.streamwright.task.time.TimeStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -98,20 +97,19 @@ public final class TaskReports {
 
     private TaskReport active(OpenTask task) {
         TaskId id = task.spec().id();
-        Optional<TaskStatus> status = Optional.ofNullable(seen.statuses().get(id));
-        List<Input> inputs = inputs(
-                task.spec().inputs().keySet(), status.map(TaskStatus::positions).orElse(Map.of()));
-        TimeStatus time = status.map(TaskStatus::time).orElse(TimeStatus.NONE);
+        TaskStatus status = seen.statuses().getOrDefault(id, TaskStatus.NONE);
+        List<Input> inputs = inputs(task.spec().inputs().keySet(), status.positions());
         return new TaskReport(
                 id,
                 Role.ACTIVE,
                 task.thread(),
-                status.map(TaskStatus::state).orElse("OPENING"),
-                status.map(TaskStatus::records).orElse(0L),
+                status.state(),
+                status.records(),
                 inputs,
-                known(time.streamTimeMs()),
-                known(time.watermarkMs()),
-                status.flatMap(any -> any.transactions().lastCommit())
+                known(status.time().streamTimeMs()),
+                known(status.time().watermarkMs()),
+                status.transactions()
+                        .lastCommit()
                         .map(commit -> new TaskReport.Commit(
                                 seen.wallClockMs() - (seen.nowMs() - commit.atMs()),
                                 Duration.ofMillis(commit.latencyMs()))),

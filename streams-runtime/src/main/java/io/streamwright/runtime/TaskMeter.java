@@ -1,8 +1,16 @@
-package io.streamwright.metrics;
+package io.streamwright.runtime;
 
 import io.streamwright.WaitingWindows;
 import io.streamwright.errors.ErrorCategory;
+import io.streamwright.metrics.DropSite;
+import io.streamwright.metrics.MetricGroup;
+import io.streamwright.metrics.Samples;
+import io.streamwright.metrics.TaskWork;
+import io.streamwright.metrics.WorkerMeter;
 import io.streamwright.processor.TaskId;
+import io.streamwright.task.TaskStatus;
+import io.streamwright.transaction.OpeningState;
+import io.streamwright.transaction.TransactionCounters;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -10,7 +18,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
 /** Publishes what a stream thread observes of one of its tasks. Confined to that thread. */
-public final class TaskMeter implements AutoCloseable {
+final class TaskMeter implements AutoCloseable {
     private final WorkerMeter worker;
     private final MetricGroup task;
     private final Samples processNanos = new Samples();
@@ -20,22 +28,22 @@ public final class TaskMeter implements AutoCloseable {
     private TaskWork work = TaskWork.NONE;
     private long allProcessNanos;
     // Volatile: gauges are read by any thread.
-    private volatile TaskReading reading = TaskReading.NONE;
+    private volatile TaskStatus status = TaskStatus.NONE;
+    private volatile int openIterators;
 
     /** Registers the metrics of a task that the worker has just created. */
-    public TaskMeter(WorkerMeter worker, TaskId id) {
+    TaskMeter(WorkerMeter worker, TaskId id) {
         this.worker = worker;
         this.task = worker.taskCreated(id.toString());
         publishWork();
         publishTransactions();
         publishTime();
-        task.gauge(
-                "open-iterators", "The number of open iterators on the stores", () -> (long) reading.openIterators());
+        task.gauge("open-iterators", "The number of open iterators on the stores", () -> (long) openIterators);
     }
 
     private void publishWork() {
-        task.totalAndRate("process", "records processed", () -> counters().processed());
-        task.totalAndRate("dropped-records", "records dropped", () -> counters().dropped());
+        task.totalAndRate("process", "records processed", () -> status.records());
+        task.totalAndRate("dropped-records", "records dropped", () -> status.dropped());
         task.avgAndMax("process-latency", "processing time per record in ns", processNanos);
         task.ratio(
                 "active-process-ratio",
@@ -45,24 +53,29 @@ public final class TaskMeter implements AutoCloseable {
     }
 
     private void publishTransactions() {
-        task.totalAndRate("commit", "transactions committed", () -> counters().commits());
-        task.totalAndRate("abort", "transactions aborted", () -> counters().aborts());
+        task.totalAndRate(
+                "commit", "transactions committed", () -> status.transactions().commits());
+        task.totalAndRate(
+                "abort", "transactions aborted", () -> status.transactions().aborts());
         task.avgAndMax("commit-latency", "duration of a commit in ms", commitMs);
         for (ErrorCategory category : ErrorCategory.values()) {
             String name = category.name().toLowerCase(Locale.ROOT).replace('_', '-');
             task.totalAndRate(
                     "error-" + name,
                     name + " transaction errors",
-                    () -> counters().errorsOf(category));
+                    () -> status.transactions().errors().getOrDefault(category, 0L));
         }
     }
 
     private void publishTime() {
-        task.value("stream-time", "The stream time in ms since the epoch", () -> time(reading.streamTimeMs()));
+        task.value(
+                "stream-time",
+                "The stream time in ms since the epoch",
+                () -> time(status.time().streamTimeMs()));
         task.value(
                 "watermark",
                 "The event time up to which all upstream tasks have written the input, in ms since the epoch",
-                () -> time(reading.watermarkMs()));
+                () -> time(status.time().watermarkMs()));
         waiting(
                 "waiting-windows",
                 "The number of windows waiting for stream time",
@@ -86,15 +99,11 @@ public final class TaskMeter implements AutoCloseable {
     }
 
     private <T> void waiting(String name, String description, Function<WaitingWindows, T> value, T otherwise) {
-        task.gauge(name, description, () -> reading.waiting().map(value).orElse(otherwise));
-    }
-
-    private TaskCounters counters() {
-        return reading.counters();
+        task.gauge(name, description, () -> status.waiting().map(value).orElse(otherwise));
     }
 
     /** Returns the task's group, for the metrics of its components. */
-    public MetricGroup group() {
+    MetricGroup group() {
         return task;
     }
 
@@ -104,7 +113,7 @@ public final class TaskMeter implements AutoCloseable {
      * @param start from {@link WorkerMeter#now}
      * @param total the task's work including this turn
      */
-    public void ran(long start, TaskWork total) {
+    void ran(long start, TaskWork total) {
         long nanos = worker.ran(worker.now() - start, total.minus(work));
         if (nanos > 0) {
             allProcessNanos += nanos;
@@ -116,24 +125,31 @@ public final class TaskMeter implements AutoCloseable {
     /**
      * Updates the published values.
      *
+     * @param iterators the number of open iterators on the stores
      * @param dropped the number of records that each operator has dropped
      */
-    public void report(TaskReading now, Map<DropSite, Long> dropped) {
-        TaskReading before = reading;
-        reading = now;
-        long commits = now.counters().commits() - before.counters().commits();
+    void report(TaskStatus now, int iterators, Map<DropSite, Long> dropped) {
+        TransactionCounters before = status.transactions();
+        TransactionCounters after = now.transactions();
+        if (isRestoring(now) != isRestoring(status)) {
+            worker.restoringTasksChanged(isRestoring(now) ? 1 : -1);
+        }
+        status = now;
+        openIterators = iterators;
+        long commits = after.commits() - before.commits();
         if (commits > 0) {
-            double latencyMs = (double) (now.commitMs() - before.commitMs()) / commits;
+            double latencyMs = (double) (after.commitMs() - before.commitMs()) / commits;
             commitMs.record(latencyMs);
             worker.committed(commits, latencyMs);
         }
-        worker.aborted(now.counters().aborts() - before.counters().aborts());
-        if (now.isRestoring() != before.isRestoring()) {
-            worker.restoringTasksChanged(now.isRestoring() ? 1 : -1);
-        }
+        worker.aborted(after.aborts() - before.aborts());
         dropped.forEach(
                 (site, count) -> drops.computeIfAbsent(site, this::publishDrops).set(count));
         task.tick();
+    }
+
+    private static boolean isRestoring(TaskStatus status) {
+        return status.state().equals(OpeningState.RESTORING.name());
     }
 
     private AtomicLong publishDrops(DropSite site) {
@@ -146,7 +162,7 @@ public final class TaskMeter implements AutoCloseable {
     /** Removes the metrics of the task. */
     @Override
     public void close() {
-        worker.restoringTasksChanged(reading.isRestoring() ? -1 : 0);
+        worker.restoringTasksChanged(isRestoring(status) ? -1 : 0);
         worker.taskClosed();
         task.close();
     }
