@@ -45,6 +45,11 @@ final class SingleMemberRebalances implements GroupMembership {
     }
 
     @Override
+    public int memberSince() {
+        return member.memberSince();
+    }
+
+    @Override
     public void confirm(int usedGeneration) {
         member.confirm(usedGeneration);
     }

@@ -42,6 +42,7 @@ final class Engine {
     private final TaskDefinitions definitions;
     private final LogClient log;
     private final TopicSetup topics;
+    private final GroupMembership membership;
     private final TaskWriters writers;
     private final int initialTasks;
     private final UpstreamMonitor upstream;
@@ -75,6 +76,7 @@ final class Engine {
         this.definitions = definitions;
         this.log = log;
         this.topics = topics;
+        this.membership = membership;
         this.writers = writers;
         this.initialTasks = layout.get().tasks().size();
         this.upstream = new UpstreamMonitor(
@@ -107,6 +109,10 @@ final class Engine {
 
     LogClient log() {
         return log;
+    }
+
+    GroupMembership membership() {
+        return membership;
     }
 
     TaskWriters writers() {

@@ -27,6 +27,7 @@ final class ScheduledTask {
 
     private final Task task;
     private final TaskMeter meter;
+    private final int memberSince;
 
     private @Nullable Map<TopicPartition, Long> offsetsAtLastFailure;
     private long overrunMs;
@@ -36,9 +37,15 @@ final class ScheduledTask {
     private boolean hasChanged;
     private boolean isReportedAsCommitting;
 
-    ScheduledTask(Task task, TaskMeter meter) {
+    ScheduledTask(Task task, TaskMeter meter, int memberSince) {
         this.task = task;
         this.meter = meter;
+        this.memberSince = memberSince;
+    }
+
+    /** Returns the {@link Ownership#memberSince} under which the task was opened. */
+    int memberSince() {
+        return memberSince;
     }
 
     Task task() {

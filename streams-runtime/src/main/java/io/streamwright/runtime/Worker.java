@@ -97,6 +97,7 @@ final class Worker {
     private final Map<TopicPartition, ScheduledTask> byInput = new LinkedHashMap<>();
     private final PausedInputs paused;
     private final RetryPolicy pollRetries;
+    private final Ownership ownership;
     private final WorkerMeter meter;
     private final CountDownLatch ended = new CountDownLatch(1);
     /**
@@ -124,6 +125,7 @@ final class Worker {
     private boolean ready;
     private boolean closing;
     private boolean retiring;
+    private boolean isPollFailurePending;
     private long readNotBeforeMs = Long.MIN_VALUE;
     // Volatile: set by the closing thread.
     private volatile boolean closeRequested;
@@ -144,6 +146,7 @@ final class Worker {
         this.meter =
                 services.metrics().worker(name, services.settings().identity().process());
         this.mailbox = new Mailbox<>(engine.maxTasks() * MESSAGES_PER_TASK + CONTROL_MESSAGES, this::wakeIfBlocked);
+        this.ownership = new Ownership(engine.membership(), engine.log().blockingCalls(), () -> mailbox.post(() -> {}));
         this.commits = engine.writers().scheduleFor(() -> mailbox.post(() -> {}));
     }
 
@@ -187,7 +190,11 @@ final class Worker {
 
     /** Asks the worker to close a revoked task immediately, without committing. Thread-safe. */
     void drop(TaskId task) {
-        mailbox.post(() -> ifOpen(task, Task::drop));
+        mailbox.post(() -> ifOpen(task, lost -> {
+            lost.takeFailure().ifPresent(Worker::ignore);
+            lost.drop();
+            lost.takeFailure().ifPresent(services.supervisor()::shouldRetry); // of closing, which no other owner causes
+        }));
     }
 
     private void ifOpen(TaskId id, Consumer<Task> action) {
@@ -270,11 +277,12 @@ final class Worker {
 
     private void open(TaskSpec spec) {
         TaskId id = spec.id();
+        int memberSince = ownership.memberSince();
         Task task = engine.createTask(
                 spec, input, restorer, event -> mailbox.post(() -> ifOpen(id, open -> open.on(event, nowMs()))));
         ScheduledTask scheduled;
         try {
-            scheduled = new ScheduledTask(task, new TaskMeter(meter, id));
+            scheduled = new ScheduledTask(task, new TaskMeter(meter, id), memberSince);
             publishMetrics(scheduled);
         } catch (Throwable e) { // from a metrics reporter; the task has already locked its directory
             RuntimeException closeFailure = LastSteps.take(List.of(task::close), null);
@@ -301,8 +309,9 @@ final class Worker {
     }
 
     private boolean isDone() {
-        return (closing && tasks().stream().allMatch(Task::isClosed))
-                || (retiring && tasks.isEmpty() && leaving.isEmpty());
+        return ownership.isIdle()
+                && ((closing && tasks().stream().allMatch(Task::isClosed))
+                        || (retiring && tasks.isEmpty() && leaving.isEmpty()));
     }
 
     /**
@@ -338,6 +347,7 @@ final class Worker {
         for (ScheduledTask scheduled : round) {
             report(scheduled, nowMs);
         }
+        busy |= checkOwnership();
         engine.offsetHistory().saveIfDue();
         engine.purge().purgeIfDue(nowMs);
         handOver();
@@ -347,6 +357,10 @@ final class Worker {
         }
         meter.report(state());
         return busy;
+    }
+
+    private boolean checkOwnership() {
+        return !ownership.isIdle() && ownership.step(nowMs(), closing);
     }
 
     private boolean runTurn(ScheduledTask scheduled, long nowMs) {
@@ -444,7 +458,10 @@ final class Worker {
             return;
         }
         Task task = scheduled.task();
-        task.takeFailure().ifPresent(failure -> handleFailure(scheduled, failure));
+        task.takeFailure().ifPresent(failure -> {
+            ownership.check(scheduled.memberSince(), () -> handleFailure(scheduled, failure), () -> ignore(failure));
+            checkOwnership();
+        });
         engine.purge().note(task.committedOffsets());
         engine.offsetHistory().note(task::committedOffsets, task.isClosed());
         TaskStatus status = task.status();
@@ -490,7 +507,8 @@ final class Worker {
      * Returns whether any task's input changed.
      */
     private boolean read(Duration timeout) {
-        boolean open = !closing && !services.supervisor().isPaused() && nowMs() >= readNotBeforeMs;
+        boolean open =
+                !closing && !isPollFailurePending && !services.supervisor().isPaused() && nowMs() >= readNotBeforeMs;
         long shareBytes = INPUT_BUFFER_BYTES / Math.max(1, byInput.size());
         long spareBytes = INPUT_BUFFER_BYTES;
         for (ScheduledTask scheduled : round) {
@@ -517,9 +535,11 @@ final class Worker {
             e.offsetOutOfRangePartitions().forEach((partition, offset) -> {
                 ScheduledTask scheduled = byInput.get(partition);
                 if (scheduled != null) {
-                    scheduled.task().inputs().outOfRange(partition, offset);
+                    Runnable confirm = scheduled.task().inputs().outOfRange(partition, offset);
+                    ownership.check(scheduled.memberSince(), confirm, () -> {});
                 }
             });
+            checkOwnership();
             return true;
         } catch (InterruptException e) {
             LOG.debug("worker {} was interrupted while it read", name, e); // the next round clears and reports it
@@ -569,15 +589,37 @@ final class Worker {
         }
         StreamsException failure =
                 new StreamsException("worker " + name + " cannot read its inputs: " + cause.getMessage(), cause);
+        if (isPollFailurePending) {
+            LOG.debug("worker {} has failed to read again", name, failure);
+            return;
+        }
+        isPollFailurePending = true;
+        int memberSince =
+                round.stream().mapToInt(ScheduledTask::memberSince).min().orElseGet(ownership::memberSince);
+        ownership.check(memberSince, () -> handlePollFailure(failure), () -> {
+            isPollFailurePending = false;
+            ignore(failure);
+        });
+        checkOwnership();
+    }
+
+    private void handlePollFailure(StreamsException failure) {
+        isPollFailurePending = false;
         if (services.supervisor().shouldRetry(failure)) {
             LOG.warn("worker {} reads again in {} ms", name, settings.retryBackoffMs(), failure);
-            readNotBeforeMs = nowMs + settings.retryBackoffMs();
+            readNotBeforeMs = nowMs() + settings.retryBackoffMs();
         }
+    }
+
+    /** Logs a failure that the next owner of a task may have caused. */
+    private static void ignore(StreamsException failure) {
+        LOG.info("this instance had dropped out of its group, and so ignores: {}", failure.getMessage());
     }
 
     /** Returns when the earliest retry backoff of the worker or its tasks ends, or {@code nowMs} without one. */
     long waitsUntilMs(long nowMs) {
         long soonest = readNotBeforeMs > nowMs ? readNotBeforeMs : Long.MAX_VALUE;
+        soonest = ownership.nextStepMs() > nowMs ? Math.min(soonest, ownership.nextStepMs()) : soonest;
         for (Task task : tasks()) {
             long untilMs = task.waitsUntilMs();
             soonest = untilMs > nowMs ? Math.min(soonest, untilMs) : soonest;
@@ -597,6 +639,7 @@ final class Worker {
     private Duration untilNextDeadline() {
         long nowMs = nowMs();
         long deadlineMs = Math.min(nowMs + restorer.maxWaitMs(settings.pollMs()), commits.nextDueMs());
+        deadlineMs = Math.min(deadlineMs, Math.max(nowMs, ownership.nextStepMs()));
         for (ScheduledTask scheduled : round) {
             deadlineMs = Math.min(deadlineMs, scheduled.task().nextDeadlineMs(roundStartMs));
         }
@@ -609,6 +652,7 @@ final class Worker {
             long backoffMs = scheduled.noteFailure() ? 0 : settings.retryBackoffMs();
             LOG.warn("task {} tries again in {} ms", task.id(), backoffMs, failure);
             task.resume(nowMs() + backoffMs);
+            scheduled.changed();
         }
     }
 

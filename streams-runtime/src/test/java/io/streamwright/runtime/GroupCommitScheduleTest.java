@@ -56,7 +56,7 @@ class GroupCommitScheduleTest {
                 harness.log());
         app.run();
         tasks = app.stepped().tasks().stream()
-                .map(task -> new ScheduledTask(task, null))
+                .map(task -> new ScheduledTask(task, null, 0))
                 .toList();
     }
 

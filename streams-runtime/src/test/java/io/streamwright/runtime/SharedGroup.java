@@ -13,6 +13,7 @@ import io.streamwright.log.MemberOptions;
 import io.streamwright.log.ReaderOptions;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.MemberExpelledException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,7 +25,6 @@ import java.util.concurrent.Future;
 import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
@@ -80,6 +80,7 @@ final class SharedGroup implements LogProvider, AutoCloseable {
             }
             forgotten.participant.lost();
             synchronized (this) {
+                forgotten.memberSince = generation + 1;
                 forgotten.id = nextId();
                 members.put(forgotten.id, forgotten);
             }
@@ -191,7 +192,9 @@ final class SharedGroup implements LogProvider, AutoCloseable {
         private final GroupParticipant participant;
         private volatile String id;
         private volatile int generation = -1;
+        private volatile int memberSince;
         private boolean closed;
+        private int refusals;
 
         Member(GroupParticipant participant, String id) {
             this.participant = participant;
@@ -216,6 +219,11 @@ final class SharedGroup implements LogProvider, AutoCloseable {
         }
 
         @Override
+        public int memberSince() {
+            return memberSince;
+        }
+
+        @Override
         public void requestRound() {
             rebalance();
         }
@@ -223,14 +231,11 @@ final class SharedGroup implements LogProvider, AutoCloseable {
         @Override
         public void confirm(int usedGeneration) {
             synchronized (SharedGroup.this) {
-                if (members.get(id) == this && generation > usedGeneration) {
-                    return;
-                }
-                if (members.get(id) == this) {
-                    rebalance();
+                if (members.get(id) != this) {
+                    refusals++;
+                    throw new MemberExpelledException(groupId(), id);
                 }
             }
-            throw new TimeoutException("the group has not confirmed " + id + " yet");
         }
 
         /** Waits until no rebalance is calling the participant, so that its log can be closed. */
@@ -247,6 +252,13 @@ final class SharedGroup implements LogProvider, AutoCloseable {
                 }
             }
             Futures.getUnchecked(settled);
+        }
+
+        /** Returns how often it was told that it is not in the group. */
+        int refusals() {
+            synchronized (SharedGroup.this) {
+                return refusals;
+            }
         }
 
         void check() {

@@ -3,19 +3,26 @@ package io.streamwright.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Sets;
 import io.streamwright.StoreQueryParameters;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.StreamsConfig;
 import io.streamwright.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
 import io.streamwright.kstream.Materialized;
+import io.streamwright.log.LogTopics;
 import io.streamwright.runtime.StreamsApp.State;
 import io.streamwright.state.QueryableStoreTypes;
+import io.streamwright.testing.Fault;
+import io.streamwright.testing.InMemorySink;
+import io.streamwright.testing.LogCall;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Properties;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,6 +59,42 @@ final class SharedTasksTest extends SharedGroupFixture {
         write();
         awaitCaughtUp(first, second);
         assertCountedOnce();
+    }
+
+    @Test
+    void frozenInstanceWhoseSinkTopicWasPurged_comesBack() throws Exception {
+        var sink = new InMemorySink<String, String>();
+        StreamsApp first = startWriting("first", sink);
+        awaitShare(first, 2 * PARTITIONS);
+        write();
+        awaitCaughtUp(first);
+        Fault frozen = log.at(LogCall.POLL).hold();
+        frozen.awaitFired(AppHarness.LONG);
+
+        SharedGroup.Member forgotten = group.forgetOldest();
+        StreamsApp second = startWriting("second", sink);
+        awaitShare(second, 2 * PARTITIONS);
+        write();
+        awaitCaughtUp(second);
+        LogTopics topics = harness.log().topics();
+        String sinkTopic = Iterables.getOnlyElement(Sets.filter(topics.names(), name -> name.startsWith(id + "-db")));
+        topics.deleteRecordsBefore(topics.endOffsets(List.of(new TopicPartition(sinkTopic, 0))));
+        frozen.release();
+        await().atMost(AppHarness.LONG).until(() -> forgotten.refusals() > 1 || first.state() != State.RUNNING);
+        group.tell(forgotten);
+
+        awaitShare(first, PARTITIONS);
+        write();
+        awaitCaughtUp(first, second);
+        assertThat(sink.records()).hasSize(3 * KEYS.size());
+    }
+
+    private StreamsApp startWriting(String instance, InMemorySink<String, String> sink) {
+        StreamsBuilder builder = new StreamsBuilder();
+        builder.<String, String>stream(id + "-in").writeTo("db", sink);
+        StreamsApp app = prepare(builder.build(), instance);
+        app.start();
+        return app;
     }
 
     @Test

@@ -4,6 +4,7 @@ import io.streamwright.ClassLoading;
 import io.streamwright.KafkaClientSupplier;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.MemberOptions;
+import io.streamwright.log.client.MemberExpelledException;
 import io.streamwright.log.kafka.access.AclFailures;
 import io.streamwright.loop.LoopThread;
 import io.streamwright.loop.Pause;
@@ -28,6 +29,7 @@ import org.apache.kafka.common.MetricName;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.FencedInstanceIdException;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.InconsistentGroupProtocolException;
 import org.apache.kafka.common.errors.RebalanceInProgressException;
 import org.apache.kafka.common.errors.RetriableException;
@@ -299,11 +301,15 @@ final class KafkaMembership implements GroupMembership {
         // The member's own view may be stale after a pause, so the coordinator is asked.
         String memberId = memberId();
         var limit = new DescribeConsumerGroupsOptions().timeoutMs((int) REBALANCE_LIMIT.toMillis());
-        ConsumerGroupDescription group = KafkaFailures.await(
-                admin.describeConsumerGroups(Set.of(groupId()), limit).describedGroups(), groupId());
+        ConsumerGroupDescription group;
+        try {
+            group = KafkaFailures.await(
+                    admin.describeConsumerGroups(Set.of(groupId()), limit).describedGroups(), groupId());
+        } catch (GroupIdNotFoundException deletedWhenEmpty) {
+            throw new MemberExpelledException(groupId(), memberId);
+        }
         if (group.members().stream().noneMatch(member -> member.consumerId().equals(memberId))) {
-            throw new TimeoutException("group " + groupId() + " does not list member " + memberId
-                    + ", which has yet to rejoin: try again");
+            throw new MemberExpelledException(groupId(), memberId);
         }
     }
 

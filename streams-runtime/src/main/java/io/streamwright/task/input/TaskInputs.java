@@ -31,7 +31,7 @@ public final class TaskInputs {
     private final StartOffsets startOffsets;
     private final TaskInput input;
     private final int maxBufferedRecords;
-    private final Map<TopicPartition, Long> lost = new HashMap<>();
+    private final Map<TopicPartition, Gap> lost = new HashMap<>();
     /** The lookups of the offsets at which lost partitions continue. */
     private final Map<TopicPartition, CompletableFuture<Long>> resets = new HashMap<>();
 
@@ -125,9 +125,15 @@ public final class TaskInputs {
         input.seek(queue.partition(), offset);
     }
 
-    /** Notes that the log no longer has the next offset of a partition. */
-    public void outOfRange(TopicPartition partition, long offset) {
-        lost.put(partition, offset);
+    /**
+     * Stops reading a partition whose next offset the log no longer has.
+     *
+     * @return to be run once it is certain that no later owner of the task has consumed and purged the records
+     */
+    public Runnable outOfRange(TopicPartition partition, long offset) {
+        var gap = new Gap(offset, false);
+        lost.put(partition, gap);
+        return () -> lost.replace(partition, gap, new Gap(offset, true));
     }
 
     /**
@@ -139,15 +145,15 @@ public final class TaskInputs {
         if (lost.isEmpty()) {
             return;
         }
-        Map.copyOf(lost).forEach((partition, offset) -> {
+        Map.copyOf(lost).forEach((partition, gap) -> {
             InputQueue queue = queues.queue(partition);
-            if (queue.size() == 0) {
+            if (gap.isConfirmed() && queue.size() == 0) {
                 CompletableFuture<Long> reset =
-                        resets.computeIfAbsent(partition, any -> lookUpReset(partition, offset));
+                        resets.computeIfAbsent(partition, any -> lookUpReset(partition, gap.offset()));
                 if (reset.isDone()) {
                     lost.remove(partition);
                     resets.remove(partition);
-                    goOn(queue, offset, PartitionLookups.resultOf(reset));
+                    goOn(queue, gap.offset(), PartitionLookups.resultOf(reset));
                 }
             }
         });
@@ -176,4 +182,6 @@ public final class TaskInputs {
                 Math.max(0, next - offset));
         seek(queue, next, queue.partitionTime());
     }
+
+    private record Gap(long offset, boolean isConfirmed) {}
 }
