@@ -6,7 +6,7 @@ import io.streamwright.dsl.operator.AggregateStep;
 import io.streamwright.dsl.operator.window.AggregateSessions;
 import io.streamwright.dsl.operator.window.SessionMerge;
 import io.streamwright.dsl.settings.SerdePair;
-import io.streamwright.dsl.settings.SessionSettings;
+import io.streamwright.dsl.settings.WindowedSettings;
 import io.streamwright.kstream.EmitStrategy;
 import io.streamwright.kstream.Initializer;
 import io.streamwright.kstream.KTable;
@@ -34,8 +34,7 @@ record PlannedCogroupSessions<K extends @Nullable Object, V extends @Nullable Ob
         SessionMerge<K, V> merge = SessionMerge.aggregating(
                 requireNonNull(initializer, "initializer cannot be null"),
                 requireNonNull(sessionMerger, "sessionMerger cannot be null"));
-        SessionSettings<K, V> settings =
-                new SessionSettings<>(requireNonNull(materialized, "materialized cannot be null"));
+        WindowedSettings<K, V, ?> settings = WindowedSettings.ofSessions(materialized);
         SerdePair<K, V> known = settings.serdes();
         EmitStrategy emission = EmitStrategy.onWindowUpdate();
         return streams.aggregate(

@@ -27,8 +27,7 @@ record PlannedCogroupWindows<K extends @Nullable Object, V extends @Nullable Obj
     public KTable<Windowed<K>, V> aggregate(
             Initializer<V> initializer, Named named, Materialized<K, V, WindowStore<Bytes, byte[]>> materialized) {
         requireNonNull(initializer, "initializer cannot be null");
-        WindowedSettings<K, V> settings =
-                new WindowedSettings<>(requireNonNull(materialized, "materialized cannot be null"));
+        WindowedSettings<K, V, ?> settings = WindowedSettings.ofWindows(materialized);
         SerdePair<K, V> known = settings.serdes();
         EmitStrategy emission = EmitStrategy.onWindowUpdate();
         return streams.aggregate(

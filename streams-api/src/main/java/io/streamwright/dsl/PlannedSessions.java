@@ -10,7 +10,7 @@ import io.streamwright.dsl.operator.window.AggregateSessions;
 import io.streamwright.dsl.operator.window.DefaultWindowedSerde;
 import io.streamwright.dsl.operator.window.SessionMerge;
 import io.streamwright.dsl.settings.SerdePair;
-import io.streamwright.dsl.settings.SessionSettings;
+import io.streamwright.dsl.settings.WindowedSettings;
 import io.streamwright.kstream.Aggregator;
 import io.streamwright.kstream.EmitStrategy;
 import io.streamwright.kstream.Initializer;
@@ -43,7 +43,7 @@ record PlannedSessions<K extends @Nullable Object, V extends @Nullable Object>(
     @Override
     public KTable<Windowed<K>, Long> count(
             Named named, Materialized<K, Long, SessionStore<Bytes, byte[]>> materialized) {
-        if (new SessionSettings<>(requireNonNull(materialized, "materialized cannot be null")).givenName() == null) {
+        if (WindowedSettings.ofSessions(materialized).givenName() == null) {
             grouped.takeNumber();
         }
         return countIn(named, materialized);
@@ -99,8 +99,7 @@ record PlannedSessions<K extends @Nullable Object, V extends @Nullable Object>(
             SerdePair<K, A> fallback,
             SessionMerge<K, A> merge,
             AggregateStep<K, V, A> adding) {
-        SessionSettings<K, A> settings =
-                new SessionSettings<>(requireNonNull(materialized, "materialized cannot be null"));
+        WindowedSettings<K, A, ?> settings = WindowedSettings.ofSessions(materialized);
         SerdePair<K, A> known = settings.serdes().or(fallback);
         return grouped.aggregate(
                 prefix,

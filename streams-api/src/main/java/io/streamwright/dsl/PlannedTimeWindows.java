@@ -44,8 +44,7 @@ record PlannedTimeWindows<K extends @Nullable Object, V extends @Nullable Object
     @Override
     public KTable<Windowed<K>, Long> count(
             Named named, Materialized<K, Long, WindowStore<Bytes, byte[]>> materialized) {
-        WindowedSettings<K, Long> settings =
-                new WindowedSettings<>(requireNonNull(materialized, "materialized cannot be null"));
+        WindowedSettings<K, Long, ?> settings = WindowedSettings.ofWindows(materialized);
         if (settings.givenName() == null && !windowing.isSliding()) {
             grouped.takeNumber();
         }
@@ -94,8 +93,7 @@ record PlannedTimeWindows<K extends @Nullable Object, V extends @Nullable Object
             SerdePair<K, A> fallback,
             AggregateStep<K, V, A> adding,
             Optional<Combiner> combiner) {
-        WindowedSettings<K, A> settings =
-                new WindowedSettings<>(requireNonNull(materialized, "materialized cannot be null"));
+        WindowedSettings<K, A, ?> settings = WindowedSettings.ofWindows(materialized);
         SerdePair<K, A> known = settings.serdes().or(fallback);
         return grouped.aggregate(
                 prefix,
