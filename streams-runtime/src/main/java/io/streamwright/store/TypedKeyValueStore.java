@@ -5,6 +5,7 @@ import io.streamwright.errors.InvalidStateStoreException;
 import io.streamwright.log.LogRecord;
 import io.streamwright.metrics.SampledTimer;
 import io.streamwright.metrics.StoreMeter;
+import io.streamwright.processor.StateStore;
 import io.streamwright.state.KeepsHeaders;
 import io.streamwright.state.KeyValueIterator;
 import io.streamwright.state.KeyValueStore;
@@ -15,7 +16,6 @@ import io.streamwright.state.ValueAndTimestamp;
 import io.streamwright.state.ValueTimestampHeaders;
 import io.streamwright.store.committed.KeyRange;
 import io.streamwright.store.committed.SuppliedStorage;
-import io.streamwright.store.view.StoreBytes;
 import io.streamwright.store.view.StoreIterator;
 import io.streamwright.topology.RowsByTime;
 import io.streamwright.topology.StoredRow;
@@ -268,7 +268,6 @@ abstract class TypedKeyValueStore<K, V, S> extends TypedStore<K, V> implements K
     static final class WithHeaders<K, V> extends TypedKeyValueStore<K, V, ValueTimestampHeaders<V>>
             implements TimestampedKeyValueStoreWithHeaders<K, V>, KeepsHeaders {
         private final KeyValueStoreSpec<K, V> spec;
-        private @Nullable Timestamped<K, V> withoutHeaders;
 
         WithHeaders(KeyValueStoreSpec<K, V> spec) {
             super(spec, new ValueShape.WithHeaders<>());
@@ -276,18 +275,8 @@ abstract class TypedKeyValueStore<K, V, S> extends TypedStore<K, V> implements K
         }
 
         @Override
-        protected void opened(StoreBytes bytes) {
-            withoutHeaders = null;
-        }
-
-        @Override
-        public Timestamped<K, V> withoutHeaders() {
-            Timestamped<K, V> view = withoutHeaders;
-            if (view == null) {
-                view = sharingEntries(new Timestamped<>(spec));
-                withoutHeaders = view;
-            }
-            return view;
+        public StateStore withoutHeaders() {
+            return viewWithoutHeaders(() -> new Timestamped<>(spec));
         }
     }
 }

@@ -6,6 +6,7 @@ import io.streamwright.kstream.SessionWindow;
 import io.streamwright.kstream.Window;
 import io.streamwright.kstream.Windowed;
 import io.streamwright.metrics.SampledTimer;
+import io.streamwright.processor.StateStore;
 import io.streamwright.state.AggregationWithHeaders;
 import io.streamwright.state.KeepsHeaders;
 import io.streamwright.state.KeyValueIterator;
@@ -13,9 +14,8 @@ import io.streamwright.state.SessionBytesStoreSupplier;
 import io.streamwright.state.SessionStore;
 import io.streamwright.state.SessionStoreSpec;
 import io.streamwright.state.SessionStoreWithHeaders;
-import io.streamwright.store.committed.KeyRange;
 import io.streamwright.store.committed.SuppliedStorage;
-import io.streamwright.store.view.StoreBytes;
+import io.streamwright.store.view.StoreIterator;
 import io.streamwright.store.window.SessionKey;
 import io.streamwright.store.window.WindowHeader;
 import io.streamwright.store.window.WindowsSpec;
@@ -129,12 +129,10 @@ abstract class TypedSessionStore<K, V, S> extends TypedWindows<K, V> implements 
         Times ends = times(binding, earliestEndMs, latestEndMs(binding, latestStartMs));
         return entries(
                 binding,
-                ends,
-                ranges(binding, ends, part -> layout().rangesOf(keyBytes, part.fromMs(), part.toMs())),
+                scan(binding, keyBytes, ends, forward),
                 stored -> ends.contain(layout().timeOf(stored))
                         && SessionKey.startOf(stored.get()) <= latestStartMs
-                        && layout().hasKey(stored, keyBytes),
-                forward);
+                        && layout().hasKey(stored, keyBytes));
     }
 
     @Override
@@ -162,16 +160,14 @@ abstract class TypedSessionStore<K, V, S> extends TypedWindows<K, V> implements 
     private KeyValueIterator<Windowed<K>, S> ofKeys(
             @Nullable K keyFrom, @Nullable K keyTo, long earliestEndMs, long latestStartMs, boolean forward) {
         Binding<K, V> binding = binding();
-        Keys keys = new Keys(optionalKeyBytes(binding, keyFrom), optionalKeyBytes(binding, keyTo));
+        Keys keys = keys(binding, keyFrom, keyTo);
         Times ends = times(binding, earliestEndMs, latestEndMs(binding, latestStartMs));
         return entries(
                 binding,
-                ends,
-                ranges(binding, ends, part -> layout().ranges(keys.first(), keys.last(), part.fromMs(), part.toMs())),
+                scan(binding, keys, ends, forward),
                 stored -> ends.contain(layout().timeOf(stored))
                         && SessionKey.startOf(stored.get()) <= latestStartMs
-                        && keys.contain(layout().keyOf(stored)),
-                forward);
+                        && keys.contain(layout().keyOf(stored)));
     }
 
     @Override
@@ -180,10 +176,8 @@ abstract class TypedSessionStore<K, V, S> extends TypedWindows<K, V> implements 
         Times ends = times(binding, earliestSessionEndTime, latestSessionEndTime);
         return entries(
                 binding,
-                ends,
-                ranges(binding, ends, part -> layout().ranges(null, null, part.fromMs(), part.toMs())),
-                stored -> ends.contain(layout().timeOf(stored)),
-                true);
+                scan(binding, new Keys(null, null), ends, true),
+                stored -> ends.contain(layout().timeOf(stored)));
     }
 
     /**
@@ -201,10 +195,10 @@ abstract class TypedSessionStore<K, V, S> extends TypedWindows<K, V> implements 
     }
 
     private KeyValueIterator<Windowed<K>, S> entries(
-            Binding<K, V> binding, Times ends, List<KeyRange> ranges, Predicate<Bytes> inside, boolean forward) {
+            Binding<K, V> binding, List<StoreIterator> ranges, Predicate<Bytes> inside) {
         return new WindowEntries<>(
                 name(),
-                open(binding, ends, ranges, forward),
+                ranges,
                 inside,
                 (stored, value) -> new Windowed<>(
                         readKey(binding, stored, value),
@@ -229,7 +223,6 @@ abstract class TypedSessionStore<K, V, S> extends TypedWindows<K, V> implements 
     static final class WithHeaders<K, V> extends TypedSessionStore<K, V, AggregationWithHeaders<V>>
             implements SessionStoreWithHeaders<K, V>, KeepsHeaders {
         private final SessionStoreSpec<K, V> spec;
-        private @Nullable Plain<K, V> withoutHeaders;
 
         WithHeaders(SessionStoreSpec<K, V> spec) {
             super(spec, new ValueShape.Aggregation<>());
@@ -237,19 +230,8 @@ abstract class TypedSessionStore<K, V, S> extends TypedWindows<K, V> implements 
         }
 
         @Override
-        protected void opened(StoreBytes bytes) {
-            super.opened(bytes);
-            withoutHeaders = null;
-        }
-
-        @Override
-        public SessionStore<K, V> withoutHeaders() {
-            Plain<K, V> view = withoutHeaders;
-            if (view == null) {
-                view = sharingEntries(new Plain<>(spec));
-                withoutHeaders = view;
-            }
-            return view;
+        public StateStore withoutHeaders() {
+            return viewWithoutHeaders(() -> new Plain<>(spec));
         }
     }
 }

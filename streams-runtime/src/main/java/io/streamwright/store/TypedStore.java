@@ -18,6 +18,7 @@ import io.streamwright.store.view.StoreBytes;
 import io.streamwright.topology.StoredRow;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +39,8 @@ public abstract class TypedStore<K, V> implements StateStore {
      * does that itself.
      */
     private @Nullable Standalone standalone;
+
+    private @Nullable TypedStore<K, V> withoutHeaders;
 
     protected TypedStore(StoreSpec<?> spec) {
         this.spec = spec;
@@ -62,6 +65,7 @@ public abstract class TypedStore<K, V> implements StateStore {
      */
     final void open(StoreBytes bytes, String serdeTopic, StateStoreContext context) {
         binding = new Binding<>(bytes, StoreSerdes.<K, V>of(spec, serdeTopic, context), context.taskId());
+        withoutHeaders = null;
         opened(bytes);
     }
 
@@ -76,15 +80,17 @@ public abstract class TypedStore<K, V> implements StateStore {
         };
     }
 
-    /**
-     * Opens {@code other} as a second view of this store's entries with the same serdes, such as a view without
-     * headers, and returns it.
-     */
-    final <T extends TypedStore<K, V>> T sharingEntries(T other) {
-        Binding<K, V> ours = binding();
-        ((TypedStore<K, V>) other).binding = ours;
-        other.opened(ours.bytes);
-        return other;
+    /** Returns the view of this store's entries without headers, with the same serdes. It is created once per opening. */
+    final StateStore viewWithoutHeaders(Supplier<TypedStore<K, V>> unopened) {
+        TypedStore<K, V> view = withoutHeaders;
+        if (view == null) {
+            Binding<K, V> ours = binding();
+            view = unopened.get();
+            view.binding = ours;
+            view.opened(ours.bytes);
+            withoutHeaders = view;
+        }
+        return view;
     }
 
     /** Called once the store is open and can be read. */

@@ -3,6 +3,7 @@ package io.streamwright.store;
 import io.streamwright.kstream.TimeWindow;
 import io.streamwright.kstream.Window;
 import io.streamwright.kstream.Windowed;
+import io.streamwright.processor.StateStore;
 import io.streamwright.state.KeepsHeaders;
 import io.streamwright.state.KeyValueIterator;
 import io.streamwright.state.TimestampedWindowStore;
@@ -14,7 +15,6 @@ import io.streamwright.state.WindowStore;
 import io.streamwright.state.WindowStoreIterator;
 import io.streamwright.state.WindowStoreSpec;
 import io.streamwright.store.committed.SuppliedStorage;
-import io.streamwright.store.view.StoreBytes;
 import io.streamwright.store.window.WindowHeader;
 import io.streamwright.store.window.WindowKey;
 import io.streamwright.store.window.WindowsSpec;
@@ -139,11 +139,7 @@ abstract class TypedWindowStore<K, V, S> extends TypedWindows<K, V> implements W
         Times times = times(binding, timeFrom, timeTo);
         return new WindowEntries.OfKey<>(
                 name(),
-                open(
-                        binding,
-                        times,
-                        ranges(binding, times, part -> layout().rangesOf(keyBytes, part.fromMs(), part.toMs())),
-                        forward),
+                scan(binding, keyBytes, times, forward),
                 stored -> times.contain(layout().timeOf(stored)) && layout().hasKey(stored, keyBytes),
                 (stored, value) -> layout().timeOf(stored),
                 stored -> binding.serdes().read(stored, shape));
@@ -183,18 +179,11 @@ abstract class TypedWindowStore<K, V, S> extends TypedWindows<K, V> implements W
     private KeyValueIterator<Windowed<K>, S> ofKeys(
             @Nullable K keyFrom, @Nullable K keyTo, long timeFrom, long timeTo, boolean forward) {
         Binding<K, V> binding = binding();
-        Keys keys = new Keys(optionalKeyBytes(binding, keyFrom), optionalKeyBytes(binding, keyTo));
+        Keys keys = keys(binding, keyFrom, keyTo);
         Times times = times(binding, timeFrom, timeTo);
         return new WindowEntries<>(
                 name(),
-                open(
-                        binding,
-                        times,
-                        ranges(
-                                binding,
-                                times,
-                                part -> layout().ranges(keys.first(), keys.last(), part.fromMs(), part.toMs())),
-                        forward),
+                scan(binding, keys, times, forward),
                 stored -> times.contain(layout().timeOf(stored)) && keys.contain(layout().keyOf(stored)),
                 (stored, value) -> windowed(binding, stored, value),
                 stored -> binding.serdes().read(stored, shape));
@@ -229,7 +218,6 @@ abstract class TypedWindowStore<K, V, S> extends TypedWindows<K, V> implements W
     static final class WithHeaders<K, V> extends TypedWindowStore<K, V, ValueTimestampHeaders<V>>
             implements TimestampedWindowStoreWithHeaders<K, V>, KeepsHeaders {
         private final WindowStoreSpec<K, V> spec;
-        private @Nullable Timestamped<K, V> withoutHeaders;
 
         WithHeaders(WindowStoreSpec<K, V> spec) {
             super(spec, new ValueShape.WithHeaders<>());
@@ -237,19 +225,8 @@ abstract class TypedWindowStore<K, V, S> extends TypedWindows<K, V> implements W
         }
 
         @Override
-        protected void opened(StoreBytes bytes) {
-            super.opened(bytes);
-            withoutHeaders = null;
-        }
-
-        @Override
-        public TimestampedWindowStore<K, V> withoutHeaders() {
-            Timestamped<K, V> view = withoutHeaders;
-            if (view == null) {
-                view = sharingEntries(new Timestamped<>(spec));
-                withoutHeaders = view;
-            }
-            return view;
+        public StateStore withoutHeaders() {
+            return viewWithoutHeaders(() -> new Timestamped<>(spec));
         }
     }
 }

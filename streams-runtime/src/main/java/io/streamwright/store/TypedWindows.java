@@ -170,8 +170,9 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V>
         return binding.keyRow(key).keyBytes().get();
     }
 
-    final byte @Nullable [] optionalKeyBytes(Binding<K, V> binding, @Nullable K key) {
-        return key == null ? null : keyBytes(binding, key);
+    /** Serializes the bounds of a key range; null means unbounded. */
+    final Keys keys(Binding<K, V> binding, @Nullable K from, @Nullable K to) {
+        return new Keys(from == null ? null : keyBytes(binding, from), to == null ? null : keyBytes(binding, to));
     }
 
     /**
@@ -228,13 +229,26 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V>
         return new Times(Math.max(fromMs, layout().firstLiveMs(header)), Math.min(toMs, header.observedMs()));
     }
 
+    /** Opens iterators, in iteration order, that cover at least the windows of a serialized key within {@code times}. */
+    final List<StoreIterator> scan(Binding<K, V> binding, byte[] key, Times times, boolean forward) {
+        List<KeyRange> ranges = ranges(binding, times, part -> layout().rangesOf(key, part.fromMs, part.toMs));
+        return open(binding, times, ranges, forward);
+    }
+
+    /** As for one key, opens iterators for a range of keys. */
+    final List<StoreIterator> scan(Binding<K, V> binding, Keys keys, Times times, boolean forward) {
+        List<KeyRange> ranges =
+                ranges(binding, times, part -> layout().ranges(keys.first, keys.last, part.fromMs, part.toMs));
+        return open(binding, times, ranges, forward);
+    }
+
     /**
      * Returns the key ranges to scan for a range of window times. Windows kept beyond the retention period can be any
      * number of segments apart, so a long time range omits empty segments.
      *
      * @param ofTimes computes the key ranges for all or part of {@code times}
      */
-    final List<KeyRange> ranges(Binding<K, V> binding, Times times, Function<Times, List<KeyRange>> ofTimes) {
+    private List<KeyRange> ranges(Binding<K, V> binding, Times times, Function<Times, List<KeyRange>> ofTimes) {
         if (times.fromMs > times.toMs
                 || (times.toMs - times.fromMs) / 2 <= spec.retentionMs()
                 || layout().order() == WindowLayout.Order.BY_TIME) {
@@ -261,7 +275,7 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V>
      * @param times the window times that the ranges cover
      * @param ascending the key ranges in ascending order
      */
-    final List<StoreIterator> open(Binding<K, V> binding, Times times, List<KeyRange> ascending, boolean forward) {
+    private List<StoreIterator> open(Binding<K, V> binding, Times times, List<KeyRange> ascending, boolean forward) {
         long start = binding.meter().get().start();
         List<StoreIterator> opened = new ArrayList<>(ascending.size());
         for (int index = 0; index < ascending.size(); index++) {
