@@ -7,6 +7,7 @@ import io.streamwright.state.KeyValueIterator;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.TimestampedKeyValueStore;
 import io.streamwright.state.ValueAndTimestamp;
+import io.streamwright.store.query.MappedEntries;
 import java.util.List;
 import org.apache.kafka.common.serialization.Serializer;
 import org.jspecify.annotations.Nullable;
@@ -62,27 +63,27 @@ final class ValuesOfTimestamped<K, V> implements KeyValueStore<K, V> {
 
     @Override
     public KeyValueIterator<K, V> range(@Nullable K from, @Nullable K to) {
-        return new Values<>(store.range(from, to));
+        return values(store.range(from, to));
     }
 
     @Override
     public KeyValueIterator<K, V> reverseRange(@Nullable K from, @Nullable K to) {
-        return new Values<>(store.reverseRange(from, to));
+        return values(store.reverseRange(from, to));
     }
 
     @Override
     public KeyValueIterator<K, V> all() {
-        return new Values<>(store.all());
+        return values(store.all());
     }
 
     @Override
     public KeyValueIterator<K, V> reverseAll() {
-        return new Values<>(store.reverseAll());
+        return values(store.reverseAll());
     }
 
     @Override
     public <PS extends Serializer<P>, P> KeyValueIterator<K, V> prefixScan(P prefix, PS prefixKeySerializer) {
-        return new Values<>(store.prefixScan(prefix, prefixKeySerializer));
+        return values(store.prefixScan(prefix, prefixKeySerializer));
     }
 
     @Override
@@ -105,27 +106,8 @@ final class ValuesOfTimestamped<K, V> implements KeyValueStore<K, V> {
         return store.isOpen();
     }
 
-    /** An iterator over a timestamped store that strips the timestamps from the values. */
-    record Values<K, V>(KeyValueIterator<K, ValueAndTimestamp<V>> entries) implements KeyValueIterator<K, V> {
-        @Override
-        public boolean hasNext() {
-            return entries.hasNext();
-        }
-
-        @Override
-        public KeyValue<K, V> next() {
-            KeyValue<K, ValueAndTimestamp<V>> next = entries.next();
-            return KeyValue.pair(next.key, next.value.value());
-        }
-
-        @Override
-        public K peekNextKey() {
-            return entries.peekNextKey();
-        }
-
-        @Override
-        public void close() {
-            entries.close();
-        }
+    /** Strips the timestamps from an iterator's values. */
+    static <K, V> KeyValueIterator<K, V> values(KeyValueIterator<K, ValueAndTimestamp<V>> entries) {
+        return new MappedEntries<>(entries, ValueAndTimestamp::value);
     }
 }

@@ -1,6 +1,5 @@
 package io.streamwright.testing;
 
-import io.streamwright.KeyValue;
 import io.streamwright.kstream.Windowed;
 import io.streamwright.processor.StateStore;
 import io.streamwright.processor.StateStoreContext;
@@ -9,6 +8,7 @@ import io.streamwright.state.TimestampedWindowStore;
 import io.streamwright.state.ValueAndTimestamp;
 import io.streamwright.state.WindowStore;
 import io.streamwright.state.WindowStoreIterator;
+import io.streamwright.store.query.MappedEntries;
 import org.jspecify.annotations.Nullable;
 
 /** A view of a timestamped window store with plain values. Writes get timestamp 0. */
@@ -43,43 +43,43 @@ final class ValuesOfTimestampedWindows<K, V> implements WindowStore<K, V> {
 
     @Override
     public WindowStoreIterator<V> fetch(K key, long timeFrom, long timeTo) {
-        return new WindowsOfKey<>(store.fetch(key, timeFrom, timeTo));
+        return new MappedEntries.OfWindows<>(store.fetch(key, timeFrom, timeTo), ValueAndTimestamp::value);
     }
 
     @Override
     public WindowStoreIterator<V> backwardFetch(K key, long timeFrom, long timeTo) {
-        return new WindowsOfKey<>(store.backwardFetch(key, timeFrom, timeTo));
+        return new MappedEntries.OfWindows<>(store.backwardFetch(key, timeFrom, timeTo), ValueAndTimestamp::value);
     }
 
     @Override
     public KeyValueIterator<Windowed<K>, V> fetch(@Nullable K keyFrom, @Nullable K keyTo, long timeFrom, long timeTo) {
-        return new ValuesOfTimestamped.Values<>(store.fetch(keyFrom, keyTo, timeFrom, timeTo));
+        return ValuesOfTimestamped.values(store.fetch(keyFrom, keyTo, timeFrom, timeTo));
     }
 
     @Override
     public KeyValueIterator<Windowed<K>, V> backwardFetch(
             @Nullable K keyFrom, @Nullable K keyTo, long timeFrom, long timeTo) {
-        return new ValuesOfTimestamped.Values<>(store.backwardFetch(keyFrom, keyTo, timeFrom, timeTo));
+        return ValuesOfTimestamped.values(store.backwardFetch(keyFrom, keyTo, timeFrom, timeTo));
     }
 
     @Override
     public KeyValueIterator<Windowed<K>, V> fetchAll(long timeFrom, long timeTo) {
-        return new ValuesOfTimestamped.Values<>(store.fetchAll(timeFrom, timeTo));
+        return ValuesOfTimestamped.values(store.fetchAll(timeFrom, timeTo));
     }
 
     @Override
     public KeyValueIterator<Windowed<K>, V> backwardFetchAll(long timeFrom, long timeTo) {
-        return new ValuesOfTimestamped.Values<>(store.backwardFetchAll(timeFrom, timeTo));
+        return ValuesOfTimestamped.values(store.backwardFetchAll(timeFrom, timeTo));
     }
 
     @Override
     public KeyValueIterator<Windowed<K>, V> all() {
-        return new ValuesOfTimestamped.Values<>(store.all());
+        return ValuesOfTimestamped.values(store.all());
     }
 
     @Override
     public KeyValueIterator<Windowed<K>, V> backwardAll() {
-        return new ValuesOfTimestamped.Values<>(store.backwardAll());
+        return ValuesOfTimestamped.values(store.backwardAll());
     }
 
     @Override
@@ -95,29 +95,5 @@ final class ValuesOfTimestampedWindows<K, V> implements WindowStore<K, V> {
     @Override
     public boolean isOpen() {
         return store.isOpen();
-    }
-
-    private record WindowsOfKey<V>(WindowStoreIterator<ValueAndTimestamp<V>> entries)
-            implements WindowStoreIterator<V> {
-        @Override
-        public boolean hasNext() {
-            return entries.hasNext();
-        }
-
-        @Override
-        public KeyValue<Long, V> next() {
-            KeyValue<Long, ValueAndTimestamp<V>> next = entries.next();
-            return KeyValue.pair(next.key, next.value.value());
-        }
-
-        @Override
-        public Long peekNextKey() {
-            return entries.peekNextKey();
-        }
-
-        @Override
-        public void close() {
-            entries.close();
-        }
     }
 }
