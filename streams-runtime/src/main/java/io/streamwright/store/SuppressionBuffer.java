@@ -9,16 +9,19 @@ import io.streamwright.state.BufferStoreSpec;
 import io.streamwright.store.buffer.BufferFormat;
 import io.streamwright.store.buffer.BufferSummary;
 import io.streamwright.store.buffer.BufferedUpdate;
-import io.streamwright.store.buffer.TimeOrder;
+import io.streamwright.store.buffer.FirstKeys;
 import io.streamwright.store.committed.KeyRange;
 import io.streamwright.store.committed.StoreUpdate;
 import io.streamwright.store.committed.ValueLayout;
 import io.streamwright.store.view.StoreBytes;
+import io.streamwright.store.view.StoreIterator;
 import io.streamwright.topology.TimeOrderedBuffer;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import org.apache.kafka.common.header.Header;
@@ -37,6 +40,7 @@ import org.jspecify.annotations.Nullable;
 final class SuppressionBuffer<K, V> extends TypedStore<K, V>
         implements TimeOrderedBuffer<K, V>, TransactionalStore.Follower {
     private static final byte[] NOTHING = {};
+    private static final int MAX_CACHED_ENTRIES = 1_024;
 
     private final BufferStoreSpec<K, V> spec;
     private final Sampler changes = new Sampler();
@@ -48,7 +52,7 @@ final class SuppressionBuffer<K, V> extends TypedStore<K, V>
 
     // Both null until they are first needed.
     private @Nullable BufferSummary summary;
-    private @Nullable TimeOrder order;
+    private @Nullable FirstKeys order;
 
     SuppressionBuffer(BufferStoreSpec<K, V> spec) {
         super(spec);
@@ -98,11 +102,22 @@ final class SuppressionBuffer<K, V> extends TypedStore<K, V>
         }
     }
 
-    private TimeOrder order() {
+    private FirstKeys order() {
         if (order == null || !caches) {
-            order = new TimeOrder(binding().bytes());
+            Bytes start = Objects.requireNonNull(BufferFormat.INDEX.start());
+            order = new FirstKeys(start, MAX_CACHED_ENTRIES, this::scanIndex);
         }
         return order;
+    }
+
+    private List<Bytes> scanIndex(Bytes from, int limit) {
+        List<Bytes> keys = new ArrayList<>();
+        try (StoreIterator entries = binding().bytes().iterate(new KeyRange(from, BufferFormat.INDEX.end()), true)) {
+            for (; entries.isValid() && keys.size() < limit; entries.advance()) {
+                keys.add(entries.key());
+            }
+        }
+        return keys;
     }
 
     @Override

@@ -46,7 +46,7 @@ final class PackageMap {
             transaction   : PUBLIC topology loop metrics log store
             task          : PUBLIC topology loop metrics log store transaction task.input task.output task.fault task.time task.rollback task.graph task.sink
             task.sink     : PUBLIC topology log transaction task.input task.rollback
-            task.timer    : PUBLIC topology
+            task.timer    : PUBLIC topology store
             task.graph    : PUBLIC topology loop metrics log store transaction task.input task.output task.fault task.time task.rollback task.timer task.sink
             task.rollback :
             task.input    : PUBLIC topology loop log task.rollback

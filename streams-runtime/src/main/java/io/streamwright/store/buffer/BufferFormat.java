@@ -37,7 +37,7 @@ public final class BufferFormat {
     private static final int INDEXED_KEY_AT = 1 + Long.BYTES;
 
     /** The key range of the time index. */
-    static final KeyRange INDEX = KeyRange.ofPrefix(Bytes.wrap(new byte[] {INDEXED}));
+    public static final KeyRange INDEX = KeyRange.ofPrefix(Bytes.wrap(new byte[] {INDEXED}));
 
     private static final Header VERSION = new RecordHeader("v", new byte[] {3});
     private static final Header[] OF_AN_UPDATE = {VERSION};

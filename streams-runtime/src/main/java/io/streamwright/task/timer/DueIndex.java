@@ -1,18 +1,18 @@
 package io.streamwright.task.timer;
 
+import com.google.common.collect.Streams;
 import io.streamwright.state.KeyValueIterator;
 import io.streamwright.state.KeyValueStore;
+import io.streamwright.store.buffer.FirstKeys;
 import io.streamwright.topology.OperatorWork;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.NavigableSet;
-import java.util.TreeSet;
+import java.util.List;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The timers of one type, ordered by due time. The earliest are also on the heap, so that finding the next one costs the same
- * however many there are.
+ * The timers of one type, ordered by due time.
  *
  * <p>A timer's row has the key: prefix (1), due time (8), id. Its value is the payload. The row whose key is the prefix alone
  * has a lower bound for the keys, so that reading starts behind the tombstones of timers that have fired.
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to the task's thread.
  */
 final class DueIndex {
-    private static final int LOADED = 1_024;
+    private static final int MAX_CACHED = 2_048;
 
     /** The number of removed timers from which the stored lower bound is worth raising. */
     private static final int REMOVALS_PER_BOUND = 1_000;
@@ -28,12 +28,7 @@ final class DueIndex {
     private final KeyValueStore<Bytes, byte[]> store;
     private final byte prefix;
     private final Bytes boundKey;
-
-    /** The keys of all timers before {@link #unloaded}. */
-    private final NavigableSet<Bytes> earliest = new TreeSet<>();
-
-    /** The first key that may be in the store and not on the heap; null if there is none. */
-    private @Nullable Bytes unloaded;
+    private final FirstKeys earliest;
 
     private Bytes bound;
     private Bytes lastRemoved;
@@ -45,7 +40,7 @@ final class DueIndex {
         this.boundKey = Bytes.wrap(new byte[] {prefix});
         byte[] stored = store.get(boundKey);
         this.bound = stored == null ? key(0, new byte[0]) : Bytes.wrap(stored);
-        this.unloaded = bound;
+        this.earliest = new FirstKeys(bound, MAX_CACHED, this::scan);
         this.lastRemoved = bound;
     }
 
@@ -70,17 +65,12 @@ final class DueIndex {
         if (key.compareTo(bound) < 0) {
             setBound(key);
         }
-        if (unloaded == null || key.compareTo(unloaded) < 0) {
-            earliest.add(key);
-        }
-        if (earliest.size() > 2 * LOADED) {
-            unloaded = earliest.pollLast();
-        }
+        earliest.added(key);
     }
 
     void remove(Bytes key) {
         store.put(key, null);
-        earliest.remove(key);
+        earliest.removed(key);
         lastRemoved = key;
         removals++;
     }
@@ -88,17 +78,14 @@ final class DueIndex {
     /** Returns the key of the timer that is due first; null if there is none. */
     @Nullable
     Bytes first() {
-        if (earliest.isEmpty() && unloaded != null) {
-            // Due times are not negative, so their first byte is below 0x80.
-            try (KeyValueIterator<Bytes, byte[]> rows =
-                    store.range(unloaded, Bytes.wrap(new byte[] {prefix, (byte) 0x80}))) {
-                while (rows.hasNext() && earliest.size() < LOADED) {
-                    earliest.add(rows.next().key);
-                }
-                unloaded = rows.hasNext() ? rows.peekNextKey() : null;
-            }
+        return earliest.first();
+    }
+
+    private List<Bytes> scan(Bytes from, int limit) {
+        // Due times are not negative, so their first byte is below 0x80.
+        try (KeyValueIterator<Bytes, byte[]> rows = store.range(from, Bytes.wrap(new byte[] {prefix, (byte) 0x80}))) {
+            return Streams.stream(rows).limit(limit).map(row -> row.key).toList();
         }
-        return earliest.isEmpty() ? null : earliest.first();
     }
 
     /** Returns when the first timer is due; {@link OperatorWork#NEVER} if there is none. */
