@@ -6,18 +6,18 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 
 /** An interruption of an application between two records. */
-enum Interruption {
+public enum Interruption {
     /** The open transaction is aborted. */
     ABORT {
         @Override
-        void happen(TopologyTestDriver driver, Path stateDirectory) {
+        public void happen(TopologyTestDriver driver, Path stateDirectory) {
             driver.abort();
         }
     },
     /** The process ends, and starts again. */
     CRASH {
         @Override
-        void happen(TopologyTestDriver driver, Path stateDirectory) {
+        public void happen(TopologyTestDriver driver, Path stateDirectory) {
             driver.crash();
             driver.restart();
         }
@@ -25,7 +25,7 @@ enum Interruption {
     /** The process ends, and starts again where nothing is left of its state. */
     CRASH_AND_LOSS_OF_STATE {
         @Override
-        void happen(TopologyTestDriver driver, Path stateDirectory) throws IOException {
+        public void happen(TopologyTestDriver driver, Path stateDirectory) throws IOException {
             driver.crash();
             try (Stream<Path> found = Files.list(stateDirectory)) {
                 for (Path directory : found.toList()) { // none if stores are in memory alone
@@ -42,5 +42,5 @@ enum Interruption {
      * @param driver runs the application
      * @param stateDirectory its {@code state.dir}
      */
-    abstract void happen(TopologyTestDriver driver, Path stateDirectory) throws IOException;
+    public abstract void happen(TopologyTestDriver driver, Path stateDirectory) throws IOException;
 }

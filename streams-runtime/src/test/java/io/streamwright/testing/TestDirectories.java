@@ -7,12 +7,12 @@ import java.util.Comparator;
 import java.util.stream.Stream;
 
 /** Directories of properties, which have no {@code TempDir}. */
-final class TestDirectories {
+public final class TestDirectories {
 
     private TestDirectories() {}
 
     /** Deletes a directory recursively. */
-    static void delete(Path directory) throws IOException {
+    public static void delete(Path directory) throws IOException {
         try (Stream<Path> files = Files.walk(directory)) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(file);
