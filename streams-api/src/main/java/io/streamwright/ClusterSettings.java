@@ -101,7 +101,7 @@ final class ClusterSettings {
                     30_000,
                     0,
                     LOW,
-                    "How often consumed records are deleted from repartition topics."));
+                    "How often consumed records are deleted from repartition topics, and expired windows from changelogs."));
 
     static final List<Setting> ASSIGNMENT = List.of(
             new Setting(

@@ -98,7 +98,7 @@ final class StoreSettings {
                     TimeUnit.DAYS.toMillis(1),
                     0,
                     LOW,
-                    "How much longer than a window or session store its changelog retains records."),
+                    "How much longer than a window or session store its changelog retains records, in stream time."),
             new Setting(
                     StreamsConfig.ROCKSDB_CONFIG_SETTER_CLASS_CONFIG,
                     CLASS,

@@ -299,8 +299,8 @@ public class StreamsConfig extends AbstractConfig {
     public static final long STATE_CLEANUP_DIR_MAX_AGE_MS_DISABLED = -1;
 
     /**
-     * Extra retention for window and session changelogs, to allow for clock drift. Applied when the changelog is
-     * created. Milliseconds; default one day.
+     * How much longer than a window or session store its changelog keeps records. Milliseconds of stream time; default
+     * one day.
      */
     public static final String WINDOW_STORE_CHANGE_LOG_ADDITIONAL_RETENTION_MS_CONFIG =
             "windowstore.changelog.additional.retention.ms";
@@ -404,7 +404,10 @@ public class StreamsConfig extends AbstractConfig {
      */
     public static final String EMBEDDED_FLUSH_OS = "os";
 
-    /** How often the records of repartition topics that nobody needs any more are deleted. Milliseconds; default 30000. */
+    /**
+     * How often consumed records are deleted from repartition topics, and expired windows from changelogs. Milliseconds;
+     * default 30000.
+     */
     public static final String REPARTITION_PURGE_INTERVAL_MS_CONFIG = "repartition.purge.interval.ms";
 
     /** The security protocol of broker connections. Ignored by the embedded log. Default PLAINTEXT. */

@@ -17,9 +17,8 @@ import org.apache.kafka.common.config.TopicConfig;
  * settings of a single store.
  *
  * @param common the application's {@code topic.} settings, without the prefix
- * @param extraRetentionMs how much longer a changelog keeps windows and sessions than its store
  */
-public record InternalTopicSettings(Map<String, String> common, long extraRetentionMs) {
+public record InternalTopicSettings(Map<String, String> common) {
     /**
      * The default {@code segment.bytes} of repartition topics. It is small because brokers free the space of purged
      * records only by whole segments.
@@ -39,9 +38,7 @@ public record InternalTopicSettings(Map<String, String> common, long extraRetent
     }
 
     public static InternalTopicSettings of(StreamsConfig config) {
-        return new InternalTopicSettings(
-                config.topicSettings(),
-                config.getLong(StreamsConfig.WINDOW_STORE_CHANGE_LOG_ADDITIONAL_RETENTION_MS_CONFIG));
+        return new InternalTopicSettings(config.topicSettings());
     }
 
     /** Returns the settings of a topic that keeps the latest value of every key. */
@@ -59,11 +56,11 @@ public record InternalTopicSettings(Map<String, String> common, long extraRetent
     Map<String, String> changelog(StoreBuilder<?> store) {
         Map<String, String> settings = compacted();
         if (store instanceof SpecifiedStoreBuilder<?> specified) {
-            specified.spec().retentionMs().ifPresent(retentionMs -> {
+            if (specified.spec().retentionMs().isPresent()) { // the application deletes its records, by stream time
                 settings.put(TopicConfig.CLEANUP_POLICY_CONFIG, "compact,delete");
-                settings.put(TopicConfig.RETENTION_MS_CONFIG, sum(retentionMs, extraRetentionMs));
+                settings.put(TopicConfig.RETENTION_MS_CONFIG, UNLIMITED);
                 settings.replace(TopicConfig.RETENTION_BYTES_CONFIG, UNLIMITED);
-            });
+            }
             if (specified.spec() instanceof VersionedStoreSpec<?, ?> versioned) {
                 settings.put(
                         TopicConfig.MIN_COMPACTION_LAG_MS_CONFIG,

@@ -170,6 +170,11 @@ public interface LogTopics {
         return true;
     }
 
+    /** Returns whether this client's ACLs allow it to delete records of an existing topic. */
+    default boolean mayDeleteRecords(String topic) {
+        return true;
+    }
+
     /**
      * Returns the offsets that a group has committed; partitions without one are left out.
      *

@@ -6,7 +6,7 @@ import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogClient;
 import io.streamwright.processor.TaskId;
 import io.streamwright.runtime.offsets.OffsetHistory;
-import io.streamwright.runtime.topics.RepartitionPurge;
+import io.streamwright.runtime.topics.RecordPurge;
 import io.streamwright.runtime.topics.TopicSetup;
 import io.streamwright.store.Restorer;
 import io.streamwright.task.GlobalTask;
@@ -48,7 +48,7 @@ final class Engine {
     private final UpstreamMonitor upstream;
     private final InstanceServices forTasks;
     private final Set<String> repartitionTopics;
-    private final RepartitionPurge purge;
+    private final RecordPurge purge;
     private final Optional<GlobalLoop> globalLoop;
 
     /**
@@ -92,7 +92,7 @@ final class Engine {
         this.repartitionTopics = services.topology().repartitionTopics().values().stream()
                 .map(topic -> topic.topic().resolve(settings.applicationId()))
                 .collect(Collectors.toUnmodifiableSet());
-        this.purge = new RepartitionPurge(
+        this.purge = new RecordPurge(
                 log.topics(),
                 log.blockingCalls(),
                 repartitionTopics,
@@ -127,7 +127,7 @@ final class Engine {
         return repartitionTopics;
     }
 
-    RepartitionPurge purge() {
+    RecordPurge purge() {
         return purge;
     }
 

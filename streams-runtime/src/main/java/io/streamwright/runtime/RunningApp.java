@@ -28,6 +28,7 @@ import io.streamwright.runtime.status.ProgressMeter;
 import io.streamwright.runtime.status.StatusLoop;
 import io.streamwright.runtime.topics.TopicSetup;
 import io.streamwright.runtime.topics.TopicWatcher;
+import io.streamwright.runtime.topics.WindowChangelogs;
 import io.streamwright.store.rocksdb.DiskSpaceWait;
 import io.streamwright.task.StandbyTask;
 import io.streamwright.topology.Blueprint;
@@ -139,6 +140,12 @@ final class RunningApp {
                 settings.task().time(),
                 sampler,
                 cleanup);
+        // After joining, because Kafka Streams would not purge them.
+        var changelogs = new WindowChangelogs(log.forBookkeeping().topics(), settings.extraRetentionMs());
+        engine.purge()
+                .addChangelogs(call(
+                        "check the changelogs of windows",
+                        () -> changelogs.prepare(services.topology(), applicationId)));
         this.standbys = new Standbys(
                 threadName("standby"),
                 log,

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param offsetReset the default reset policy of sources; null if none is configured
  * @param keySerde supplies the default key serde, or null if none is configured
  * @param valueSerde supplies the default value serde, or null if none is configured
+ * @param extraRetentionMs for how much stream time changelogs keep the records of expired windows
  * @param task the settings of tasks, in which byte limits are totals for all tasks and other limits are per task
  */
 record RuntimeSettings(
@@ -37,6 +38,7 @@ record RuntimeSettings(
         @Nullable AutoOffsetReset offsetReset,
         Supplier<@Nullable Serde<?>> keySerde,
         Supplier<@Nullable Serde<?>> valueSerde,
+        long extraRetentionMs,
         TaskSettings task) {
 
     private static final long HELD_OUTPUT_MAX_BYTES = 16L << 20;
@@ -69,6 +71,7 @@ record RuntimeSettings(
                 offsetReset,
                 keySerde,
                 valueSerde,
+                extraRetentionMs,
                 task);
     }
 
@@ -91,6 +94,7 @@ record RuntimeSettings(
                 hasConsumerSetting(config, "auto.offset.reset") ? config.defaultOffsetReset() : null,
                 config::defaultKeySerde,
                 config::defaultValueSerde,
+                config.getLong(StreamsConfig.WINDOW_STORE_CHANGE_LOG_ADDITIONAL_RETENTION_MS_CONFIG),
                 new TaskSettings(
                         config.commitLimits().commitIntervalMs(),
                         config.commitLimits().transactionTimeoutMs(),

@@ -109,6 +109,7 @@ public final class SteppedApp {
                 given.offsetReset(),
                 given.keySerde(),
                 given.valueSerde(),
+                given.extraRetentionMs(),
                 given.task());
     }
 

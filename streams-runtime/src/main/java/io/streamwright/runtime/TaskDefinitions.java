@@ -94,7 +94,7 @@ final class TaskDefinitions {
                             topic.resolve(settings.applicationId()), spec.id().partition()));
             boolean writesChangelog =
                     changelog.isPresent() && node.sourceAsChangelog().isEmpty();
-            stores.add(new TaskStore(node.builder(), changelog, writesChangelog));
+            stores.add(new TaskStore(node.builder(), changelog, writesChangelog, settings.extraRetentionMs()));
         }
         return stores;
     }

@@ -3,6 +3,7 @@ package io.streamwright.store;
 import io.streamwright.store.committed.Checkpoint;
 import io.streamwright.store.committed.CommittedStorage;
 import io.streamwright.store.committed.StoreUpdate;
+import io.streamwright.store.committed.TimeMarks;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongFunction;
@@ -50,6 +51,22 @@ final class Checkpointer {
         return current == null ? Checkpoint.NO_PARTITION_TIME : current.partitionTime();
     }
 
+    TimeMarks marks() {
+        return current == null ? TimeMarks.NONE : current.marks();
+    }
+
+    /**
+     * Marks the store's position in its changelog. The next write saves the mark; a restart makes it again.
+     *
+     * @param observedMs the highest window start or session end in the committed store
+     * @param keptFromMs the earliest one whose records the changelog must keep
+     */
+    void mark(long observedMs, long keptFromMs) {
+        if (current != null) {
+            current = current.with(current.marks().after(new TimeMarks.Mark(position(), observedMs), keptFromMs));
+        }
+    }
+
     void notePartitionTime(long time) {
         openPartitionTime = time;
     }
@@ -68,7 +85,8 @@ final class Checkpointer {
             current = next;
             return;
         }
-        List<StoreUpdate> updates = List.of(unchanged().with(next.withPartitionTime(partitionTime())));
+        List<StoreUpdate> updates =
+                List.of(unchanged().with(next.withPartitionTime(partitionTime()).with(marks())));
         storage.write(updates);
         written(updates);
     }
@@ -102,7 +120,8 @@ final class Checkpointer {
                         known.topicId(),
                         timeMs,
                         position > before ? position + commitMarker : known.endOffset(),
-                        sealedPartitionTime));
+                        sealedPartitionTime,
+                        known.marks()));
     }
 
     private List<StoreUpdate> attach(List<StoreUpdate> updates, LongFunction<Checkpoint> atPosition) {

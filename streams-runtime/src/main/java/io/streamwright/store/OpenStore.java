@@ -6,6 +6,7 @@ import io.streamwright.store.committed.StoreInvariantException;
 import io.streamwright.store.committed.StoreLayout;
 import io.streamwright.store.committed.StoreUpdate;
 import io.streamwright.store.committed.ValueLayout;
+import io.streamwright.store.window.WindowHeader;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -111,6 +112,17 @@ record OpenStore(
             bytes.meter().committed(elapsedNanos);
         }
         bytes.afterCommit();
+    }
+
+    /** Notes how far the windows of the committed store reach at its position. Other stores note nothing. */
+    void mark() {
+        if (keys instanceof WindowKeys windows && definition.writesChangelog()) {
+            WindowHeader header = windows.committed(bytes);
+            if (header.observedMs() >= 0) {
+                checkpoints.mark(
+                        header.observedMs(), windows.layout().firstLiveMs(header) - definition.extraRetentionMs());
+            }
+        }
     }
 
     /** Returns whether any of the changes produces a changelog record. */

@@ -10,12 +10,19 @@ import org.apache.kafka.common.TopicPartition;
  * @param changelog the partition that the store is restored from; empty if logging is disabled
  * @param writesChangelog whether changes are written to the changelog; false if it is a source topic of the task, which
  *     already holds them
+ * @param extraRetentionMs for how much stream time the changelog keeps the records of expired windows
  */
-public record TaskStore(StoreBuilder<?> builder, Optional<TopicPartition> changelog, boolean writesChangelog) {
+public record TaskStore(
+        StoreBuilder<?> builder, Optional<TopicPartition> changelog, boolean writesChangelog, long extraRetentionMs) {
     public TaskStore {
         if (writesChangelog && changelog.isEmpty()) {
             throw new IllegalArgumentException("store " + builder.name() + " has no changelog to write to");
         }
+    }
+
+    /** Defines a store whose changelog records expire with their windows. */
+    public TaskStore(StoreBuilder<?> builder, Optional<TopicPartition> changelog, boolean writesChangelog) {
+        this(builder, changelog, writesChangelog, 0);
     }
 
     /** Returns the store's name. */

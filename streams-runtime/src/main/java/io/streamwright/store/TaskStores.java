@@ -232,6 +232,7 @@ public final class TaskStores implements AutoCloseable {
         List<StoreUpdate> updates = restored.restoring(records, nextOffset);
         view.write(() -> restored.storage().write(updates));
         restored.bytes().afterRestore();
+        restored.mark();
     }
 
     private void restoreThrough(OpenStore restored, RestoreThrough through, List<LogRecord> records, long nextOffset) {
@@ -335,6 +336,7 @@ public final class TaskStores implements AutoCloseable {
             checkpoints.current().ifPresent(saved -> flushes.foundCheckpoint(saved.timeMs()));
         }
         view.write(() -> checkpoints.verified(checkpoint));
+        named(store).mark();
         flushes.changed();
         flushes.flushIfDue();
     }
@@ -526,6 +528,7 @@ public final class TaskStores implements AutoCloseable {
         sealed = false;
         stores.values().forEach(store -> store.checkpoints().written(updates.getOrDefault(store.storage(), List.of())));
         if (!updates.isEmpty()) {
+            stores.values().forEach(OpenStore::mark);
             flushes.changed();
         }
         flushes.flushIfDue();
@@ -594,6 +597,18 @@ public final class TaskStores implements AutoCloseable {
         return logged().stream()
                 .filter(TaskStore::writesChangelog)
                 .collect(Collectors.toMap(store -> store.changelog().orElseThrow(), store -> position(store.name())));
+    }
+
+    /** Returns, for the changelogs of windows that have one, the offset before which all records have expired. */
+    public Map<TopicPartition, Long> expiredOffsets() {
+        Map<TopicPartition, Long> offsets = new HashMap<>();
+        for (OpenStore store : stores.values()) {
+            long offset = store.checkpoints().marks().expiredOffset();
+            if (offset > 0) {
+                offsets.put(store.definition().changelog().orElseThrow(), offset);
+            }
+        }
+        return offsets;
     }
 
     /** Returns the stores that are restored from a changelog. */

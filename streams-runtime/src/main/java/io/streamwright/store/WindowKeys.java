@@ -60,8 +60,7 @@ record WindowKeys(WindowLayout layout, StoreBytes entries) implements StoreKeys 
 
     /** Returns the earliest window start or session end that has not expired in the committed store. */
     long firstLiveMs(TransactionalStore store) {
-        WindowHeader header = WindowHeader.of(store.committedValue(WindowHeader.KEY));
-        return layout.firstLiveMs(header == null ? layout.fresh() : header);
+        return layout.firstLiveMs(committed(store));
     }
 
     @Override
@@ -105,7 +104,7 @@ record WindowKeys(WindowLayout layout, StoreBytes entries) implements StoreKeys 
         return after == null ? Optional.empty() : expiredRange(committed(store), after);
     }
 
-    private WindowHeader committed(TransactionalStore store) {
+    WindowHeader committed(TransactionalStore store) {
         WindowHeader header = WindowHeader.of(store.committedValue(WindowHeader.KEY));
         return header == null ? layout.fresh() : header;
     }

@@ -697,6 +697,11 @@ public final class Task {
         return offsets;
     }
 
+    /** Returns the offsets before which changelogs hold only expired windows; none until the stores are restored. */
+    public Map<TopicPartition, Long> expiredOffsets() {
+        return isRunning() ? context.stores().expiredOffsets() : Map.of();
+    }
+
     /** Returns the end of the backoff or timeout that the task waits for; a time in the past if there is none. */
     public long waitsUntilMs() {
         if (phase == TaskPhase.FAILED || isClosed()) {

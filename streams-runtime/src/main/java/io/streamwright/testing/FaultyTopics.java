@@ -101,6 +101,11 @@ final class FaultyTopics implements LogTopics {
     }
 
     @Override
+    public boolean mayDeleteRecords(String topic) {
+        return topics.mayDeleteRecords(topic);
+    }
+
+    @Override
     public boolean mayReadAndWrite(String topic) {
         return topics.mayReadAndWrite(topic);
     }

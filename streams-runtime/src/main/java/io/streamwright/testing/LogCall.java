@@ -76,7 +76,7 @@ public enum LogCall {
     /** Fetching a group's committed offsets: {@link io.streamwright.log.LogTopics#committedOffsets}. */
     COMMITTED_OFFSETS,
     /**
-     * Deleting the records before an offset, as when a repartition topic is purged: {@link
+     * Deleting the records before an offset, as when an internal topic is purged: {@link
      * io.streamwright.log.LogTopics#deleteRecordsBefore}.
      */
     DELETE_RECORDS;

@@ -113,7 +113,7 @@ class AssignorPlacementTest {
 
     private Placement placement(Map<String, MemberState> members) {
         TaskLayout layout =
-                LayoutResolver.resolve(blueprint(), "app", new Topics(), new InternalTopicSettings(Map.of(), 0));
+                LayoutResolver.resolve(blueprint(), "app", new Topics(), new InternalTopicSettings(Map.of()));
         StreamsConfig config = new StreamsConfig(settings);
         return new AssignorPlacement(
                         AssignorPlacement.assignor(config),
@@ -244,8 +244,7 @@ class AssignorPlacementTest {
         StreamsBuilder builder = new StreamsBuilder();
         builder.table("in", Materialized.as("rows"));
         Blueprint blueprint = builder.build(optimised()).blueprint();
-        TaskLayout layout =
-                LayoutResolver.resolve(blueprint, "app", new Topics(), new InternalTopicSettings(Map.of(), 0));
+        TaskLayout layout = LayoutResolver.resolve(blueprint, "app", new Topics(), new InternalTopicSettings(Map.of()));
 
         Map<TaskId, TaskInfo> infos = TaskInfos.of(
                 blueprint, "app", layout.tasks(), partition -> Optional.of(Set.of("rack-" + partition.partition())));

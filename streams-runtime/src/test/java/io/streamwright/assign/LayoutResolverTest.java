@@ -38,7 +38,6 @@ import org.apache.kafka.common.utils.Bytes;
 import org.junit.jupiter.api.Test;
 
 class LayoutResolverTest {
-    private static final long EXTRA_RETENTION_MS = 5_000;
 
     private final Map<String, Integer> existing = new HashMap<>();
 
@@ -274,7 +273,7 @@ class LayoutResolverTest {
     }
 
     @Test
-    void changelogOfWindows_isKeptLongerThanTheStore() {
+    void changelogOfWindows_doesNotExpireByTheClock() {
         existing.put("in", 1);
         StreamsBuilder builder = new StreamsBuilder();
         builder.stream("in", Consumed.with(Serdes.String(), Serdes.String()))
@@ -287,7 +286,7 @@ class LayoutResolverTest {
                 .singleElement()
                 .satisfies(topic -> assertThat(topic.config())
                         .containsEntry("cleanup.policy", "compact,delete")
-                        .containsEntry("retention.ms", Long.toString(60_000 + EXTRA_RETENTION_MS)));
+                        .containsEntry("retention.ms", "-1"));
     }
 
     private TaskLayout layout(Topology topology) {
@@ -303,8 +302,7 @@ class LayoutResolverTest {
                 return count == null ? OptionalInt.empty() : OptionalInt.of(count);
             }
         };
-        return LayoutResolver.resolve(
-                topology.blueprint(), "app", catalog, new InternalTopicSettings(Map.of(), EXTRA_RETENTION_MS));
+        return LayoutResolver.resolve(topology.blueprint(), "app", catalog, new InternalTopicSettings(Map.of()));
     }
 
     private static Topology repartitioned(OptionalInt partitions) {

@@ -2,15 +2,20 @@ package io.streamwright.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
+import static org.awaitility.Awaitility.await;
 
 import io.streamwright.StreamsBuilder;
+import io.streamwright.Topology;
 import io.streamwright.kstream.KGroupedStream;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.SessionWindows;
 import io.streamwright.kstream.TimeWindows;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.Logs;
+import io.streamwright.log.TopicSpec;
 import io.streamwright.log.kafka.KafkaBroker;
+import io.streamwright.state.SessionStore;
+import io.streamwright.state.WindowStore;
 import io.streamwright.testing.Warnings;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,13 +25,14 @@ import java.util.Set;
 import java.util.UUID;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.utils.Bytes;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A restore reports windows that brokers may have deleted from a changelog before they expired in stream time. */
+/** Brokers delete no open window from a changelog, unless the user has set a retention. Then a restore reports it. */
 @Tag("broker")
 final class DeletedWindowsOnKafkaTest {
     private static final Duration HOUR = Duration.ofHours(1);
@@ -36,6 +42,7 @@ final class DeletedWindowsOnKafkaTest {
 
     private final String id = "deleted-" + UUID.randomUUID();
     private AppHarness harness;
+    private Map<String, String> logConfig = Map.of("retention.ms", Long.toString(7 * DAY.toMillis()));
 
     @BeforeEach
     void createInput(@TempDir(factory = InMemoryTempDir.class) Path directory) {
@@ -47,6 +54,34 @@ final class DeletedWindowsOnKafkaTest {
     @AfterEach
     void closeLog() {
         harness.close();
+    }
+
+    @Test
+    void changelogOfKafkaStreams_losesItsRetention_andIsPurgedInStreamTime() {
+        logConfig = Map.of();
+        Map<String, String> settings = Map.of(
+                "cleanup.policy",
+                "compact,delete",
+                "retention.ms",
+                Long.toString(DAY.plus(HOUR).toMillis()));
+        LogTopics topics = harness.log().topics();
+        changelogs().forEach(changelog -> topics.create(new TopicSpec(changelog.topic(), 1, settings)));
+
+        countOrderOfAge(THREE_DAYS.plus(THREE_DAYS));
+        try (StreamsApp app = harness.app(topology(), harness.settings(settings()))) {
+            app.start();
+            writeOrderOfAge(THREE_DAYS);
+            await().atMost(AppHarness.LONG)
+                    .until(() -> topics.startOffsets(changelogs()).values(), starts -> !starts.contains(0L));
+        }
+
+        assertThat(STORES)
+                .allSatisfy(store -> assertThat(topics.wallClockRetentionMs(id + "-" + store + "-changelog"))
+                        .isEmpty());
+        assertThat(changelogs())
+                .allSatisfy(changelog ->
+                        assertThat(harness.readBytes(changelog.topic())).hasSize(1));
+        assertThat(restore()).isEmpty();
     }
 
     @Test
@@ -85,9 +120,13 @@ final class DeletedWindowsOnKafkaTest {
     }
 
     private void countOrderOfAge(Duration age) {
+        writeOrderOfAge(age);
+        run();
+    }
+
+    private void writeOrderOfAge(Duration age) {
         long timestampMs = System.currentTimeMillis() - age.toMillis();
         harness.write(id, List.of(new ProducerRecord<>(id, null, timestampMs, "customer", "order")));
-        run();
     }
 
     private void setRetention(Duration retention) {
@@ -112,19 +151,30 @@ final class DeletedWindowsOnKafkaTest {
     }
 
     private void run() {
+        assertThatNoException().isThrownBy(() -> harness.runToEnd(topology(), settings()));
+    }
+
+    private String[] settings() {
+        return new String[] {
+            "application.id",
+            id,
+            "dsl.store.suppliers.class",
+            AppHarness.IN_MEMORY,
+            "repartition.purge.interval.ms",
+            "0"
+        };
+    }
+
+    private Topology topology() {
         StreamsBuilder builder = new StreamsBuilder();
         KGroupedStream<String, String> orders =
                 builder.<String, String>stream(id).groupByKey();
-        orders.windowedBy(TimeWindows.ofSizeWithNoGrace(HOUR)).count(Materialized.as("hours"));
-        orders.windowedBy(SessionWindows.ofInactivityGapWithNoGrace(HOUR)).count(Materialized.as("sessions"));
-        assertThatNoException()
-                .isThrownBy(() -> harness.runToEnd(
-                        builder.build(),
-                        "application.id",
-                        id,
-                        "dsl.store.suppliers.class",
-                        AppHarness.IN_MEMORY,
-                        "windowstore.changelog.additional.retention.ms",
-                        Long.toString(Duration.ofDays(7).toMillis())));
+        orders.windowedBy(TimeWindows.ofSizeWithNoGrace(HOUR))
+                .count(Materialized.<String, Long, WindowStore<Bytes, byte[]>>as("hours")
+                        .withLoggingEnabled(logConfig));
+        orders.windowedBy(SessionWindows.ofInactivityGapWithNoGrace(HOUR))
+                .count(Materialized.<String, Long, SessionStore<Bytes, byte[]>>as("sessions")
+                        .withLoggingEnabled(logConfig));
+        return builder.build();
     }
 }

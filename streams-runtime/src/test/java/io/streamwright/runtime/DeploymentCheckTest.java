@@ -24,7 +24,6 @@ import io.streamwright.kstream.TimeWindows;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.Logs;
-import io.streamwright.log.TopicSpec;
 import io.streamwright.log.kafka.KafkaBroker;
 import io.streamwright.loop.Clock;
 import io.streamwright.reset.ApplicationReset;
@@ -376,17 +375,6 @@ final class DeploymentCheckTest {
                 .until(() -> harness.log().topics().partitionCounts(grown.keySet()), grown::equals);
 
         assertRefused(topology(plain()), in + " went from 1 to 2 partitions");
-    }
-
-    @Test
-    void changelogOnKafkaExpiresBeforeItsWindows_isReported() {
-        useKafka();
-        harness.log().topics().create(new TopicSpec(id + "-store-changelog", 1, Map.of("retention.ms", "1000")));
-
-        assertThat(report(topology(windowed(MINUTES))).warnings())
-                .singleElement()
-                .asString()
-                .contains("retention.ms=1000", "Raise it");
     }
 
     @Test

@@ -64,7 +64,7 @@ final class InternalTopicsOnKafkaTest {
     @Test
     void shortCommonRetention_doesNotCutAWindowChangelog() {
         assertThat(settingsOf("weeks-changelog"))
-                .containsEntry("retention.ms", Long.toString(Duration.ofDays(8).toMillis()))
+                .containsEntry("retention.ms", "-1")
                 .containsEntry("retention.bytes", "-1")
                 .containsEntry("min.compaction.lag.ms", "1");
     }

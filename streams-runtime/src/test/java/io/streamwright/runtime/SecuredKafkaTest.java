@@ -18,6 +18,7 @@ import io.streamwright.errors.TransactionErrorResponse;
 import io.streamwright.kstream.Grouped;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Produced;
+import io.streamwright.kstream.TimeWindows;
 import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.kafka.DocumentedAcls;
@@ -27,6 +28,8 @@ import io.streamwright.reset.ResetPlan;
 import io.streamwright.reset.StartingPoint;
 import io.streamwright.runtime.StreamsApp.State;
 import io.streamwright.runtime.deployment.DeploymentTopic;
+import io.streamwright.runtime.topics.WindowChangelogs;
+import io.streamwright.testing.Warnings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -132,6 +135,23 @@ final class SecuredKafkaTest {
         runToEnd(new StreamsApp(builder.build(), settings()));
 
         assertThat(harness.read(OUT)).containsExactly("1=word@0");
+    }
+
+    @Test
+    void changelogOfWindowsWithoutTheAclDelete_isReportedAtTheStart() {
+        broker.allowOnly(bindings);
+        StreamsBuilder builder = new StreamsBuilder();
+        builder.stream(IN)
+                .groupByKey()
+                .windowedBy(TimeWindows.ofSizeWithNoGrace(Duration.ofHours(1)))
+                .count(Materialized.as("hours"));
+
+        try (StreamsApp app = new StreamsApp(builder.build(), settings())) {
+            assertThat(Warnings.of(WindowChangelogs.class, app::start))
+                    .singleElement()
+                    .asString()
+                    .contains(ID + "-hours-changelog grows without limit", "DELETE");
+        }
     }
 
     @Test

@@ -185,7 +185,7 @@ class WindowsOnEngineTest {
     }
 
     @Test
-    void changelogOfWindows_isCutOffADayBehindTheirRetention() throws InterruptedException {
+    void changelogOfWindows_doesNotExpireByTheClock() throws InterruptedException {
         StreamsBuilder builder = new StreamsBuilder();
         KStream<String, String> stream = builder.stream("in");
         stream.groupByKey()
@@ -199,9 +199,8 @@ class WindowsOnEngineTest {
             // then
             assertThat(config(harness, "app-counts-changelog"))
                     .containsEntry("cleanup.policy", "compact,delete")
-                    .containsEntry("retention.ms", "86400015");
-            assertThat(config(harness, "app-for-ever-changelog"))
-                    .containsEntry("retention.ms", String.valueOf(Long.MAX_VALUE));
+                    .containsEntry("retention.ms", "-1");
+            assertThat(config(harness, "app-for-ever-changelog")).containsEntry("retention.ms", "-1");
         }
     }
 

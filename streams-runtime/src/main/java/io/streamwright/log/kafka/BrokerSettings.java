@@ -31,7 +31,7 @@ final class BrokerSettings {
     /** The broker setting that limits the metadata of a committed offset. It counts characters, despite its name. */
     static final String MAX_OFFSET_METADATA = "offset.metadata.max.bytes";
 
-    /** Kafka's default for tombstones, and the least that a changelog of windows has by default. */
+    /** Kafka's default for tombstones, and the least that Kafka Streams gives a changelog of windows. */
     private static final long ASSUMED_RETENTION_MS = 86_400_000;
 
     private final Admin admin;

@@ -308,13 +308,22 @@ record KafkaTopics(
 
     @Override
     public boolean mayReadAndWrite(String topic) {
+        return allows(topic, Set.of(AclOperation.READ, AclOperation.WRITE));
+    }
+
+    @Override
+    public boolean mayDeleteRecords(String topic) {
+        return allows(topic, Set.of(AclOperation.DELETE));
+    }
+
+    private boolean allows(String topic, Set<AclOperation> operations) {
         DescribeTopicsOptions options = new DescribeTopicsOptions().includeAuthorizedOperations(true);
         Set<AclOperation> allowed = newTopics
                 .ask(
                         topic,
                         () -> await(admin.describeTopics(Set.of(topic), options).topicNameValues(), topic))
                 .authorizedOperations();
-        return allowed == null || allowed.containsAll(Set.of(AclOperation.READ, AclOperation.WRITE));
+        return allowed == null || allowed.containsAll(operations);
     }
 
     @Override

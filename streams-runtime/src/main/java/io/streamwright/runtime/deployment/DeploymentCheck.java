@@ -2,7 +2,6 @@ package io.streamwright.runtime.deployment;
 
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
-import com.google.common.primitives.Longs;
 import io.streamwright.StreamsConfig;
 import io.streamwright.assign.Subscription;
 import io.streamwright.assign.TaskLayout;
@@ -18,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -28,7 +26,6 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.ApiException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -80,7 +77,6 @@ public final class DeploymentCheck {
      */
     public synchronized DeploymentReport verify() {
         Comparison comparison = compatibleComparison();
-        stores.values().forEach(store -> checkRetention(store, comparison.report()));
         mergedInputs.verify(comparison.report());
         needsRecording = comparison.hasChanges();
         return comparison.report();
@@ -221,24 +217,6 @@ public final class DeploymentCheck {
         if (lag > 0) {
             report.unwritten(sink, lag);
         }
-    }
-
-    /**
-     * Warns if a changelog's retention is shorter than its store's. An existing topic keeps its settings when the
-     * store's retention grows.
-     */
-    private void checkRetention(DeclaredStore store, DeploymentReport report) {
-        OptionalLong neededMs = store.spec().retentionMs();
-        if (neededMs.isEmpty() || store.topic().isEmpty()) {
-            return;
-        }
-        topics.describe(store.topic())
-                .map(topic -> topic.config().get(TopicConfig.RETENTION_MS_CONFIG))
-                .map(value -> Longs.tryParse(value.strip()))
-                .filter(keptMs -> keptMs >= 0 && keptMs < neededMs.getAsLong())
-                .ifPresent(keptMs -> report.warning("topic " + store.topic() + " has retention.ms=" + keptMs
-                        + ", but store " + store.spec().name() + " keeps windows for " + neededMs.getAsLong()
-                        + " ms, so a restore would lose some. Raise it with `topics alter` or kafka-configs.sh"));
     }
 
     private record Comparison(

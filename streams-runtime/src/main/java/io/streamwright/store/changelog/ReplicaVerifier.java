@@ -25,8 +25,8 @@ import org.slf4j.LoggerFactory;
  * <p>A log that reports the offset below which it has removed tombstones needs no such estimate: the store must not be
  * behind that offset.
  *
- * <p>Brokers also expire the changelog of a window store by their clock, whereas its windows expire in stream time. A
- * restore that starts after deleted records therefore warns if stream time is so far behind that they may still matter.
+ * <p>If the changelog of a window store has a {@code retention.ms}, brokers expire it by their clock, not in stream time. A
+ * restore that starts after deleted records then warns if stream time is so far behind that they may still matter.
  *
  * <p>Confined to the thread that reads the changelog.
  */

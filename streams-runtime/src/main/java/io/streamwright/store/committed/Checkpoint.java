@@ -12,17 +12,22 @@ import org.apache.kafka.common.Uuid;
  * @param endOffset the changelog's end offset at that time, summed over the store's partitions
  * @param partitionTime the partition time at the store's offset, if restoring the store runs a timestamp extractor;
  *     otherwise {@code NO_PARTITION_TIME}
+ * @param marks where the windows of a window or session store are in that topic
  */
-public record Checkpoint(Uuid topicId, long timeMs, long endOffset, long partitionTime) {
+public record Checkpoint(Uuid topicId, long timeMs, long endOffset, long partitionTime, TimeMarks marks) {
     public static final long NO_PARTITION_TIME = -1;
 
-    /** A checkpoint without a partition time. */
+    /** A checkpoint without a partition time or marks. */
     public Checkpoint(Uuid topicId, long timeMs, long endOffset) {
-        this(topicId, timeMs, endOffset, NO_PARTITION_TIME);
+        this(topicId, timeMs, endOffset, NO_PARTITION_TIME, TimeMarks.NONE);
     }
 
     public Checkpoint withPartitionTime(long time) {
-        return new Checkpoint(topicId, timeMs, endOffset, time);
+        return new Checkpoint(topicId, timeMs, endOffset, time, marks);
+    }
+
+    public Checkpoint with(TimeMarks newMarks) {
+        return new Checkpoint(topicId, timeMs, endOffset, partitionTime, newMarks);
     }
 
     /**

@@ -13,6 +13,7 @@ import io.streamwright.store.committed.RowTime;
 import io.streamwright.store.committed.StoreInvariantException;
 import io.streamwright.store.committed.StoreLayout;
 import io.streamwright.store.committed.StoreUpdate;
+import io.streamwright.store.committed.TimeMarks;
 import java.io.File;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -112,7 +113,9 @@ final class RocksDbStorage implements CommittedStorage {
         positions.put(name, found.position());
         initialCheckpoints.put(
                 name,
-                checkpoint == null ? estimateCheckpoint(layout, found) : CheckpointFormat.decode(name, checkpoint));
+                checkpoint == null
+                        ? estimateCheckpoint(layout, found)
+                        : CheckpointFormat.decode(name, checkpoint, read(store, CheckpointFormat.marksKey(name))));
         if (layout.changelog().isPresent() && !StorePosition.changelogOf(layout).equals(found.changelog())) {
             changeChangelog(taskId, layout, found);
         } else if (found.valueLayout() != layout.valueLayout()) {
@@ -245,10 +248,7 @@ final class RocksDbStorage implements CommittedStorage {
                 update.changes().forEach((key, value) -> add(batch, store, key, value));
                 putPosition(batch, update.store(), update.position());
                 if (update.checkpoint() != null) {
-                    batch.put(
-                            families.positions(),
-                            CheckpointFormat.key(update.store()),
-                            CheckpointFormat.encode(update.checkpoint()));
+                    putCheckpoint(batch, update.store(), update.checkpoint());
                 }
             }
             DiskSpaceWait.retry(lock.directory(), () -> families.database().write(withoutLog, batch));
@@ -279,6 +279,13 @@ final class RocksDbStorage implements CommittedStorage {
             }
         } catch (RocksDBException e) {
             throw store.failed("prepare a commit", e);
+        }
+    }
+
+    private void putCheckpoint(WriteBatch batch, String store, Checkpoint checkpoint) throws RocksDBException {
+        batch.put(families.positions(), CheckpointFormat.key(store), CheckpointFormat.encode(checkpoint));
+        if (!checkpoint.marks().equals(TimeMarks.NONE)) {
+            batch.put(families.positions(), CheckpointFormat.marksKey(store), CheckpointFormat.encodeMarks(checkpoint));
         }
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.reflect.Reflection;
 import io.streamwright.log.LogTopics;
+import io.streamwright.testing.Warnings;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,13 +16,13 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.junit.jupiter.api.Test;
 
 /** Consumed repartition records are deleted periodically in the background. */
-final class RepartitionPurgeTest {
+final class RecordPurgeTest {
     private static final long INTERVAL_MS = 100;
     private static final String TOPIC = "app-words-repartition";
 
     private final List<Object> requests = new ArrayList<>();
     private final Queue<Runnable> calls = new ArrayDeque<>();
-    private final RepartitionPurge purge = new RepartitionPurge(topics(), calls::add, Set.of(TOPIC), INTERVAL_MS, 0);
+    private final RecordPurge purge = new RecordPurge(topics(), calls::add, Set.of(TOPIC), INTERVAL_MS, 0);
 
     private boolean fails;
 
@@ -83,8 +84,34 @@ final class RepartitionPurgeTest {
         assertThat(requests).hasSize(2);
     }
 
+    @Test
+    void lastingFailure_isLoggedEveryHour() {
+        fails = true;
+
+        List<String> warnings = Warnings.of(RecordPurge.class, () -> {
+            for (int minute = 1; minute <= 150; minute++) {
+                commit(0, 5);
+                purgeAt(minute * 60_000L);
+            }
+        });
+
+        assertThat(warnings).hasSize(3);
+    }
+
+    @Test
+    void changelogs_arePurgedInTheSameRequest_ifTheyWereAdded() {
+        var added = new TopicPartition("app-added-changelog", 0);
+        purge.addChangelogs(Set.of(added.topic()));
+        commit(0, 5);
+        purge.noteExpired(Map.of(added, 3L, new TopicPartition("app-other-changelog", 0), 4L));
+
+        purgeAt(INTERVAL_MS);
+
+        assertThat(requests).containsExactly(Map.of(new TopicPartition(TOPIC, 0), 5L, added, 3L));
+    }
+
     private void commit(int task, long offset) {
-        purge.note(Map.of(new TopicPartition(TOPIC, task), offset, new TopicPartition("input", task), 7L));
+        purge.noteConsumed(Map.of(new TopicPartition(TOPIC, task), offset, new TopicPartition("input", task), 7L));
     }
 
     private void purgeAt(long nowMs) {

@@ -2,6 +2,7 @@ package io.streamwright.runtime.topics;
 
 import io.streamwright.log.LogTopics;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
@@ -11,25 +12,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Periodically deletes consumed records from repartition topics, which have no other readers. One request serves all
- * tasks of an instance, and names only the partitions whose committed offsets have advanced.
+ * Periodically deletes the records of internal topics that no task needs again: consumed ones of repartition topics, and
+ * those of expired windows in changelogs. One request serves all tasks of an instance, and names only the partitions
+ * whose offsets have advanced.
  *
  * <p>Thread-safe. The lock is never held during a call to the log.
  */
-public final class RepartitionPurge {
-    private static final Logger LOG = LoggerFactory.getLogger(RepartitionPurge.class);
+public final class RecordPurge {
+    private static final Logger LOG = LoggerFactory.getLogger(RecordPurge.class);
+    private static final long WARNING_INTERVAL_MS = 3_600_000;
 
     private final LogTopics topics;
     private final Executor calls;
     private final Set<String> repartitionTopics;
+    private final Set<String> changelogs = new HashSet<>();
     private final long intervalMs;
-    private final Map<TopicPartition, Long> committed = new HashMap<>();
+    private final Map<TopicPartition, Long> noted = new HashMap<>();
     private final Map<TopicPartition, Long> purged = new HashMap<>();
 
     private long intervalStartMs;
     private boolean inFlight;
-    /** Whether the last purge failed. Suppresses repeated warnings, for example about a missing ACL. */
-    private boolean failing;
+    /** Spaces repeated warnings, for example about a missing ACL. */
+    private long nextWarningMs = Long.MIN_VALUE;
 
     /**
      * Creates a purger, whose first interval begins at {@code nowMs}.
@@ -37,8 +41,7 @@ public final class RepartitionPurge {
      * @param calls runs the blocking delete requests
      * @param intervalMs the minimum time between purges
      */
-    public RepartitionPurge(
-            LogTopics topics, Executor calls, Set<String> repartitionTopics, long intervalMs, long nowMs) {
+    public RecordPurge(LogTopics topics, Executor calls, Set<String> repartitionTopics, long intervalMs, long nowMs) {
         this.topics = topics;
         this.calls = calls;
         this.repartitionTopics = repartitionTopics;
@@ -46,11 +49,25 @@ public final class RepartitionPurge {
         this.intervalStartMs = nowMs;
     }
 
+    /** Allows the purge of changelogs, as {@link WindowChangelogs} has chosen them. */
+    public synchronized void addChangelogs(Set<String> names) {
+        changelogs.addAll(names);
+    }
+
     /** Notes a task's committed offsets for the next purge. */
-    public synchronized void note(Map<TopicPartition, Long> offsets) {
+    public synchronized void noteConsumed(Map<TopicPartition, Long> offsets) {
+        note(offsets, repartitionTopics);
+    }
+
+    /** Notes the offsets before which a task's changelogs hold only expired windows. */
+    public synchronized void noteExpired(Map<TopicPartition, Long> offsets) {
+        note(offsets, changelogs);
+    }
+
+    private void note(Map<TopicPartition, Long> offsets, Set<String> allowed) {
         offsets.forEach((partition, offset) -> {
-            if (repartitionTopics.contains(partition.topic())) {
-                committed.put(partition, offset);
+            if (allowed.contains(partition.topic())) {
+                noted.put(partition, offset);
             }
         });
     }
@@ -68,9 +85,9 @@ public final class RepartitionPurge {
             return Map.of();
         }
         intervalStartMs = nowMs;
-        Map<TopicPartition, Long> due = new HashMap<>(committed);
+        Map<TopicPartition, Long> due = new HashMap<>(noted);
         due.entrySet().removeIf(offset -> offset.getValue().equals(purged.get(offset.getKey())));
-        committed.clear(); // tasks that are still here note their offsets again
+        noted.clear(); // tasks that are still here note their offsets again
         inFlight = !due.isEmpty();
         return due;
     }
@@ -88,17 +105,17 @@ public final class RepartitionPurge {
 
     private synchronized void succeeded(Map<TopicPartition, Long> offsets) {
         purged.putAll(offsets);
-        failing = false;
+        nextWarningMs = Long.MIN_VALUE;
     }
 
     private synchronized void failed(KafkaException cause) {
-        if (!failing) {
+        if (intervalStartMs >= nextWarningMs) {
+            nextWarningMs = intervalStartMs + WARNING_INTERVAL_MS;
             LOG.warn(
-                    "cannot purge the repartition topics, and retries every {} ms without further warnings: {}",
+                    "cannot purge the internal topics, which grow meanwhile. Retries every {} ms, and warns every hour: {}",
                     intervalMs,
                     cause.toString());
         }
-        failing = true;
     }
 
     private synchronized void ended() {
