@@ -93,7 +93,8 @@ final class InputTime {
         return Math.max(ownMs(), isUnchanged() ? followedMs : UNKNOWN);
     }
 
-    private long ownMs() {
+    /** Returns the time that the input has reached by itself. It never decreases. */
+    long ownMs() {
         return hasWatermark ? applied.ownMs : Math.max(queue.partitionTime(), floorMs());
     }
 

@@ -47,6 +47,8 @@ public final class NodeTime {
     private boolean storeWaits;
     private boolean punctuates;
     private boolean hasForwarded;
+    /** Whether no node before this one holds or shifts time. */
+    private boolean isDirect;
     /** Null if no input partition of the task reaches the node. */
     private @Nullable Watermark input;
     /** The limit of that watermark in the last pass. */
@@ -193,6 +195,18 @@ public final class NodeTime {
         input = parents.isEmpty()
                 ? Watermark.of(inputs, InputTime::watermark)
                 : Watermark.of(parents, NodeTime::output);
+        isDirect = parents.stream()
+                .allMatch(parent -> parent.isDirect && parent.builtIn && parent.work == null && !parent.holdsResults());
+    }
+
+    /**
+     * Returns the part of the watermark's time that must never go back. It excludes what a silent input gains by following
+     * a leader, which ends when that input continues, and the effect of nodes that hold or shift time, which varies with
+     * their records.
+     */
+    long firmMs() {
+        long watermarkMs = isDirect && input != null ? input.timeMs() : Long.MAX_VALUE;
+        return inputs.stream().mapToLong(InputTime::ownMs).reduce(watermarkMs, Math::min);
     }
 
     @Nullable

@@ -36,6 +36,8 @@ final class SharedClock implements OperatorClock {
     private boolean waits;
     private long newestMs;
     private long timeMs;
+    /** The {@link NodeTime#firmMs} of the last pass. */
+    private long firmMs = NONE;
 
     /** Creates a clock at its committed time, or else at {@code unsavedMs}. */
     SharedClock(
@@ -65,6 +67,7 @@ final class SharedClock implements OperatorClock {
 
     void decideWait() {
         waits = users.stream().anyMatch(acceptsOld ? NodeTime::hasWatermark : NodeTime::clockWaits);
+        firmMs = NONE; // the inputs may have changed
     }
 
     @Override
@@ -88,9 +91,10 @@ final class SharedClock implements OperatorClock {
 
     /** Advances the time as far as the watermark allows, and lets the operator emit. */
     void advance() {
-        long nextMs = nextMs();
-        checkState(nextMs >= timeMs, "the time of %s would go back from %s to %s", key, timeMs, nextMs);
-        timeMs = nextMs;
+        long incomingMs = users.stream().mapToLong(NodeTime::firmMs).reduce(Long.MAX_VALUE, Math::min);
+        checkState(incomingMs >= firmMs, "the watermark before %s went back from %s to %s", key, firmMs, incomingMs);
+        firmMs = incomingMs;
+        timeMs = nextMs();
         listener.run();
     }
 

@@ -1,0 +1,82 @@
+package io.streamwright.task.time;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
+import com.google.common.collect.Iterables;
+import io.streamwright.StreamsBuilder;
+import io.streamwright.StreamsConfig;
+import io.streamwright.kstream.Consumed;
+import io.streamwright.task.input.InputQueue;
+import io.streamwright.task.input.SavedTimes;
+import io.streamwright.topology.OperatorClock;
+import java.util.Map;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.Serdes;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A clock waits behind an operator that holds results, which reads one source partition. */
+class SharedClockTest {
+    private static final StreamsConfig CONFIG =
+            new StreamsConfig(Map.of("application.id", "app", "bootstrap.servers", "memory:unused"));
+
+    private final InputQueue queue = new InputQueue(new TopicPartition("in", 0), null);
+
+    private OperatorClocks clocks;
+    private OperatorClock holder;
+    private OperatorClock clock;
+
+    @BeforeEach
+    void openClocks() {
+        var builder = new StreamsBuilder();
+        builder.stream("in", Consumed.with(Serdes.String(), Serdes.String()).withName("source"))
+                .filter((key, value) -> true)
+                .filter((key, value) -> true);
+        clocks = new OperatorClocks(
+                builder.build().blueprint(CONFIG).subTopologies().get(0));
+        followInput();
+        holder = Iterables.get(clocks.nodes(), 1).open("holder", -1, -1, timeMs -> timeMs - 10, () -> {});
+        clock = Iterables.get(clocks.nodes(), 2).open("last", -1, -1, timeMs -> timeMs, () -> {});
+        holder.holdsResultsUntil(newestMs -> newestMs + 1);
+        holder.observe(100);
+        passAt(100);
+    }
+
+    @Test
+    void timeOfAnInputGoesBack_passFails() {
+        assertThatIllegalStateException()
+                .isThrownBy(() -> passAt(99))
+                .withMessage("the watermark before clock/holder went back from 100 to 99");
+    }
+
+    @Test
+    void overdueResultLowersTheWatermark_clockKeepsItsTime() {
+        assertThat(clock.timeMs()).isEqualTo(90);
+        holder.mayHoldDueResults();
+        holder.holdsResultsUntil(newestMs -> 51);
+
+        passAt(100);
+
+        assertThat(Iterables.getLast(clocks.nodes()).input().timeMs()).isEqualTo(40);
+        assertThat(clock.timeMs()).isEqualTo(90);
+    }
+
+    @Test
+    void newInputsStartAtAnEarlierTime_clockKeepsItsTime() {
+        followInput();
+
+        passAt(50);
+
+        assertThat(clock.timeMs()).isEqualTo(90);
+    }
+
+    private void followInput() {
+        clocks.follow(Map.of(new InputTime(queue, false, -1, new SavedTimes()), "source"), TimeSettings.of(CONFIG));
+    }
+
+    private void passAt(long partitionTimeMs) {
+        queue.reset(0, partitionTimeMs);
+        clocks.pass(() -> clocks.nodes().forEach(NodeTime::advance), node -> {});
+    }
+}
