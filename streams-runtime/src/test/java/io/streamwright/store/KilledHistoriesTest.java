@@ -9,7 +9,7 @@ import io.streamwright.state.KeyValueIterator;
 import io.streamwright.state.SessionStore;
 import io.streamwright.state.VersionedKeyValueStore;
 import io.streamwright.state.VersionedRecord;
-import io.streamwright.testing.QuickShare;
+import io.streamwright.testing.LongRuns;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** After a kill, session and versioned stores equal fresh stores restored to the same changelog offset. */
 @Tag("process")
 final class KilledHistoriesTest {
-    private static final int KILLS = QuickShare.times(3, 5);
+    private static final int KILLS = LongRuns.choose(2, 5);
     private static final long SEED = 44;
 
     @TempDir

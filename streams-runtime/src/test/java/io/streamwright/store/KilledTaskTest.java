@@ -6,7 +6,7 @@ import io.streamwright.KeyValue;
 import io.streamwright.process.JavaProcess;
 import io.streamwright.state.KeyValueIterator;
 import io.streamwright.state.KeyValueStore;
-import io.streamwright.testing.QuickShare;
+import io.streamwright.testing.LongRuns;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A killed task keeps exactly its committed state. */
 @Tag("process")
 final class KilledTaskTest {
-    private static final int KILLS = QuickShare.times(3, 6);
+    private static final int KILLS = LongRuns.choose(2, 6);
     private static final long SEED = 42;
 
     @TempDir

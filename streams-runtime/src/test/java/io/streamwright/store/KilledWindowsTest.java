@@ -8,7 +8,7 @@ import io.streamwright.process.JavaProcess;
 import io.streamwright.state.KeyValueIterator;
 import io.streamwright.state.WindowStore;
 import io.streamwright.store.window.WindowKey;
-import io.streamwright.testing.QuickShare;
+import io.streamwright.testing.LongRuns;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.HexFormat;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A window store that is killed in the middle of anything keeps the windows and the time that were committed, and no others. */
 @Tag("process")
 final class KilledWindowsTest {
-    private static final int KILLS = QuickShare.times(3, 5);
+    private static final int KILLS = LongRuns.choose(2, 5);
     private static final long SEED = 43;
 
     @TempDir

@@ -14,6 +14,10 @@ public final class LongRuns {
 
     private LongRuns() {}
 
+    public static boolean isLong() {
+        return IS_LONG;
+    }
+
     /** Returns {@code quick} in a normal build, and {@code full} in the long run. */
     public static <T> T choose(T quick, T full) {
         return IS_LONG ? full : quick;
@@ -26,9 +30,15 @@ public final class LongRuns {
 
     /** Returns consecutive seeds from 0: {@code quick} of them in a normal build, and {@code full} in the long run. */
     public static LongStream seeds(int quick, int full) {
-        boolean isRepeat = System.getProperty("seed") != null;
-        int usual = isRepeat ? 1 : choose(quick, full);
-        return LongStream.iterate(seed(0), seed -> seed + 1).limit(Integer.getInteger("seeds", usual));
+        return seedsOr(LongStream.range(0, choose(quick, full)));
+    }
+
+    /** Returns the seeds that the command line asks for, or else the usual ones. */
+    public static LongStream seedsOr(LongStream usual) {
+        if (System.getProperty("seed") == null && System.getProperty("seeds") == null) {
+            return usual;
+        }
+        return LongStream.iterate(seed(0), seed -> seed + 1).limit(Long.getLong("seeds", 1));
     }
 
     /** Marks a Jupiter test or test class that only the long run includes. */
