@@ -8,6 +8,7 @@ import io.streamwright.dsl.fixture.GlobalTopologies;
 import io.streamwright.dsl.fixture.KafkaTopologies;
 import io.streamwright.dsl.fixture.StreamJoinTopologies;
 import io.streamwright.dsl.fixture.Topologies;
+import io.streamwright.testing.LongRuns;
 import io.streamwright.testing.QuickShare;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -35,7 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 final class DslOnEngineTest {
     private static final int RECORDS = 200;
-    private static final long SEED = Long.getLong("dsl.seed", 7); // again: mvn test -Ddsl.seed=N
+    private static final long SEED = LongRuns.seed(7);
 
     /** One prints to the console, and the embedded log has no topics by pattern that both libraries could agree on. */
     private static final Set<String> LEFT_OUT = Set.of("pattern", "print");
@@ -89,7 +90,7 @@ final class DslOnEngineTest {
     }
 
     static Stream<String> topologies() {
-        return QuickShare.of(Topologies.all().keySet().stream().sorted(), 0, 4)
+        return QuickShare.of(Topologies.all().keySet().stream().sorted(), 0, 8)
                 .filter(name -> !LEFT_OUT.contains(name) && !NOT_IN_TIME.contains(name))
                 .filter(name -> !DIFFER_ON_PURPOSE.contains(name) && !isOrderedByChance(name));
     }

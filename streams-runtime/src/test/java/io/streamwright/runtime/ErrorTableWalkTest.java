@@ -12,6 +12,7 @@ import io.streamwright.runtime.disk.StateDirectory;
 import io.streamwright.testing.Fault;
 import io.streamwright.testing.FaultyLog;
 import io.streamwright.testing.LogCall;
+import io.streamwright.testing.QuickShare;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
@@ -81,12 +82,13 @@ class ErrorTableWalkTest {
         return selected(ErrorTableCases.whileOpening());
     }
 
-    /** Without {@code -Dwalk.all=true}, takes each exception once for each API, and each category at each call. */
+    /** Takes the first exception of each category at each call, and a share of the others. */
     private static Stream<ErrorTableCase> selected(Stream<ErrorTableCase> cases) {
+        List<ErrorTableCase> all = cases.toList();
+        List<ErrorTableCase> share = QuickShare.of(all.stream(), 0, 16).toList();
         Set<List<?>> seen = new HashSet<>();
-        return cases.filter(one -> Boolean.getBoolean("walk.all")
-                || seen.addAll(List.<List<?>>of(
-                        List.of(one.exception(), one.api()), List.of(one.category(), one.call(), one.tookEffect()))));
+        return all.stream()
+                .filter(one -> seen.add(List.of(one.category(), one.call(), one.tookEffect())) || share.contains(one));
     }
 
     @ParameterizedTest(name = "{0}")

@@ -10,6 +10,7 @@ import io.streamwright.processor.api.Record;
 import io.streamwright.state.KeyValueIterator;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.Stores;
+import io.streamwright.testing.LongRuns;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** An abort rolls a large store back without restoring it. The {@code recovery} benchmark measures how long that takes. */
 @Tag("slow")
 class RewindTest {
-    private static final int KEYS = 1_000_000;
+    private static final int KEYS = LongRuns.choose(100_000, 1_000_000);
     private static final int KEYS_PER_RECORD = 10_000;
     private static final int FAILURES = 5;
     private static final Duration PATIENCE = Duration.ofMinutes(3);
@@ -36,7 +37,7 @@ class RewindTest {
     Path directory;
 
     @Test
-    void abortWithAMillionKeys_resumesFromTheLastCommitWithoutRestoring() throws InterruptedException {
+    void abortWithManyKeys_resumesFromTheLastCommitWithoutRestoring() throws InterruptedException {
         try (AppHarness harness = new AppHarness(directory)) {
             harness.createTopic("in", 1);
             harness.createTopic("out", 1);
@@ -49,7 +50,7 @@ class RewindTest {
             AtomicLong restoredRecords = new AtomicLong();
             app.setGlobalStateRestoreListener(new RestoreCounter(restoredRecords));
             try (app) {
-                // given a million keys, committed
+                // given many keys, committed
                 app.start();
                 assertThat(app.awaitCaughtUp(PATIENCE)).isTrue();
                 assertThat(app.progress().aborts()).isZero();

@@ -8,6 +8,7 @@ import io.streamwright.StreamsBuilder;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.log.Logs;
 import io.streamwright.log.kafka.KafkaBroker;
+import io.streamwright.testing.LongRuns;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
@@ -89,6 +90,7 @@ final class SharedTasksOnKafkaTest extends SharedTasksFixture {
     }
 
     @Test
+    @LongRuns.Only
     void brokerIsRestarted_whileInstancesCome() throws Exception {
         var outage = new BrokerOutage(broker);
         onRecord = (instance, record) -> outage.onRecord();

@@ -7,6 +7,7 @@ import io.streamwright.log.LogRecord;
 import io.streamwright.state.KeyValueIterator;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.Stores;
+import io.streamwright.testing.LongRuns;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 final class RollbackCostTest {
     private static final String STORE = "store";
-    private static final int COMMITTED_KEYS = 1_000_000;
+    private static final int COMMITTED_KEYS = LongRuns.choose(100_000, 1_000_000);
     private static final int CHANGED_KEYS = 100;
 
     @TempDir
@@ -36,10 +37,10 @@ final class RollbackCostTest {
     }
 
     @Test
-    void rollbackWithAMillionCommittedKeys_asksNothingOfTheCommittedStore() {
+    void rollbackWithManyCommittedKeys_asksNothingOfTheCommittedStore() {
         try (TaskStores stores = open()) {
             // given
-            stores.restore(STORE, millionRecords(), COMMITTED_KEYS);
+            stores.restore(STORE, committedRecords(), COMMITTED_KEYS);
             KeyValueStore<Integer, Integer> store = TaskSetup.store(stores, STORE);
             for (int key = 0; key < CHANGED_KEYS; key++) {
                 store.put(key, -1);
@@ -56,7 +57,7 @@ final class RollbackCostTest {
         }
     }
 
-    private static List<LogRecord> millionRecords() {
+    private static List<LogRecord> committedRecords() {
         List<LogRecord> records = new ArrayList<>(COMMITTED_KEYS);
         try (var serializer = Serdes.Integer().serializer()) {
             for (int key = 0; key < COMMITTED_KEYS; key++) {

@@ -82,17 +82,17 @@ final class WindowModelTest {
                 .ofMaxSize(150);
     }
 
-    @Property(tries = 60)
+    @Property
     void persistentStore_keepsWhatTheModelKeeps(@ForAll("steps") List<Step> steps) throws IOException {
         check(new BuiltInWindowStore(STORE, StoreLocation.PERSISTENT, RETENTION_MS, WINDOW_MS, false, false), steps);
     }
 
-    @Property(tries = 60)
+    @Property
     void persistentStoreInOrderOfTime_keepsWhatTheModelKeeps(@ForAll("steps") List<Step> steps) throws IOException {
         check(new BuiltInWindowStore(STORE, StoreLocation.PERSISTENT, RETENTION_MS, WINDOW_MS, false, true), steps);
     }
 
-    @Property(tries = 60)
+    @Property
     void persistentStoreInBothOrders_keepsWhatTheModelKeeps(
             @ForAll("steps") List<Step> steps, @ForAll boolean duplicates) throws IOException {
         check(
@@ -101,7 +101,7 @@ final class WindowModelTest {
                 steps);
     }
 
-    @Property(tries = 60)
+    @Property
     void persistentStoreOfDuplicates_keepsWhatTheModelKeeps(@ForAll("steps") List<Step> steps) throws IOException {
         check(new BuiltInWindowStore(STORE, StoreLocation.PERSISTENT, RETENTION_MS, WINDOW_MS, true, false), steps);
     }

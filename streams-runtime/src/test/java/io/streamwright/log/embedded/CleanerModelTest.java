@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.collect.Iterables;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.embedded.storage.FaultyLogStorage;
+import io.streamwright.testing.LongRuns;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -32,7 +33,7 @@ final class CleanerModelTest extends CleanerFixture {
     private long trimmedOffset;
 
     static IntStream seeds() {
-        return IntStream.range(0, Integer.getInteger("log.seeds", 15));
+        return LongRuns.seeds(9, 1_000).mapToInt(Math::toIntExact);
     }
 
     @ParameterizedTest(name = "seed={0}")

@@ -9,6 +9,7 @@ import io.streamwright.store.committed.CommittedSnapshot;
 import io.streamwright.store.committed.FlushLimits;
 import io.streamwright.store.committed.KeyRange;
 import io.streamwright.store.committed.StoreUpdate;
+import io.streamwright.testing.LongRuns;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -45,7 +46,7 @@ final class TieredStorageModelTest {
     private TieredStorage storage;
 
     static IntStream seeds() {
-        return IntStream.range(0, Integer.getInteger("tier.seeds", 30));
+        return LongRuns.seeds(10, 1_000).mapToInt(Math::toIntExact);
     }
 
     @ParameterizedTest(name = "seed={0}")

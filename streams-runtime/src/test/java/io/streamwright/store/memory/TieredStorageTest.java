@@ -12,6 +12,7 @@ import io.streamwright.store.committed.CommittedStore;
 import io.streamwright.store.committed.FlushLimits;
 import io.streamwright.store.committed.KeyRange;
 import io.streamwright.store.committed.StoreUpdate;
+import io.streamwright.testing.LongRuns;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -283,8 +284,9 @@ final class TieredStorageTest {
         try (TieredStorage storage = open(disk, budget)) {
             commit(storage, 0, 300, 1);
             CommittedStore store = storage.store(STORE);
-            CompletableFuture<Void> writer = CompletableFuture.runAsync(
-                    () -> LongStream.range(2, 1_000).forEach(position -> commit(storage, 0, 300, position)));
+            CompletableFuture<Void> writer =
+                    CompletableFuture.runAsync(() -> LongStream.range(2, LongRuns.choose(300, 1_000))
+                            .forEach(position -> commit(storage, 0, 300, position)));
             do {
                 List<Long> values = scan(store.iterate(KeyRange.ALL, true));
                 assertThat(values).isEqualTo(Collections.nCopies(300, values.get(0)));

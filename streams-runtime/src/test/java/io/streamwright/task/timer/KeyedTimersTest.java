@@ -13,6 +13,7 @@ import io.streamwright.processor.api.Record;
 import io.streamwright.processor.api.Timer;
 import io.streamwright.processor.api.Timers;
 import io.streamwright.state.TimerStore;
+import io.streamwright.testing.LongRuns;
 import io.streamwright.testing.TestInputTopic;
 import io.streamwright.testing.TestOutputTopic;
 import io.streamwright.testing.TestRecord;
@@ -27,6 +28,7 @@ import java.util.Properties;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
+import java.util.stream.LongStream;
 import org.apache.kafka.common.MetricName;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
@@ -36,7 +38,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Each input value is a command for the timers of its key: {@code event NAME DUE}, {@code wall NAME DUE} or {@code cancel NAME}. */
 class KeyedTimersTest {
@@ -131,8 +133,12 @@ class KeyedTimersTest {
         assertThat(out.readValuesToList()).containsExactly("b x 10 event x 10");
     }
 
-    @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3})
+    static LongStream seeds() {
+        return LongRuns.seeds(1, 20);
+    }
+
+    @ParameterizedTest(name = "seed={0}")
+    @MethodSource("seeds")
     void moreTimersThanTheHeapHolds_fireAsInAModel_throughAbortsAndRestarts(long seed) {
         var random = new Random(seed);
         start(this::commands);

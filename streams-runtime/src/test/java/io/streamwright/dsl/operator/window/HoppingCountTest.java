@@ -1,6 +1,7 @@
 package io.streamwright.dsl.operator.window;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.streamwright.StreamsBuilder;
 import io.streamwright.kstream.KStream;
@@ -16,6 +17,7 @@ import io.streamwright.processor.api.Record;
 import io.streamwright.state.BuiltInDslStoreSuppliers;
 import io.streamwright.state.TimestampedWindowStore;
 import io.streamwright.state.WindowStore;
+import io.streamwright.testing.QuickShare;
 import io.streamwright.testing.TestRecord;
 import io.streamwright.testing.TopologyTestDriver;
 import java.time.Duration;
@@ -27,6 +29,7 @@ import java.util.Properties;
 import java.util.Random;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.serialization.LongDeserializer;
 import org.apache.kafka.common.serialization.LongSerializer;
@@ -37,7 +40,8 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.common.utils.Bytes;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** A count in hopping windows, which adds the records of a transaction slice by slice. */
 final class HoppingCountTest {
@@ -47,8 +51,15 @@ final class HoppingCountTest {
 
     private final List<Long> written = new ArrayList<>();
 
+    static Stream<Arguments> windowsAndInputs() {
+        Stream<Arguments> onThreePartitions =
+                Stream.of(arguments(3, 0, 1, 3), arguments(4, 5, 14, 3), arguments(1, 20, 14, 3));
+        return Stream.concat(
+                Stream.of(arguments(2, 0, 1, 1), arguments(4, 3, 14, 1)), QuickShare.of(onThreePartitions, 0, 3));
+    }
+
     @ParameterizedTest
-    @CsvSource({"2, 0, 1, 1", "4, 3, 14, 1", "3, 0, 1, 3", "4, 5, 14, 3", "1, 20, 14, 3"})
+    @MethodSource("windowsAndInputs")
     void count_forwardsTheSameUpdatesAsAnAggregator(int advanceMs, int graceMs, int disorderMs, int partitions) {
         var windows =
                 TimeWindows.ofSizeAndGrace(SIZE, Duration.ofMillis(graceMs)).advanceBy(Duration.ofMillis(advanceMs));
