@@ -15,7 +15,6 @@
 
     <properties>
         <maven.install.skip>true</maven.install.skip>
-        <services>false</services>
     </properties>
 
     <dependencies>
@@ -154,7 +153,6 @@
                         <org.slf4j.simpleLogger.defaultLogLevel>error</org.slf4j.simpleLogger.defaultLogLevel>
                         <frameworks>${project.build.directory}/frameworks</frameworks>
                         <repository>${settings.localRepository}</repository>
-                        <services>${services}</services>
                         <kafka.library>${org.apache.kafka:kafka-streams:jar}</kafka.library>
                         <kafka.test-utils>${org.apache.kafka:kafka-streams-test-utils:jar}</kafka.test-utils>
                         <replacement.library>${io.streamwright:streamwright-kafka-streams:jar}</replacement.library>
@@ -194,14 +192,4 @@
             </plugin>
         </plugins>
     </build>
-
-    <profiles>
-        <!-- Also builds and runs the Spring and Quarkus examples, which need the installed jars. -->
-        <profile>
-            <id>services</id>
-            <properties>
-                <services>true</services>
-            </properties>
-        </profile>
-    </profiles>
 </project>

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The README's demonstration, with each side killed. {@code -Dkills=N} kills the application more often. */
+/** The README's demonstration, with each side killed. The long run kills the application more often. */
 @Tag("process")
 final class TwoTerminalsTest {
     private static final String APPLICATION = "word-count --follow --data data/live";
@@ -34,7 +34,7 @@ final class TwoTerminalsTest {
                 produce.type("hello");
                 consume.awaitOutput("hello\t1\n");
                 lines = killWhileTyping(first, produce, lines);
-                for (int kill = 1; kill < Integer.getInteger("kills", 1); kill++) {
+                for (int kill = 1; kill < (Boolean.getBoolean("long") ? 10 : 1); kill++) {
                     try (Terminal restarted = new Terminal(directory, APPLICATION)) {
                         restarted.awaitOutput("until stopped");
                         lines = killWhileTyping(restarted, produce, lines);

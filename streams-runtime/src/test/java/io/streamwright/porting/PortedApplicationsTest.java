@@ -3,6 +3,7 @@ package io.streamwright.porting;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.Topology;
+import io.streamwright.testing.LongRuns;
 import io.streamwright.testing.TestRecord;
 import io.streamwright.testing.TopologyTestDriver;
 import java.io.IOException;
@@ -30,8 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class PortedApplicationsTest {
     private static final Path HERE = Path.of("src/test/java/io/streamwright/porting");
     private static final int RECORDS = 400;
-    private static final long SEED =
-            Long.getLong("porting.seed", 7); // again: mvn test -Dtest=PortedApplicationsTest -Dporting.seed=N
+    private static final long SEED = LongRuns.seed(7);
 
     @TempDir
     private Path directory;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.streamwright.log.kafka.KafkaBroker;
+import io.streamwright.testing.LongRuns;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -12,13 +13,9 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Restores from a follower replica that learns the high watermark up to 15 s after its leader (KIP-392). */
-@EnabledIfSystemProperty(
-        named = "twoBrokers",
-        matches = "true",
-        disabledReason = "starts two brokers; see docs/contributing.md")
+@LongRuns.Only
 @Tag("broker")
 final class FollowerFetchingTest extends RestoreFixture {
 

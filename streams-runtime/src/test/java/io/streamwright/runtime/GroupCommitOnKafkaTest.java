@@ -19,6 +19,7 @@ import io.streamwright.processor.TaskId;
 import io.streamwright.processor.api.ContextualProcessor;
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.Record;
+import io.streamwright.testing.LongRuns;
 import io.streamwright.transaction.committer.Committers;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,7 +33,6 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** 64 tasks share transactions on a broker. Whatever happens to one of them, the others notice nothing. */
@@ -116,8 +116,8 @@ final class GroupCommitOnKafkaTest {
     }
 
     @Test
-    void oneRecordHasAMillionResults_theyAreWrittenOnce_andTheOthersCommit() {
-        int results = 1_000_000;
+    void oneRecordHasManyResults_theyAreWrittenOnce_andTheOthersCommit() {
+        int results = LongRuns.choose(200_000, 1_000_000);
         try (var tasks = new ManyTasks(directory, KafkaBroker.shared().address())) {
             tasks.harness.createTopic(tasks.side, 1);
             tasks.start("transaction.timeout.ms", "60000");
@@ -171,10 +171,7 @@ final class GroupCommitOnKafkaTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(
-            named = "limitedBroker",
-            matches = "true",
-            disabledReason = "starts a broker; see docs/contributing.md")
+    @LongRuns.Only
     void brokerAcceptsFourConnectionsASecond_allTasksCommit() {
         try (KafkaBroker broker = KafkaBroker.start(Map.of("max.connection.creation.rate", "4"));
                 var tasks = new ManyTasks(directory, broker.address())) {

@@ -13,6 +13,7 @@ import io.streamwright.runtime.disk.StateDirectory;
 import io.streamwright.testing.Fault;
 import io.streamwright.testing.FaultyLog;
 import io.streamwright.testing.LogCall;
+import io.streamwright.testing.LongRuns;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
@@ -72,11 +73,11 @@ class GroupErrorTableWalkTest {
         return selected(ErrorTableCases.whileOpening());
     }
 
-    /** Without {@code -Dwalk.all=true}, takes the first exception of each category at each call. */
+    /** Except in the long run, takes the first exception of each category at each call. */
     private static Stream<ErrorTableCase> selected(Stream<ErrorTableCase> cases) {
         Set<List<?>> seen = new HashSet<>();
-        return cases.filter(one ->
-                Boolean.getBoolean("walk.all") || seen.add(List.of(one.category(), one.call(), one.tookEffect())));
+        return cases.filter(
+                one -> LongRuns.isLong() || seen.add(List.of(one.category(), one.call(), one.tookEffect())));
     }
 
     @ParameterizedTest(name = "{0}")

@@ -11,6 +11,7 @@ import io.streamwright.kstream.TimeWindows;
 import io.streamwright.log.Logs;
 import io.streamwright.log.TopicReader;
 import io.streamwright.log.kafka.KafkaBroker;
+import io.streamwright.testing.LongRuns;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** With default settings. At full size: {@code -Demission.windows=1000000 -Demission.joins=2500000}. */
+/** Many results fall due at once, with default settings. */
 @Tag("broker")
 class LargeEmissionOnKafkaTest {
     @TempDir
@@ -33,7 +34,7 @@ class LargeEmissionOnKafkaTest {
     void suppressedWindowOfManyKeys_isEmittedOnce() throws InterruptedException {
         assertEmittedOnce(
                 "many-windows",
-                Integer.getInteger("emission.windows", 30_000),
+                LongRuns.choose(30_000, 1_000_000),
                 in -> in.groupByKey()
                         .windowedBy(TimeWindows.ofSizeWithNoGrace(Duration.ofMinutes(1)))
                         .reduce((first, second) -> first)
@@ -45,7 +46,7 @@ class LargeEmissionOnKafkaTest {
     void manyUnmatchedRecordsOfALeftJoin_areEmittedOnce() throws InterruptedException {
         assertEmittedOnce(
                 "many-unmatched",
-                Integer.getInteger("emission.joins", 30_000),
+                LongRuns.choose(30_000, 2_500_000),
                 in -> in.leftJoin(
                         in.filter((key, value) -> false),
                         (left, right) -> left,

@@ -10,6 +10,7 @@ import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.Record;
 import io.streamwright.processor.api.Timers;
 import io.streamwright.state.TimerStore;
+import io.streamwright.testing.LongRuns;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryMXBean;
 import java.nio.file.Path;
@@ -23,11 +24,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Sets {@code -Dtimers} timers that are all due in one millisecond, and prints what each phase takes in a long run. */
+/** Sets many timers that are all due in one millisecond, and prints what each phase takes in a long run. */
 @Tag("slow")
 final class ManyTimersTest {
     private static final int PER_RECORD = 100;
-    private static final int TIMERS = Integer.getInteger("timers", 20_000) / PER_RECORD * PER_RECORD;
+    private static final int TIMERS = LongRuns.choose(20_000, 10_000_000);
     private static final TimerStore<Integer, Void> STORE = new TimerStore<>("timers", Serdes.Integer(), Serdes.Void());
 
     @TempDir
@@ -73,7 +74,7 @@ final class ManyTimersTest {
                     .mapToLong(metric -> ((Number) metric.metricValue()).longValue())
                     .max()
                     .orElseThrow();
-            if (System.getProperty("timers") != null) {
+            if (LongRuns.isLong()) {
                 long elapsedMs = (System.nanoTime() - startNanos) / 1_000_000;
                 long cpuMs = cpuMs() - startCpuMs;
                 MemoryMXBean memory = ManagementFactory.getMemoryMXBean();

@@ -18,6 +18,7 @@ import io.streamwright.log.Logs;
 import io.streamwright.log.kafka.KafkaBroker;
 import io.streamwright.state.BuiltInDslStoreSuppliers;
 import io.streamwright.task.input.CommittedTime;
+import io.streamwright.testing.LongRuns;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +28,6 @@ import org.apache.kafka.common.serialization.LongDeserializer;
 import org.apache.kafka.common.serialization.Serdes;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -109,7 +109,7 @@ class OffsetMetadataLimitTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "limitedBroker", matches = "true", disabledReason = "starts a broker of its own")
+    @LongRuns.Only
     void brokerLimitIsTooSmall_failureNamesTheSetting() {
         try (KafkaBroker broker = KafkaBroker.start(Map.of("offset.metadata.max.bytes", "16"));
                 var harness = new AppHarness(directory, Logs.installed(), broker.address())) {

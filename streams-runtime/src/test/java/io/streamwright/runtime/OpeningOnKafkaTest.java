@@ -13,6 +13,7 @@ import io.streamwright.log.Logs;
 import io.streamwright.log.kafka.KafkaBroker;
 import io.streamwright.runtime.deployment.DeploymentTopic;
 import io.streamwright.state.Stores;
+import io.streamwright.testing.LongRuns;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +28,6 @@ import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.common.utils.Time;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -57,7 +57,7 @@ final class OpeningOnKafkaTest extends RestoreFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    @EnabledIfSystemProperty(named = "twoBrokers", matches = "true", disabledReason = "starts two brokers")
+    @LongRuns.Only
     void changelogWithoutALeader_delaysOnlyItsTask(boolean hasCommitted) throws Exception {
         try (KafkaBroker first = KafkaBroker.start(Map.of())) {
             connect(first.address(), 2);

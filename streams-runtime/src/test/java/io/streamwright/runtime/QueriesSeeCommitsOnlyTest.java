@@ -20,6 +20,7 @@ import io.streamwright.state.Stores;
 import io.streamwright.testing.FaultBuilder;
 import io.streamwright.testing.FaultyLog;
 import io.streamwright.testing.LogCall;
+import io.streamwright.testing.LongRuns;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -67,10 +68,8 @@ final class QueriesSeeCommitsOnlyTest {
         threads.shutdownNow();
     }
 
-    /** One that failed once would stand first; again: -Dqueries.seed=N; more: -Dqueries.seeds=N. */
     static LongStream seeds() {
-        Long again = Long.getLong("queries.seed");
-        return again != null ? LongStream.of(again) : new Random().longs(Integer.getInteger("queries.seeds", 4));
+        return LongRuns.seedsOr(new Random().longs(LongRuns.choose(4, 100)));
     }
 
     @ParameterizedTest(name = "seed={0}")

@@ -13,6 +13,7 @@ import io.streamwright.kstream.TimeWindows;
 import io.streamwright.log.Logs;
 import io.streamwright.log.kafka.KafkaBroker;
 import io.streamwright.process.JavaProcess;
+import io.streamwright.testing.LongRuns;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -35,10 +36,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Asynchronous operators in an application with threads, on both logs. {@code -Dcalls.full=true} makes the cases larger. */
+/** Asynchronous operators in an application with threads, on both logs. */
 @Tag("broker")
 final class SlowCallsTest {
-    private static final boolean IS_FULL = Boolean.getBoolean("calls.full");
     private static final Pattern SLOW_KEY =
             Pattern.compile("Operator score.* has 1 pending call; key slow has waited (\\d+) ms\\.");
 
@@ -80,13 +80,13 @@ final class SlowCallsTest {
                     "application.id",
                     id,
                     "producer.transaction.timeout.ms",
-                    IS_FULL ? "10000" : "2000",
+                    LongRuns.choose("2000", "10000"),
                     "watermark.idle.ms",
                     "100");
             try (StreamsApp app = harness.app(builder.build(), settings)) {
                 app.start();
                 int written = 0;
-                for (long waitedMs = 0; waitedMs < (IS_FULL ? 60_000 : 3_000); waitedMs += 1_000) {
+                for (long waitedMs = 0; waitedMs < LongRuns.choose(3_000, 60_000); waitedMs += 1_000) {
                     long nextMs = waitedMs + 1_000;
                     await().atMost(AppHarness.LONG).until(() -> slowKeyWaitedMs(app) >= nextMs);
                     harness.write(in, List.of(new ProducerRecord<>(in, 0, startMs + 600_000, "a", "second")));
@@ -165,10 +165,10 @@ final class SlowCallsTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void processIsKilledWithCallsInFlight_eachResultComesOnceInOrder(boolean onKafka) throws Exception {
-        assumeTrue(IS_FULL || !onKafka);
+        assumeTrue(LongRuns.isLong() || !onKafka);
         String address = onKafka ? KafkaBroker.shared().address() : "embedded:" + directory.resolve("log");
         int partitions = onKafka ? 128 : 2;
-        int kills = IS_FULL ? 5 : 1;
+        int kills = LongRuns.choose(1, 5);
         int keys = 500;
         int records = kills * 4_000;
         try (var harness = new AppHarness(directory, Logs.installed(), address)) {

@@ -7,6 +7,7 @@ import io.streamwright.StreamsBuilder;
 import io.streamwright.kstream.KStream;
 import io.streamwright.log.Logs;
 import io.streamwright.log.kafka.KafkaBroker;
+import io.streamwright.testing.LongRuns;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -24,16 +25,15 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Slow work on a real broker with default settings. It takes minutes, so {@link SlowTransactionsTest} stands in for it
- * unless {@code -Dslow.transactions=true} is given.
+ * except in the long run.
  */
-@EnabledIfSystemProperty(named = "slow.transactions", matches = "true")
+@LongRuns.Only
 @Tag("broker")
 final class SlowTransactionsOnKafkaTest {
     private static final AtomicInteger NUMBER = new AtomicInteger();

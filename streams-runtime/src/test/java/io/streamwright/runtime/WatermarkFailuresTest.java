@@ -23,6 +23,7 @@ import io.streamwright.log.TopicWriter;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.WriterOptions;
 import io.streamwright.log.kafka.KafkaBroker;
+import io.streamwright.testing.LongRuns;
 import io.streamwright.testing.TestRecord;
 import java.lang.reflect.InvocationTargetException;
 import java.nio.file.Path;
@@ -46,7 +47,6 @@ import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -105,7 +105,7 @@ final class WatermarkFailuresTest {
 
     /** Takes 25 seconds of real time. */
     @Test
-    @EnabledIfSystemProperty(named = "watermark.slow.request", matches = "true")
+    @LongRuns.Only
     void slowOffsetRequestOnKafka_makesNoLivePartitionIdle() throws InterruptedException {
         var isNextSlow = new AtomicBoolean();
         try (var harness = new AppHarness(
@@ -268,7 +268,7 @@ final class WatermarkFailuresTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "limitedBroker", matches = "true")
+    @LongRuns.Only
     void brokerWithLittleRoomForOffsetMetadata_acceptsEveryCommit() throws InterruptedException {
         int branches = 50;
         var builder = new StreamsBuilder();

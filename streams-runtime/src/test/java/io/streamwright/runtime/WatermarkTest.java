@@ -29,6 +29,7 @@ import io.streamwright.query.StateQueryRequest;
 import io.streamwright.query.VersionedKeyQuery;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.Stores;
+import io.streamwright.testing.LongRuns;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -51,11 +52,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The long form is {@code -Dwatermark.runs=10 -Dwatermark.outage.seconds=60}. */
 @Tag("broker")
 class WatermarkTest {
-    private static final int RUNS = Integer.getInteger("watermark.runs", 1);
-    private static final Duration OUTAGE = Duration.ofSeconds(Integer.getInteger("watermark.outage.seconds", 1));
+    private static final int RUNS = LongRuns.choose(1, 10);
+    private static final Duration OUTAGE = Duration.ofSeconds(LongRuns.choose(1, 60));
 
     /** The orders of all hours but the last, which stays open. */
     private static final long IN_CLOSED_HOURS = 1_980;

@@ -9,6 +9,7 @@ import io.streamwright.runtime.StreamsApp;
 import io.streamwright.testing.Fault;
 import io.streamwright.testing.FaultyLog;
 import io.streamwright.testing.LogCall;
+import io.streamwright.testing.LongRuns;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -17,7 +18,6 @@ import java.util.Properties;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Instances join and leave on Apache Kafka under continuous input. */
@@ -100,12 +100,12 @@ final class ScalingTest {
         }
     }
 
-    /** Prints how long tasks pause: {@code -Dscaling.rounds=N}, see docs/contributing.md. */
+    /** Prints how long tasks pause; see docs/contributing.md. */
     @Test
-    @EnabledIfSystemProperty(named = "scaling.rounds", matches = "\\d+")
+    @LongRuns.Only
     void pausesOfTasks_whileInstancesComeAndGo() {
         CountingApplication application = new CountingApplication(broker.address(), "measured");
-        int tasks = Integer.getInteger("scaling.tasks", 12);
+        int tasks = 12;
         try (Load load = new Load(application, tasks);
                 InstanceProcess first = InstanceProcess.start(application, "first", directory)) {
             load.awaitShares(first.name());
@@ -113,7 +113,7 @@ final class ScalingTest {
             Set<Integer> all = load.tasksOf(first.name());
             load.awaitCommits(all, 50);
             report.end("1");
-            for (int round = 0; round < Integer.getInteger("scaling.rounds"); round++) {
+            for (int round = 0; round < 3; round++) {
                 try (InstanceProcess second = InstanceProcess.start(application, "second-" + round, directory);
                         InstanceProcess third = InstanceProcess.start(application, "third-" + round, directory)) {
                     load.awaitShares(first.name(), second.name(), third.name());

@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 final class DriverDifferentialTest {
     private static final int RECORDS = 60;
-    private static final long SEED = Long.getLong("driver.seed", 11); // again: mvn test -Ddriver.seed=N
+    private static final long SEED = LongRuns.seed(11);
 
     /**
      * Writes to the console alone; or differs on purpose: final results have no headers here, a store that was given without

@@ -36,9 +36,6 @@ import org.apache.kafka.common.utils.Utils;
 /**
  * Foreign-key joins write the same records as in Kafka Streams, for changing and null foreign keys, tombstones and
  * disorder. The differences in docs/porting.md are accounted for, record by record.
- *
- * <p>The long run is {@code mvn test -pl streams-runtime -am -Dtest=ForeignKeyJoinDifferentialTest
- * -Djqwik.tries.default=1000}.
  */
 @Tag("slow")
 final class ForeignKeyJoinDifferentialTest {

@@ -33,8 +33,6 @@ import org.apache.kafka.common.utils.Utils;
 /**
  * Joins with global tables, and global stores, behave as in Kafka Streams for null keys, tombstones, disorder and
  * headers, even when interrupted.
- *
- * <p>The long run is {@code mvn test -pl streams-runtime -Dtest=GlobalDifferentialTest -Djqwik.tries.default=1000}.
  */
 @Tag("slow")
 final class GlobalDifferentialTest {

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Backs up a running ledger from another process. {@code -Dbackups=20} takes more than the default. */
+/** Backs up a running ledger from another process. */
 @Tag("process")
 final class BackupUnderLoadTest {
     @TempDir
@@ -30,7 +30,7 @@ final class BackupUnderLoadTest {
         try (Terminal ledger =
                 new Terminal(home, "ledger --data live --payments 1000000000 --rate 10000 --progress-ms 50")) {
             ledger.awaitOutput("writing");
-            for (int number = 0; number < Integer.getInteger("backups", 2); number++) {
+            for (int number = 0; number < (Boolean.getBoolean("long") ? 20 : 2); number++) {
                 Path copy = home.resolve("copy-" + number);
                 long previous = written(address);
                 writtenBefore.put(

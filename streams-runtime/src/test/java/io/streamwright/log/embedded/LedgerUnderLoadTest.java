@@ -7,6 +7,7 @@ import com.google.common.collect.Iterables;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.Logs;
 import io.streamwright.process.JavaProcess;
+import io.streamwright.testing.LongRuns;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Random;
@@ -64,7 +65,7 @@ final class LedgerUnderLoadTest {
     void killedProcess_losesNothingAcknowledged() throws Exception {
         Random random = new Random(1);
         Path directory = root.resolve("live");
-        for (int kill = 0; kill < Integer.getInteger("log.kills", 1); kill++) {
+        for (int kill = 0; kill < LongRuns.choose(1, 20); kill++) {
             JavaProcess process = JavaProcess.start(root.resolve("home"), Ledger.class, directory.toString());
             String line = "0";
             for (int rest = 1 + random.nextInt(2_000); rest > 0; rest--) {

@@ -22,6 +22,7 @@ import io.streamwright.log.embedded.storage.DiskUsage;
 import io.streamwright.runtime.StreamsApp;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.QueryableStoreTypes;
+import io.streamwright.testing.LongRuns;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,12 +36,11 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.utils.Bytes;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Long runs that print disk usage, restore time and write amplification. docs/contributing.md has the commands. */
+/** Long runs that print disk usage, restore time and write amplification. */
 final class LogSoakTest {
     private static final int KEYS = 10_000;
     private static final int PARTITIONS = 4;
@@ -61,9 +61,9 @@ final class LogSoakTest {
     private int runs;
 
     @Test
-    @EnabledIfSystemProperty(named = "soak.updates", matches = "\\d+")
+    @LongRuns.Only
     void updatesOfFewKeys_levelOff() throws Exception {
-        long updates = Long.getLong("soak.updates");
+        long updates = 50_000_000;
         count("warm-up", updates / 10, "compact");
         Run tenth = count("a tenth", updates / 10, "compact");
         // This order cancels a steady drift of the machine.
@@ -181,9 +181,9 @@ final class LogSoakTest {
     /** Half of the incompressible data goes to a topic that keeps it, and half to one with the given retention. */
     @ParameterizedTest
     @ValueSource(strings = {"-1", "16000000"})
-    @EnabledIfSystemProperty(named = "soak.megabytes", matches = "\\d+")
+    @LongRuns.Only
     void growingLog_writesEachByteAboutTwice(String retentionBytes) throws IOException {
-        long megabytesPerStage = Long.getLong("soak.megabytes") / 6;
+        long megabytesPerStage = 1_000;
         byte[] value = new byte[1_000];
         SplittableRandom random = new SplittableRandom(1);
         try (LogClient log = Logs.open("embedded:" + root, Map.of())) {

@@ -2,6 +2,7 @@ package io.streamwright.log.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.streamwright.testing.LongRuns;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -9,11 +10,10 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** The broker that the other tests stand on. */
 @Tag("broker")
-@EnabledIfSystemProperty(named = "share.all", matches = "true", disabledReason = "other tests restart brokers too")
+@LongRuns.Only
 final class KafkaBrokerTest {
 
     @Test

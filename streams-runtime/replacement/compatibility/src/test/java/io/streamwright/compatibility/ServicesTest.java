@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the example services, which are compiled against Kafka Streams, with the installed replacement jar. */
-@EnabledIfSystemProperty(named = "services", matches = "true")
+@EnabledIfSystemProperty(named = "long", matches = "true")
 final class ServicesTest {
     /** A line that only Streamwright logs. */
     private static final String STREAMWRIGHT_RUNS = " starts tasks=";

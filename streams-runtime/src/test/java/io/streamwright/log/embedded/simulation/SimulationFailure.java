@@ -18,8 +18,7 @@ final class SimulationFailure extends AssertionError {
 
     /** Returns the command that replays a seed. */
     static String again(long seed) {
-        return "mvn -pl streams-runtime -am test -Dtest=TransactionSimulationTest"
-                + " -Dsurefire.failIfNoSpecifiedTests=false -Dsim.seed=" + seed;
+        return ".ci/test TransactionSimulationTest -Dseed=" + seed;
     }
 
     long seed() {

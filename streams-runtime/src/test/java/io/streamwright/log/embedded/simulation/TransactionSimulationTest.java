@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.log.embedded.simulation.cluster.TaskClient;
 import io.streamwright.log.embedded.simulation.cluster.World;
+import io.streamwright.testing.LongRuns;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,30 +21,22 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Runs the transaction protocol in a cluster with random faults, which then stop. Every transaction must be atomic and
  * must end.
  *
- * <p>{@code -Dsim.from=S -Dsim.seeds=N} runs N seeds from S on; {@code -Dsim.seed=S} replays one and leaves its trace
- * in a file.
+ * <p>{@code -Dseed=N} replays one seed and leaves its trace in a file.
  */
 @Tag("slow")
 class TransactionSimulationTest {
     /** Seeds that once found something, in the protocol or in the simulator. */
     private static final long[] ONCE_FAILED = {84, 104, 127, 345, 463, 1369, 1697, 1818, 2667, 2753, 238556055745L};
 
-    private static final int FRESH_SEEDS = 100;
+    private static final int FRESH_SEEDS = LongRuns.choose(30, 10_000);
     private static final int LINES_SHOWN = 60;
 
     private final Simulation simulation = Simulation.ofTheProtocol();
 
     static LongStream seeds() {
-        Long only = Long.getLong("sim.seed");
-        if (only != null) {
-            return LongStream.of(only);
-        }
-        Long from = Long.getLong("sim.from");
-        if (from != null) {
-            return LongStream.range(from, from + Long.getLong("sim.seeds", FRESH_SEEDS));
-        }
         long fresh = ThreadLocalRandom.current().nextLong(1L << 40);
-        return LongStream.concat(LongStream.of(ONCE_FAILED), LongStream.range(fresh, fresh + FRESH_SEEDS));
+        return LongRuns.seedsOr(
+                LongStream.concat(LongStream.of(ONCE_FAILED), LongStream.range(fresh, fresh + FRESH_SEEDS)));
     }
 
     @ParameterizedTest(name = "seed={0}")
@@ -56,9 +49,9 @@ class TransactionSimulationTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "sim.seed", matches = "-?\\d+")
+    @EnabledIfSystemProperty(named = "seed", matches = "-?\\d+")
     void seedIsReplayed_withItsTrace() throws IOException {
-        long seed = Long.getLong("sim.seed");
+        long seed = LongRuns.seed(0);
         List<String> trace = simulation.replay(seed, Integer.MAX_VALUE);
         Path file = Path.of("target", "simulation-" + seed + ".txt");
         Files.write(file, trace);

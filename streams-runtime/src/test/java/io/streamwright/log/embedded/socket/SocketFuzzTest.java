@@ -12,6 +12,7 @@ import io.streamwright.log.ReaderOptions;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.WriterOptions;
 import io.streamwright.log.embedded.protocol.ProducerIdentity;
+import io.streamwright.testing.LongRuns;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.SocketException;
@@ -49,7 +50,7 @@ final class SocketFuzzTest {
 
     @Test
     void malformedAndStalledClients_affectNobodyElse(@TempDir Path directory) throws Exception {
-        String seed = System.getProperty("fuzz.seed", "1");
+        String seed = Long.toString(LongRuns.seed(1));
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-Xmx128m",
@@ -60,13 +61,13 @@ final class SocketFuzzTest {
                         SocketFuzzTest.class.getName(),
                         directory.toString(),
                         seed,
-                        System.getProperty("fuzz.frames", "20000"))
+                        LongRuns.choose("20000", "400000"))
                 .redirectErrorStream(true)
                 .start();
 
         String output = new String(process.getInputStream().readAllBytes(), UTF_8);
 
-        assertThat(process.waitFor()).as("-Dfuzz.seed=%s%n%s", seed, output).isZero();
+        assertThat(process.waitFor()).as("-Dseed=%s%n%s", seed, output).isZero();
         assertThat(output).doesNotContain("Exception in thread");
     }
 

@@ -7,6 +7,7 @@ import io.streamwright.log.embedded.EmbeddedLog;
 import io.streamwright.log.embedded.Ledger;
 import io.streamwright.log.embedded.repair.LogRepair;
 import io.streamwright.log.embedded.repair.RepairReport;
+import io.streamwright.testing.LongRuns;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class DamagedLogTest {
     private static final int COMMITS = 1_000;
     /** With more than one, the closed log is damaged too, and every refused log is repaired. */
-    private static final int POINTS = Integer.getInteger("log.damage.points", 1);
+    private static final int POINTS = LongRuns.choose(1, 11);
 
     /** Has half of its commits in table and blob files, and half in a write-ahead file. */
     private static Path killed;
