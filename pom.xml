@@ -74,8 +74,8 @@
         <errorprone.off>-Xep:ArrayRecordComponent:OFF -Xep:CanIgnoreReturnValueSuggester:OFF -Xep:InlineMeSuggester:OFF -Xep:DoNotCallSuggester:OFF</errorprone.off>
         <palantir-java-format.version>2.103.0</palantir-java-format.version>
 
-        <!-- Tests are too short to repay the optimizing compiler. Long runs turn it on: -Dsurefire.argLine=-Xmx1g -->
-        <surefire.argLine>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1</surefire.argLine>
+        <!-- Tests are too short to repay the optimizing compiler. Without it, the default code cache is too small for a fork. -->
+        <surefire.argLine>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=160m</surefire.argLine>
     </properties>
 
     <dependencyManagement>
@@ -239,6 +239,7 @@
                     <executions>
                         <execution>
                             <id>attach-javadoc</id>
+                            <phase>install</phase>
                             <goals>
                                 <goal>jar</goal>
                             </goals>
@@ -348,11 +349,11 @@
                     <version>3.11.0</version>
                     <configuration>
                         <java>
+                            <!-- It also removes unused imports. -->
                             <palantirJavaFormat>
                                 <version>${palantir-java-format.version}</version>
                                 <formatJavadoc>false</formatJavadoc>
                             </palantirJavaFormat>
-                            <removeUnusedImports/>
                             <importOrder>
                                 <order>\#|,</order>
                             </importOrder>
@@ -414,6 +415,17 @@
             <build>
                 <directory>${project.basedir}/target/quick</directory>
             </build>
+        </profile>
+        <!-- JUnit's launcher, for .ci/test. -->
+        <profile>
+            <id>console</id>
+            <dependencies>
+                <dependency>
+                    <groupId>org.junit.platform</groupId>
+                    <artifactId>junit-platform-console</artifactId>
+                    <scope>test</scope>
+                </dependency>
+            </dependencies>
         </profile>
         <!-- All checks, in every other build. -->
         <profile>

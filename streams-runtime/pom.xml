@@ -94,6 +94,22 @@
                     </sourceFileIncludes>
                 </configuration>
             </plugin>
+            <!-- Only an installation needs the Javadoc jar. The default execution would run before it is made. -->
+            <plugin>
+                <artifactId>maven-install-plugin</artifactId>
+                <executions>
+                    <execution>
+                        <id>default-install</id>
+                        <phase>none</phase>
+                    </execution>
+                    <execution>
+                        <id>install-with-javadoc</id>
+                        <goals>
+                            <goal>install</goal>
+                        </goals>
+                    </execution>
+                </executions>
+            </plugin>
             <!-- The reader of released API lists and archives, which the JDBC module's tests use too. -->
             <plugin>
                 <artifactId>maven-jar-plugin</artifactId>
