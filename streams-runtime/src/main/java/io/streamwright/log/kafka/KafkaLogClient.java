@@ -37,6 +37,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
+import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.common.KafkaException;
@@ -146,20 +147,29 @@ final class KafkaLogClient implements LogClient {
         checkOpen();
         Map<String, Object> config = settings.reader(options, readersOpened.incrementAndGet());
         KafkaReader[] opened = new KafkaReader[1];
+        var consumers = new ReaderConsumers(
+                consumer(options.purpose(), config),
+                KafkaLogSettings.idleReader(config)
+                        .<Supplier<Consumer<byte[], byte[]>>>map(idle -> () -> consumer(options.purpose(), idle))
+                        .orElse(null),
+                clock);
         KafkaReader reader = new KafkaReader(
-                make("a consumer", () -> switch (options.purpose()) {
-                    case INPUT -> clients.getConsumer(config);
-                    case RESTORE -> clients.getRestoreConsumer(config);
-                    case GLOBAL -> clients.getGlobalConsumer(config);
-                }),
+                consumers,
                 config,
                 options.purpose(),
                 new DeletedTopics(admin, clock, options.purpose() == ReaderOptions.Purpose.INPUT),
-                clock,
                 () -> readers.remove(opened[0]));
         opened[0] = reader;
         readers.add(reader);
         return reader;
+    }
+
+    private Consumer<byte[], byte[]> consumer(ReaderOptions.Purpose purpose, Map<String, Object> config) {
+        return make("a consumer", () -> switch (purpose) {
+            case INPUT -> clients.getConsumer(config);
+            case RESTORE -> clients.getRestoreConsumer(config);
+            case GLOBAL -> clients.getGlobalConsumer(config);
+        });
     }
 
     @Override
@@ -256,7 +266,7 @@ final class KafkaLogClient implements LogClient {
             if (!closed.get()) {
                 all.add(admin.metrics());
                 memberships.all().forEach(membership -> all.add(membership.metrics()));
-                readers.forEach(reader -> all.add(reader.metrics()));
+                readers.forEach(reader -> all.addAll(reader.metrics()));
                 writers.stream().filter(writer -> !writer.isClosed()).forEach(writer -> all.add(writer.metrics()));
             }
             return all;

@@ -12,6 +12,7 @@ import io.streamwright.log.WriterOptions;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
@@ -76,9 +77,10 @@ record KafkaLogSettings(String address, Map<String, ?> config) {
 
     /**
      * The default {@code fetch.max.wait.ms} for input topics. It is short because a consumer has one fetch in flight
-     * per broker, so after a resume or seek a partition waits this long for the fetch of idle ones.
+     * per broker, so after a resume or seek a partition waits this long for the fetch of idle ones. {@link
+     * ReaderConsumers} keeps that from flooding the brokers while there is no input.
      */
-    static final int INPUT_FETCH_WAIT_MS = 20;
+    private static final int INPUT_FETCH_WAIT_MS = 20;
 
     /**
      * Records that are not polled yet stay in the fetched buffer. Polled ones are several objects each, which the garbage
@@ -128,6 +130,22 @@ record KafkaLogSettings(String address, Map<String, ?> config) {
         settings.putIfAbsent(
                 ConsumerConfig.REQUEST_TIMEOUT_MS_CONFIG, Ints.saturatedCast(REQUEST_TIMEOUT_MS + fetchWaitMs));
         return settings;
+    }
+
+    /** Derives the settings of a reader's idle consumer from those of its main one; empty unless that has the short wait. */
+    static Optional<Map<String, Object>> idleReader(Map<String, Object> main) {
+        if (!Objects.equals(main.get(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG), INPUT_FETCH_WAIT_MS)) {
+            return Optional.empty();
+        }
+        long timeoutMs = number(main, ConsumerConfig.REQUEST_TIMEOUT_MS_CONFIG, REQUEST_TIMEOUT_MS);
+        Map<String, Object> settings = new HashMap<>(main);
+        settings.put(ConsumerConfig.CLIENT_ID_CONFIG, main.get(ConsumerConfig.CLIENT_ID_CONFIG) + "-idle");
+        settings.put(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, ReaderConsumers.IDLE_FETCH_WAIT_MS);
+        settings.put(ConsumerConfig.FETCH_MIN_BYTES_CONFIG, 1);
+        settings.put(
+                ConsumerConfig.REQUEST_TIMEOUT_MS_CONFIG,
+                Ints.saturatedCast(timeoutMs + ReaderConsumers.IDLE_FETCH_WAIT_MS));
+        return Optional.of(settings);
     }
 
     /** Returns the settings of a consumer that is a member of a group, and reads nothing. */

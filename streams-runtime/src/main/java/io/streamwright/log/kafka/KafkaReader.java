@@ -1,14 +1,12 @@
 package io.streamwright.log.kafka;
 
-import static io.streamwright.log.kafka.KafkaLogSettings.INPUT_FETCH_WAIT_MS;
-
+import com.google.common.collect.Lists;
 import com.google.common.collect.Sets;
 import io.streamwright.log.FetchedRecords;
 import io.streamwright.log.LogReader;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.ReaderOptions;
 import io.streamwright.log.kafka.access.AclFailures;
-import io.streamwright.loop.Clock;
 import io.streamwright.loop.Owner;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,7 +16,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
@@ -47,17 +44,17 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to the reading thread, except for {@link #wakeup} and {@link #closeFromOutside}.
  */
 final class KafkaReader implements LogReader {
-    private final Consumer<byte[], byte[]> consumer;
+    private final ReaderConsumers consumers;
     private final String clientId;
     private final ReaderOptions.Purpose purpose;
     private final AclFailures acls;
     private final boolean intercepted;
     private final DeletedTopics deletedTopics;
-    private final IdleFetches idle;
+    private final long maxPollRecords;
     private final Runnable onClose;
     /**
      * Receives a permit on each {@code wakeup()}. A poll waits on it while no partition is assigned, when the consumer
-     * cannot be polled, and between idle fetches.
+     * cannot be polled.
      */
     private final Semaphore wakeups = new Semaphore(0);
 
@@ -86,24 +83,23 @@ final class KafkaReader implements LogReader {
     /**
      * Creates a reader without partitions.
      *
-     * @param consumer read-committed, without a group or reset policy; closed with the reader
-     * @param config the consumer's settings
+     * @param consumers read-committed, without a group or reset policy; closed with the reader
+     * @param config the main consumer's settings
      */
     KafkaReader(
-            Consumer<byte[], byte[]> consumer,
+            ReaderConsumers consumers,
             Map<String, Object> config,
             ReaderOptions.Purpose purpose,
             DeletedTopics deletedTopics,
-            Clock clock,
             Runnable onClose) {
-        this.consumer = consumer;
+        this.consumers = consumers;
         this.clientId = String.valueOf(config.get(ConsumerConfig.CLIENT_ID_CONFIG));
         this.purpose = purpose;
         this.acls = AclFailures.of(config);
         this.intercepted = config.containsKey(ConsumerConfig.INTERCEPTOR_CLASSES_CONFIG);
         this.deletedTopics = deletedTopics;
-        this.idle = new IdleFetches(
-                clock, Objects.equals(config.get(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG), INPUT_FETCH_WAIT_MS));
+        this.maxPollRecords = Long.parseLong(String.valueOf(config.get(ConsumerConfig.MAX_POLL_RECORDS_CONFIG))
+                .strip());
         this.onClose = onClose;
     }
 
@@ -123,12 +119,12 @@ final class KafkaReader implements LogReader {
 
     /** Returns the consumer's client instance id. Thread-safe. */
     Uuid instanceId(Duration timeout) {
-        return consumer.clientInstanceId(timeout);
+        return consumers.requireMain().clientInstanceId(timeout); // it gets its id only while it is polled
     }
 
-    /** Returns the consumer's metrics. Thread-safe. */
-    Map<MetricName, ? extends Metric> metrics() {
-        return consumer.metrics();
+    /** Returns the metrics of each consumer. Thread-safe. */
+    List<Map<MetricName, ? extends Metric>> metrics() {
+        return Lists.transform(consumers.all(), Consumer::metrics);
     }
 
     @Override
@@ -168,10 +164,10 @@ final class KafkaReader implements LogReader {
             added.add(partition);
             assignmentChanged = true;
         } else if (!added.contains(partition)) {
-            consumer.seek(partition, offset);
+            consumers.active().seek(partition, offset);
         }
         running = true;
-        idle.noteActivity();
+        consumers.requireMain();
     }
 
     private void requireAssigned(TopicPartition partition) {
@@ -195,7 +191,7 @@ final class KafkaReader implements LogReader {
         checkOpen();
         partitions.forEach(this::requireAssigned);
         paused.addAll(partitions);
-        consumer.pause(knownToConsumer(partitions));
+        consumers.active().pause(knownToConsumer(partitions));
     }
 
     private Set<TopicPartition> knownToConsumer(Collection<TopicPartition> partitions) {
@@ -209,8 +205,8 @@ final class KafkaReader implements LogReader {
         checkOpen();
         partitions.forEach(this::requireAssigned);
         partitions.forEach(paused::remove);
-        consumer.resume(knownToConsumer(partitions));
-        idle.noteActivity();
+        consumers.active().resume(knownToConsumer(partitions));
+        consumers.requireMain();
     }
 
     @Override
@@ -227,11 +223,7 @@ final class KafkaReader implements LogReader {
         }
         deletedTopics.check(positions);
         try {
-            List<FetchedRecords> fetched = idle.isIdle() ? fetchWithPauses(timeout) : fetch(timeout);
-            if (!fetched.isEmpty()) {
-                idle.noteActivity();
-            }
-            return fetched;
+            return fetchWithin(TimeUnit.MILLISECONDS.convert(timeout));
         } catch (WakeupException woken) {
             wakeups.drainPermits();
             if (closed) {
@@ -246,27 +238,28 @@ final class KafkaReader implements LogReader {
         }
     }
 
-    private List<FetchedRecords> fetchWithPauses(Duration timeout) {
-        long remainingMs = TimeUnit.MILLISECONDS.convert(timeout);
-        while (true) {
-            long pauseMs = idle.remainingPauseMs();
-            if (awaitWakeup(Duration.ofMillis(Math.min(pauseMs, remainingMs))) || pauseMs > remainingMs || closed) {
-                return List.of();
+    private List<FetchedRecords> fetchWithin(long timeoutMs) {
+        for (long remainingMs = timeoutMs; ; ) {
+            // A wakeup or a close may have reached only the former consumer.
+            if (consumers.choose(positions, paused) && (wakeups.availablePermits() > 0 || closed)) {
+                throw new WakeupException();
             }
-            long fetchMs = Math.min(INPUT_FETCH_WAIT_MS, remainingMs - pauseMs);
-            remainingMs -= pauseMs + fetchMs;
-            List<FetchedRecords> fetched = fetch(Duration.ofMillis(fetchMs));
-            if (fetchMs == INPUT_FETCH_WAIT_MS) { // a shorter poll may have missed the response
-                idle.startPause();
-            }
-            if (!fetched.isEmpty() || remainingMs == 0) {
+            long pollMs = Math.min(remainingMs, consumers.maxPollMs());
+            List<FetchedRecords> fetched = fetch(Duration.ofMillis(pollMs));
+            consumers.polled(!fetched.isEmpty());
+            remainingMs -= pollMs;
+            if (!fetched.isEmpty() || remainingMs <= 0) {
                 return fetched;
             }
         }
     }
 
     private List<FetchedRecords> fetch(Duration timeout) {
+        Consumer<byte[], byte[]> consumer = consumers.active();
         ConsumerRecords<byte[], byte[]> polled = consumer.poll(timeout);
+        if (polled.count() >= maxPollRecords) {
+            consumers.requireMain(); // the next fetch omits the partitions that still have buffered records
+        }
         // An interceptor may drop the next offsets, without which no reader would get past a final marker.
         Map<TopicPartition, OffsetAndMetadata> nextOffsets = intercepted && polled.isEmpty()
                 ? VersionedCalls.advancedPositions(consumer, positions)
@@ -297,6 +290,7 @@ final class KafkaReader implements LogReader {
 
     private void updateAssignment() {
         if (assignmentChanged) {
+            Consumer<byte[], byte[]> consumer = consumers.active();
             consumer.assign(positions.keySet());
             added.forEach(partition -> consumer.seek(partition, position(partition)));
             consumer.pause(Sets.intersection(added, paused));
@@ -306,11 +300,10 @@ final class KafkaReader implements LogReader {
         }
     }
 
-    /** Returns whether the wait was ended by {@link #wakeup}. */
-    private boolean awaitWakeup(Duration timeout) {
+    private void awaitWakeup(Duration timeout) {
         try {
             if (!wakeups.tryAcquire(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS)) {
-                return false;
+                return;
             }
         } catch (InterruptedException interrupt) {
             throw new InterruptException(interrupt); // restores the interrupt status
@@ -319,7 +312,6 @@ final class KafkaReader implements LogReader {
         if (closed) {
             close();
         }
-        return true;
     }
 
     private static List<LogRecord> records(List<ConsumerRecord<byte[], byte[]>> polled) {
@@ -337,7 +329,7 @@ final class KafkaReader implements LogReader {
     }
 
     private void noteStableEnd(TopicPartition partition, long position) {
-        OptionalLong lag = consumer.currentLag(partition);
+        OptionalLong lag = consumers.active().currentLag(partition);
         if (lag.isPresent()) {
             stableEnds.put(partition, position + lag.getAsLong());
         }
@@ -360,13 +352,13 @@ final class KafkaReader implements LogReader {
     @Override
     public void wakeup() {
         wakeups.release();
-        consumer.wakeup();
+        consumers.active().wakeup();
     }
 
     @Override
     public void close() {
         closed = true;
-        VersionedCalls.close(consumer, Duration.ZERO);
+        consumers.all().forEach(consumer -> VersionedCalls.close(consumer, Duration.ZERO));
         onClose.run();
     }
 
