@@ -3,19 +3,28 @@ package io.streamwright.log;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a log offers so that one transaction can carry the commits of many tasks. A task then buffers its records, and
- * another thread writes them later.
+ * What a log offers to committers. A task buffers its records, and a committer writes them later, possibly in one
+ * transaction with those of other tasks.
  *
  * <p>Thread-safe.
  */
 public interface GroupCommitSupport {
-    /** Opens a transactional producer, as {@link LogClient#openWriter} does. */
+    /** Returns the log's own support, or else one that gives each task a writer from {@link LogClient#openWriter}. */
+    static GroupCommitSupport of(LogClient log) {
+        return log.groupCommit().orElseGet(() -> new PlainWriters(log));
+    }
+
+    /** Returns whether one transaction may carry several tasks. Otherwise each task has a transactional id of its own. */
+    default boolean sharesTransactions() {
+        return true;
+    }
+
+    /** Opens a transactional producer, as {@link LogClient#openWriter} does. The id must have been {@link #settle}d. */
     Writer openSharedWriter(WriterOptions options);
 
     /**
@@ -25,6 +34,33 @@ public interface GroupCommitSupport {
      * @throws org.apache.kafka.common.errors.UnknownTopicOrPartitionException if the partition does not exist
      */
     RecordCheck recordCheck(TopicPartition partition);
+
+    /** Like {@link #recordCheck(TopicPartition)}, for a task that commits under this transactional id or pattern of ids. */
+    default RecordCheck recordCheck(String transactionalId, TopicPartition partition) {
+        return recordCheck(partition);
+    }
+
+    /**
+     * Closes the last transaction of each id in all of its partitions, as far as that is possible now: aborts it if it
+     * is open, and writes markers that the log has skipped. May block for a few seconds. The default is for logs whose
+     * partitions are always available.
+     *
+     * @param like has the timeouts of the ids' writers, and the topics in which to look for their transactions
+     * @param groupId the group whose offsets their transactions carry
+     * @return the ids that must not be opened or begin a transaction yet, with the partitions that they wait for, as far
+     *     as those are known
+     */
+    default Map<String, Set<TopicPartition>> settle(Set<String> transactionalIds, WriterOptions like, String groupId) {
+        return Map.of();
+    }
+
+    /**
+     * Returns the transactional ids of an application's committers, except those of the given instances and those that
+     * are in use. May block for a few seconds.
+     */
+    default Set<String> abandonedIds(String applicationId, Set<String> instances) {
+        return Set.of();
+    }
 
     /**
      * Fences the producers of these transactional ids and aborts their open transactions. Ids that the log does not
@@ -41,15 +77,6 @@ public interface GroupCommitSupport {
         void check(long timestamp, byte @Nullable [] key, byte @Nullable [] value, Header[] headers);
     }
 
-    /** A writer that reports the progress of its transaction before the commit. */
-    interface Writer extends TransactionalWriter {
-        /**
-         * Sends the records and offsets of the open transaction. The future completes when the log has acknowledged all
-         * of them, and fails if the transaction cannot commit.
-         */
-        CompletableFuture<?> flush();
-
-        /** Returns the number of records that await an acknowledgement, for each partition that has any. */
-        Map<TopicPartition, Long> unacknowledged();
-    }
+    /** A committer's writer. If tasks share it, it must implement {@link #flush}. */
+    interface Writer extends TransactionalWriter {}
 }

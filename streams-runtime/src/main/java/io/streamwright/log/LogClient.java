@@ -37,7 +37,7 @@ public interface LogClient extends AutoCloseable {
      */
     TransactionalWriter openWriter(WriterOptions options);
 
-    /** Returns the means to commit many tasks in one transaction; empty if each task must have a writer of its own. */
+    /** Returns the means to commit buffered tasks; empty if each task must have a writer from {@link #openWriter}. */
     default Optional<GroupCommitSupport> groupCommit() {
         return Optional.empty();
     }

@@ -8,7 +8,9 @@ import org.apache.kafka.common.errors.InvalidReplicationFactorException;
 import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.errors.ProducerFencedException;
+import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.errors.TransactionAbortableException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /**
  * Creates and classifies Kafka exceptions in a way that works on every supported kafka-clients version. For internal
@@ -47,5 +49,12 @@ public final class LogErrors {
                 || error instanceof InvalidTopicException
                 || error instanceof InvalidConfigurationException
                 || error instanceof PolicyViolationException;
+    }
+
+    /** Returns whether an error of {@link TransactionalWriter#append} concerns only its record, and not the transaction. */
+    public static boolean rejectsOneRecord(Throwable error) {
+        return error instanceof RecordRejectedException
+                || error instanceof RecordTooLargeException
+                || error instanceof UnknownTopicOrPartitionException;
     }
 }

@@ -60,6 +60,20 @@ public interface TransactionalWriter extends AutoCloseable {
     void addOffsets(Map<TopicPartition, OffsetAndMetadata> offsets, GroupMembership membership);
 
     /**
+     * Sends the records and offsets of the open transaction. Once the future has completed, the offsets are {@linkplain
+     * LogTopics#committedOffsets unstable} until the transaction ends. It fails if the transaction cannot commit. The
+     * default leaves everything to the commit, which is enough for a writer that serves one task.
+     */
+    default CompletableFuture<?> flush() {
+        return CompletableFuture.completedFuture(null);
+    }
+
+    /** Returns the number of records that await an acknowledgement, for each partition that has any. */
+    default Map<TopicPartition, Long> unacknowledged() {
+        return Map.of();
+    }
+
+    /**
      * Commits the open transaction. The future completes when the commit is durable and, depending on {@link
      * WriterOptions#completion}, visible. An empty transaction completes immediately and writes nothing.
      *

@@ -13,6 +13,11 @@ public final class Signal {
         boolean unused = raised.offer(true); // false if it is raised already
     }
 
+    /** Clears the signal, and returns whether it was raised. */
+    public boolean take() {
+        return raised.poll() != null;
+    }
+
     /** Waits until the signal is raised, the time has passed or the thread is interrupted, and clears all three. */
     public void await(long maxMs) {
         try {

@@ -1,28 +1,140 @@
 package io.streamwright.runtime;
 
+import io.streamwright.task.Task;
+import io.streamwright.transaction.committer.Gathering;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.function.LongSupplier;
 
 /**
- * Starts the commits of a worker's tasks when they are due by time.
+ * Starts the commits of a worker's tasks together, and together with those of the other workers, so that they can share
+ * a transaction.
+ *
+ * <p>The first task that is due starts a group, once the previous one has ended. The others join it, unless they
+ * have a long commit interval and are less than halfway through it. A task is normally due one commit interval after its first uncommitted record:
+ *
+ * <ul>
+ *   <li>If the worker has caught up, it is due earlier. Waiting would only add latency.
+ *   <li>If the worker lags behind the log, a small transaction is due later, because caches then merge more updates.
+ * </ul>
+ *
+ * <p>The end of a window makes all tasks due at once, and one transaction for their results would hold up new records
+ * for seconds. So while some tasks have input, those without any join a few at a time, oldest first.
  *
  * <p>Owner: the worker. Times are milliseconds of a monotonic clock.
  */
-interface CommitSchedule {
+final class CommitSchedule {
     /** How often a task of a worker that has caught up may commit within one commit interval. */
-    int EARLY_COMMITS_PER_INTERVAL = 5;
+    private static final int EARLY_COMMITS_PER_INTERVAL = 5;
+
+    /** Commits outside the last group, such as those of tasks with their own ids, show whether the log has time to spare. */
+    private static final int MAX_IN_FLIGHT_FOR_EARLY_COMMITS = 2;
 
     /**
      * The size of uncommitted store writes below which a lagging worker uses its lowest commit rate. Beyond this size,
      * a longer transaction loses more time to cache misses than it saves by committing less often.
      */
-    long SMALL_TRANSACTION_BYTES = 2L << 20;
+    private static final long SMALL_TRANSACTION_BYTES = 2L << 20;
+
+    private static final long NEVER = Long.MAX_VALUE;
+
+    private static final int MIN_TASKS_WITHOUT_INPUT = 16;
+
+    /** The most groups over which the tasks without input are spread. */
+    private static final int MAX_SPREAD = 32;
+
+    private final Gathering.Attendee groups;
+    private final LongSupplier clockMs;
+
+    private long lastStartMs = Long.MIN_VALUE;
+    private long nextDueMs = NEVER;
+
+    CommitSchedule(Gathering.Attendee groups, LongSupplier clockMs) {
+        this.groups = groups;
+        this.clockMs = clockMs;
+    }
 
     /** Starts the commits that are due, and returns whether there was one. */
-    boolean commitDue(List<ScheduledTask> tasks);
+    boolean commitDue(List<ScheduledTask> tasks) {
+        nextDueMs = NEVER;
+        long nowMs = clockMs.getAsLong();
+        if (!groups.isCalled()) {
+            if (groups.mustWait()) {
+                return false;
+            }
+            nextDueMs = earliestDueMs(tasks);
+            if (nextDueMs > nowMs) {
+                return false;
+            }
+        }
+        boolean committed = false;
+        for (ScheduledTask scheduled : nextGroup(tasks, nowMs)) {
+            scheduled.commit(nowMs);
+            committed = true;
+            lastStartMs = nowMs;
+        }
+        groups.responded();
+        nextDueMs = nowMs; // for the tasks that did not join
+        return committed;
+    }
+
+    private long earliestDueMs(List<ScheduledTask> tasks) {
+        long dueMs = NEVER;
+        WorkerLoad load = null;
+        for (ScheduledTask scheduled : tasks) {
+            if (scheduled.task().committableSinceMs() != NEVER) {
+                load = load == null ? WorkerLoad.of(tasks) : load;
+                dueMs = Math.min(dueMs, dueMs(scheduled.task(), load, tasks.size()));
+            }
+        }
+        return dueMs;
+    }
+
+    private long dueMs(Task task, WorkerLoad load, int tasks) {
+        long intervalMs = task.commitIntervalMs();
+        long regularMs = task.committableSinceMs() + intervalMs;
+        if (intervalMs > Task.MAX_INTERVAL_FOR_EARLY_OUTPUT_MS) {
+            return regularMs;
+        }
+        if (load.caughtUp() && load.inFlight() < MAX_IN_FLIGHT_FOR_EARLY_COMMITS) {
+            return lastStartMs + intervalMs / EARLY_COMMITS_PER_INTERVAL;
+        }
+        return load.lagging() && task.uncommittedBytes() < SMALL_TRANSACTION_BYTES
+                ? regularMs + Math.min((tasks - 1) * intervalMs, task.maxCommitDelayMs())
+                : regularMs;
+    }
+
+    private static List<ScheduledTask> nextGroup(List<ScheduledTask> tasks, long nowMs) {
+        List<ScheduledTask> group = new ArrayList<>();
+        List<ScheduledTask> withoutInput = new ArrayList<>();
+        for (ScheduledTask scheduled : tasks) {
+            if (joinsGroup(scheduled.task(), nowMs)) {
+                (scheduled.hasUncommittedInput() ? group : withoutInput).add(scheduled);
+            }
+        }
+        if (group.isEmpty()) {
+            return withoutInput;
+        }
+        withoutInput.sort(Comparator.comparingLong(scheduled -> scheduled.task().committableSinceMs()));
+        int limit = Math.max(MIN_TASKS_WITHOUT_INPUT, tasks.size() / MAX_SPREAD);
+        group.addAll(withoutInput.subList(0, Math.min(limit, withoutInput.size())));
+        return group;
+    }
+
+    private static boolean joinsGroup(Task task, long nowMs) {
+        long sinceMs = task.committableSinceMs();
+        return sinceMs != NEVER
+                && (task.commitIntervalMs() <= Task.MAX_INTERVAL_FOR_EARLY_OUTPUT_MS
+                        || nowMs - sinceMs >= task.commitIntervalMs() / 2);
+    }
 
     /** Returns when {@link #commitDue} must be called again, unless a task changes or the worker is woken before. */
-    long nextDueMs();
+    long nextDueMs() {
+        return nextDueMs;
+    }
 
-    /** Called when the worker ends. */
-    default void close() {}
+    void close() {
+        groups.leave();
+    }
 }

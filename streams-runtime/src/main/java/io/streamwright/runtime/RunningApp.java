@@ -9,7 +9,6 @@ import io.streamwright.assign.Subscription;
 import io.streamwright.assign.TaskLayout;
 import io.streamwright.assign.TaskSpec;
 import io.streamwright.errors.MissingSourceTopicException;
-import io.streamwright.log.GroupCommitSupport;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogClient;
 import io.streamwright.loop.BlockingCalls;
@@ -36,6 +35,7 @@ import io.streamwright.topology.SinkNode;
 import io.streamwright.topology.SubTopology;
 import io.streamwright.topology.TopologyNode;
 import io.streamwright.transaction.RetryPolicy;
+import io.streamwright.transaction.committer.ThreadedLoops;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -128,6 +128,8 @@ final class RunningApp {
 
         var sampler = new BlockingCalls(threadName("watermarks"));
         cleanup.add(sampler::close);
+        var loops = new ThreadedLoops(settings.workers().namePrefix(), services.clock(), services.supervisor()::fatal);
+        cleanup.add(loops::close);
         this.engine = new Engine(
                 services,
                 definitions,
@@ -136,7 +138,13 @@ final class RunningApp {
                 layout::current,
                 membership,
                 new TaskWriters(
-                        services, definitions, log, membership, layout.current().tasks(), groupCommit(config), cleanup),
+                        services,
+                        config,
+                        definitions,
+                        log,
+                        membership,
+                        layout.current().tasks(),
+                        loops),
                 settings.task().time(),
                 sampler,
                 cleanup);
@@ -184,11 +192,6 @@ final class RunningApp {
         cleanup.add(
                 new StatusLoop(threadName("status"), services.statusSources(), log.forBookkeeping(), summaryMs)::close);
         logStart(config, layout.current());
-    }
-
-    private Optional<GroupCommitSupport> groupCommit(StreamsConfig config) {
-        String scope = config.getString(StreamsConfig.TRANSACTION_SCOPE_CONFIG);
-        return scope.equalsIgnoreCase(StreamsConfig.TRANSACTION_SCOPE_TASK) ? Optional.empty() : log.groupCommit();
     }
 
     private void logStart(StreamsConfig config, TaskLayout layout) {
@@ -335,7 +338,7 @@ final class RunningApp {
                         services.board(),
                         log,
                         () -> workers.held().size() + globalTasks,
-                        engine.writers()::mayHoldBackOutput,
+                        engine.writers().committers()::mayHoldBackOutput,
                         engine.upstream(),
                         engine.repartitionTopics())
                 .read();

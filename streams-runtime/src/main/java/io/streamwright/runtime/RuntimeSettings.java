@@ -41,8 +41,6 @@ record RuntimeSettings(
         long extraRetentionMs,
         TaskSettings task) {
 
-    private static final long HELD_OUTPUT_MAX_BYTES = 16L << 20;
-
     private static ErrorRules errorRules(StreamsConfig config, ErrorListener listener) {
         return new ErrorRules(
                 config.errorClassifier(),
@@ -99,7 +97,6 @@ record RuntimeSettings(
                         config.commitLimits().commitIntervalMs(),
                         config.commitLimits().transactionTimeoutMs(),
                         config.commitLimits().uncommittedMaxBytes(),
-                        HELD_OUTPUT_MAX_BYTES,
                         config.getLong(StreamsConfig.MAX_TASK_IDLE_MS_CONFIG),
                         config.getInt(StreamsConfig.BUFFERED_RECORDS_PER_PARTITION_CONFIG),
                         config.stateMemoryMaxBytes(),

@@ -7,8 +7,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A task with its worker's scheduling state: how far it has exceeded its time slices (turns), when its last commit
- * started and when its status must next be published.
+ * A task with its worker's scheduling state: how far it has exceeded its time slices (turns), whether it has
+ * uncommitted input, and when its status must next be published.
  *
  * <p>Confined to the worker's thread. Times are milliseconds of a monotonic clock.
  */
@@ -31,7 +31,7 @@ final class ScheduledTask {
 
     private @Nullable Map<TopicPartition, Long> offsetsAtLastFailure;
     private long overrunMs;
-    private long commitStartedMs = Long.MIN_VALUE;
+
     private long recordsAtCommit;
     private long reportDueMs = Long.MIN_VALUE;
     private boolean hasChanged;
@@ -79,7 +79,7 @@ final class ScheduledTask {
     }
 
     void commit(long nowMs) {
-        commitStartedMs = nowMs;
+
         recordsAtCommit = task.recordsAndResults();
         task.commit(nowMs);
         changed();
@@ -88,11 +88,6 @@ final class ScheduledTask {
     /** Returns whether the task has processed a record or the result of a call since its last scheduled commit. */
     boolean hasUncommittedInput() {
         return task.recordsAndResults() > recordsAtCommit;
-    }
-
-    /** Returns when the last scheduled commit started; {@link Long#MIN_VALUE} before the first. */
-    long commitStartedMs() {
-        return commitStartedMs;
     }
 
     /** Notes a failure, and returns whether it is the first since the task's committed offsets last advanced. */

@@ -25,6 +25,7 @@ import io.streamwright.task.Task;
 import io.streamwright.task.time.TimeSettings;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.transaction.ErrorRules;
+import io.streamwright.transaction.committer.SteppedLoops;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
@@ -33,6 +34,7 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -168,15 +170,16 @@ public final class SteppedApp {
                     .anyMatch(task ->
                             task.id().partition() > 0 || task.subTopology().delaysRecords());
             TimeSettings time = timeIfReordered.apply(reorders);
-            var writers =
-                    new TaskWriters(services, definitions, log, membership, layout.tasks(), Optional.empty(), cleanup);
+            var committers = new SteppedLoops();
+            cleanup.add(committers::close);
+            var writers = new TaskWriters(services, config, definitions, log, membership, layout.tasks(), committers);
             var engine = new Engine(
                     services, definitions, log, topics, () -> layout, membership, writers, time, background, cleanup);
             engine.globalLoop().ifPresent(loop -> cleanup.add(loop::close));
             var worker = new Worker(Thread.currentThread().getName(), layout.tasks(), engine);
             cleanup.add(worker::close);
             worker.start();
-            running = new Running(engine, worker, background == null);
+            running = new Running(engine, worker, committers, background == null);
         } catch (Throwable e) {
             Optional.ofNullable(LastSteps.take(List.of(cleanup::run), null)).ifPresent(e::addSuppressed);
             throw e;
@@ -195,7 +198,7 @@ public final class SteppedApp {
 
     /**
      * Does a bounded amount of processing: updates the global stores and, once they are restored, polls for input and
-     * runs the tasks. Returns whether work was done.
+     * runs the tasks. Then each committer takes a step. Returns whether work was done.
      */
     public boolean step() {
         Running current = required();
@@ -203,7 +206,7 @@ public final class SteppedApp {
         RunLoop.clearInterrupt(settings.applicationId());
         boolean fed = global != null && global.step(nowMs());
         // No time passes here, so a crashed task's transaction on a global topic ends only when the task reopens.
-        boolean worked = (global == null || global.isReady() || global.isBlocked()) && current.stepWorker();
+        boolean worked = (global == null || global.isReady() || global.isBlocked()) && current.stepWorker(nowMs());
         return fed || worked;
     }
 
@@ -219,10 +222,15 @@ public final class SteppedApp {
     public long waitsMs() {
         long nowMs = nowMs();
         Running current = required();
-        long workerMs = current.worker.waitsUntilMs(nowMs) - nowMs;
         GlobalLoop global = current.engine.globalLoop().orElse(null);
-        long globalMs = global == null ? 0 : Math.max(nowMs, global.waitsUntilMs()) - nowMs;
-        return workerMs == 0 || globalMs == 0 ? Math.max(workerMs, globalMs) : Math.min(workerMs, globalMs);
+        return LongStream.of(
+                        current.worker.waitsUntilMs(nowMs),
+                        current.committers.nextDueMs(),
+                        global == null ? nowMs : global.waitsUntilMs())
+                .filter(untilMs -> untilMs > nowMs && untilMs != Long.MAX_VALUE)
+                .map(untilMs -> untilMs - nowMs)
+                .min()
+                .orElse(0);
     }
 
     /** Returns the tasks; empty if the application is stopped. */
@@ -295,13 +303,15 @@ public final class SteppedApp {
     }
 
     /** The components that exist between start and stop. */
-    private record Running(Engine engine, Worker worker, boolean readsProgress) {
+    private record Running(Engine engine, Worker worker, SteppedLoops committers, boolean readsProgress) {
         /**
-         * Runs one iteration of the worker's loop, and returns whether there was any work. If the iteration was idle,
-         * refreshes the event time of upstream tasks, which may close windows, and runs another.
+         * Steps the worker and the committers, and returns whether there was any work. If all were idle,
+         * refreshes the event time of upstream tasks, which may close windows, and steps the worker again.
          */
-        boolean stepWorker() {
-            return worker.step() || (readsProgress && engine.upstream().refresh() > 0 && worker.step());
+        boolean stepWorker(long nowMs) {
+            boolean worked = worker.step();
+            worked |= committers.step(nowMs);
+            return worked || (readsProgress && engine.upstream().refresh() > 0 && worker.step());
         }
     }
 

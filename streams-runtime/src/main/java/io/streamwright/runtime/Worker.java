@@ -296,7 +296,7 @@ final class Worker {
         services.localTasks().opened(task.view());
         services.board()
                 .opened(new StatusBoard.OpenTask(
-                        spec, name, task.watch(), engine.writers().exclusiveId(id)));
+                        spec, name, task.watch(), engine.writers().committers().exclusiveId(id)));
         spec.inputs().keySet().forEach(partition -> byInput.put(partition, scheduled));
     }
 

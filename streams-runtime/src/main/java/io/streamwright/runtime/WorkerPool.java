@@ -399,7 +399,7 @@ final class WorkerPool implements TaskHolder {
                     return new WorkerTasks(
                             worker.name(),
                             Lists.transform(tasks, this::spec),
-                            engine.writers().transactionalIds(tasks));
+                            engine.writers().committers().transactionalIds(tasks));
                 })
                 .toList();
     }

@@ -97,7 +97,7 @@ final class RecordPipeline implements TransactionParticipant {
     private final TransactionSize size;
     private final CacheLimit cacheLimit;
     private final TransactionLimits limits;
-    private final boolean writerBuffers;
+
     private final List<StoreFeed> restoringFeeds;
     private final SampledTimer punctuations = new SampledTimer();
     private final Sampler taken = new Sampler();
@@ -123,18 +123,14 @@ final class RecordPipeline implements TransactionParticipant {
         this.context = context;
         this.graph = graph;
         this.work = context.work();
-        this.writerBuffers = writer.buffersOutput();
+
         RollbackRegistry rollback = context.rollback();
         this.faults = rollback.register(faults);
         this.inputs = inputs;
         this.queues = inputs.queues();
         this.sink = context.connectSink(inputs);
         this.search = rollback.register(new PoisonSearch(context.environment().taskId()));
-        this.size = rollback.register(
-                writerBuffers
-                        ? new TransactionSize.Buffered()
-                        : new TransactionSize.Streamed(
-                                settings.transactionTimeoutMs(), context.environment()::monotonicMs));
+        this.size = rollback.register(new TransactionSize());
         this.cacheLimit = new CacheLimit(settings.transactionTimeoutMs(), settings.commitIntervalMs());
         this.limits = new TransactionLimits(context, settings, faults, search, size, cacheLimit, writer);
         this.restoringFeeds = restoringFeeds(definition, settings);
@@ -507,8 +503,6 @@ final class RecordPipeline implements TransactionParticipant {
     public void emitPending() {
         flush(() -> time.advance(graph::emitPending, this::punctuateInPass));
         work.beforeCommit(context);
-        size.commitStarted();
-        context.heldOutput().release(faults::send);
     }
 
     private void flush(Runnable emission) {
@@ -568,11 +562,6 @@ final class RecordPipeline implements TransactionParticipant {
     }
 
     @Override
-    public boolean isOverdue() {
-        return size.isOverdue();
-    }
-
-    @Override
     public boolean shrink() {
         return size.shrink();
     }
@@ -580,9 +569,7 @@ final class RecordPipeline implements TransactionParticipant {
     @Override
     public void sealed(Map<TopicPartition, Long> offsets) {
         context.rollback().sealed();
-        if (!writerBuffers) {
-            context.heldOutput().hold();
-        }
+
         context.transactionBeginsAt(offsets);
         recordsAtSeal = records;
         hasInitWrites = false;
@@ -596,16 +583,6 @@ final class RecordPipeline implements TransactionParticipant {
     @Override
     public void committed() {
         context.rollback().committed();
-    }
-
-    @Override
-    public void releaseOutput() {
-        size.begun();
-        if (size.holdsOutput()) {
-            context.heldOutput().hold();
-        } else {
-            context.heldOutput().release(faults::send);
-        }
     }
 
     @Override

@@ -43,7 +43,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -155,12 +154,9 @@ public final class Task {
         this.watch = new TaskWatch(context.cursor(), definition.subTopology()::label);
         try {
             Output output = new TransactionOutput(this::append, partitionCount);
-            this.faults = new RecordFaults(
-                    settings.handlers(),
-                    output,
-                    context.heldOutput(),
-                    environment.clock(),
-                    settings.transactionTimeoutMs());
+            this.faults =
+                    new RecordFaults(settings.handlers(), output, environment.clock(), settings.transactionTimeoutMs());
+
             var graph =
                     new ProcessorGraph(definition.subTopology(), context, output, faults, settings.defaultExtractor());
             List<InputQueue> queues = definition.inputs().entrySet().stream()
@@ -255,7 +251,7 @@ public final class Task {
             started = transaction.isReady();
             return started;
         }
-        if (endIfRequired(nowMs)) {
+        if (commitIfFull(nowMs)) {
             return true;
         }
         if (!mayProcess() || nowMs < transaction.notBeforeMs()) {
@@ -273,7 +269,7 @@ public final class Task {
         }
         long endMs = context.environment().monotonicMs();
         pace.turnEnded(nowMs, endMs, pipeline.records() - recordsBefore);
-        endIfRequired(endMs);
+        commitIfFull(endMs);
         return true;
     }
 
@@ -282,27 +278,13 @@ public final class Task {
                 || (transaction.isCommitting() && pipeline.limits().mayOverlap());
     }
 
-    /**
-     * Aborts the open transaction if it has exceeded the transaction timeout, or commits it if it has reached a size
-     * limit or a commit was requested. Returns whether it did either.
-     */
-    private boolean endIfRequired(long nowMs) {
-        if (!transaction.isOpen()) {
-            return false;
-        }
-        if (pipeline.isOverdue()) {
-            transaction.tooOld(
-                    new TimeoutException(
-                            "the transaction has been open for longer than producer.transaction.timeout.ms="
-                                    + settings.transactionTimeoutMs()),
-                    nowMs);
-            return true;
-        }
-        if (pipeline.limits().isFull()) {
+    /** Commits the open transaction if it has reached a size limit or a commit was requested. Returns whether it did. */
+    private boolean commitIfFull(long nowMs) {
+        boolean isFull = transaction.isOpen() && pipeline.limits().isFull();
+        if (isFull) {
             transaction.commit(nowMs);
-            return true;
         }
-        return false;
+        return isFull;
     }
 
     /**
@@ -319,7 +301,7 @@ public final class Task {
      */
     public void commit(long nowMs) {
         context.requestCommit();
-        guarded(() -> endIfRequired(nowMs), nowMs);
+        guarded(() -> commitIfFull(nowMs), nowMs);
     }
 
     /** Makes the next call of {@code step} commit, including writes that a test made directly to a store. */
@@ -378,7 +360,7 @@ public final class Task {
         String where = call == null || call.isFromUserCode() ? context.location() : "";
         if (transaction.isCommitting()) {
             // The error belongs to the next transaction, and must not affect the one that is committing.
-            context.heldOutput().discard();
+
             deferred = new DeferredError(error, where);
             move(Event.FAILURE_DEFERRED);
         } else {
@@ -549,7 +531,7 @@ public final class Task {
             return;
         }
         move(Event.RESOURCES_RELEASED);
-        context.heldOutput().discard();
+
         LastSteps.take(List.of(pipeline::closeProcessors, transaction::close, context.stores()::close, owner::release));
     }
 

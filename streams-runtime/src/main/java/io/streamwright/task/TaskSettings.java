@@ -10,7 +10,6 @@ import io.streamwright.task.time.TimeSettings;
  * @param commitIntervalMs the age at which a transaction is due to commit
  * @param transactionTimeoutMs the age at which the log aborts a transaction
  * @param uncommittedMaxBytes the size of uncommitted store writes that forces an early commit; negative for no limit
- * @param heldOutputMaxBytes the size of output buffered during a commit at which processing pauses
  * @param maxIdleMs value of {@code max.task.idle.ms}
  * @param maxBufferedRecords the number of queued records at which a partition is paused
  * @param stateMemoryMaxBytes the process's budget for committed state on the heap
@@ -21,7 +20,7 @@ public record TaskSettings(
         long commitIntervalMs,
         long transactionTimeoutMs,
         long uncommittedMaxBytes,
-        long heldOutputMaxBytes,
+
         long maxIdleMs,
         int maxBufferedRecords,
         long stateMemoryMaxBytes,
@@ -29,17 +28,13 @@ public record TaskSettings(
         RecordHandlers handlers,
         TimeSettings time) {
 
-    /**
-     * Returns these settings with the byte limits on uncommitted store writes and on output buffered during a commit
-     * divided by the number of {@code tasks}.
-     */
+    /** Returns these settings with the limit on uncommitted store writes divided by the number of {@code tasks}. */
     public TaskSettings sharedBy(int tasks) {
         int shares = Math.max(1, tasks);
         return new TaskSettings(
                 commitIntervalMs,
                 transactionTimeoutMs,
                 uncommittedMaxBytes < 0 ? uncommittedMaxBytes : uncommittedMaxBytes / shares,
-                heldOutputMaxBytes / shares,
                 maxIdleMs,
                 maxBufferedRecords,
                 stateMemoryMaxBytes,

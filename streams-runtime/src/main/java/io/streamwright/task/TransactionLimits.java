@@ -11,7 +11,7 @@ import io.streamwright.transaction.TaskWriter;
  * <p>Each reason is stated once, in the first of these methods that it applies to. Each includes those above it:
  *
  * <ol>
- *   <li>{@link #isOutputFull}, which also pauses a large emission;
+ *   <li>{@link TaskWriter#isFull}, which also pauses a large emission;
  *   <li>{@link #isFullAfterRecord}, which is cheap enough to check after every record;
  *   <li>{@link #isFull}, which is checked between batches of records;
  *   <li>{@link #mayOverlap}, which applies while the previous transaction is committing.
@@ -51,13 +51,8 @@ final class TransactionLimits {
         this.writer = writer;
     }
 
-    /** Returns whether the output that waits in memory has reached its limit. */
-    private boolean isOutputFull() {
-        return writer.isFull() || context.heldOutput().bytes() > settings.heldOutputMaxBytes();
-    }
-
     private boolean isFullAfterRecord() {
-        return isOutputFull() || context.isCommitRequested() || search.isFull() || size.isFull();
+        return writer.isFull() || context.isCommitRequested() || search.isFull() || size.isFull();
     }
 
     /** Returns whether the transaction must commit before it takes another record. */
@@ -73,7 +68,6 @@ final class TransactionLimits {
      */
     boolean mayOverlap() {
         return !isFull()
-                && !size.holdsOutput()
                 && !search.isActive()
                 && !faults.hasFailedSinceCommit()
                 && !context.stores().needsRebuild();
@@ -91,6 +85,6 @@ final class TransactionLimits {
 
     /** Returns whether operators that have emitted this many results must leave the rest to the next transaction. */
     boolean pausesEmission(int results) {
-        return size.isFull() || (results >= SMALL_EMISSION && (isOutputFull() || isCacheFull()));
+        return size.isFull() || (results >= SMALL_EMISSION && (writer.isFull() || isCacheFull()));
     }
 }

@@ -2,6 +2,7 @@ package io.streamwright.testing;
 
 import com.google.common.collect.Maps;
 import io.streamwright.log.FetchedRecords;
+import io.streamwright.log.GroupCommitSupport;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogReader;
@@ -60,6 +61,11 @@ final class DriverLogClient implements LogClient {
     @Override
     public TransactionalWriter openWriter(WriterOptions options) {
         return log.openWriter(options);
+    }
+
+    @Override
+    public Optional<GroupCommitSupport> groupCommit() {
+        return log.groupCommit();
     }
 
     @Override

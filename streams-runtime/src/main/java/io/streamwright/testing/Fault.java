@@ -1,6 +1,8 @@
 package io.streamwright.testing;
 
+import io.streamwright.log.LogErrors;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -26,6 +28,9 @@ public final class Fault {
     private int skipped;
     private int fired;
     private boolean disarmed;
+
+    /** The next exception, if it had to be created early to find out its type. */
+    private @Nullable RuntimeException upcoming;
 
     Fault(FaultPoint point, FaultAction action) {
         this.point = point;
@@ -106,11 +111,27 @@ public final class Fault {
         return action.failure() != null;
     }
 
-    /** Counts a matching call and returns whether it triggers the fault. */
-    boolean strikes(Invocation call) {
-        if (!point.isAt(call, this)) {
-            return false;
+    boolean isAt(Invocation call) {
+        return point.isAt(call, this);
+    }
+
+    /** Returns whether the fault would next fail an append with an exception that concerns only its record. */
+    boolean rejectsOneRecord() {
+        Supplier<? extends RuntimeException> failure = action.failure();
+        lock.lock();
+        try {
+            if (point.call() != LogCall.APPEND || failure == null || disarmed || fired >= point.times()) {
+                return false;
+            }
+            upcoming = upcoming == null ? failure.get() : upcoming;
+            return LogErrors.rejectsOneRecord(upcoming);
+        } finally {
+            lock.unlock();
         }
+    }
+
+    /** Counts a matching call and returns whether it triggers the fault. */
+    boolean strikes() {
         lock.lock();
         try {
             if (disarmed || fired >= point.times()) {
@@ -154,7 +175,18 @@ public final class Fault {
         action.action().run();
         Supplier<? extends RuntimeException> failure = action.failure();
         if (failure != null) {
-            throw failure.get();
+            throw takeUpcoming().orElseGet(failure);
+        }
+    }
+
+    private Optional<RuntimeException> takeUpcoming() {
+        lock.lock();
+        try {
+            Optional<RuntimeException> taken = Optional.ofNullable(upcoming);
+            upcoming = null;
+            return taken;
+        } finally {
+            lock.unlock();
         }
     }
 

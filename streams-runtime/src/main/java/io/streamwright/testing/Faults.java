@@ -8,8 +8,13 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeaders;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The armed faults of a log. Thread-safe.
@@ -66,12 +71,17 @@ final class Faults {
         return result;
     }
 
+    /** Applies the faults that reject one record. They fire when it is produced, as the log's own checks do. */
+    void check(Invocation append) {
+        apply(striking(append, fault -> !fault.isAfterEffect() && fault.rejectsOneRecord()));
+    }
+
     void before(Invocation call) {
-        apply(striking(call, false));
+        apply(striking(call, fault -> !fault.isAfterEffect() && !fault.rejectsOneRecord()));
     }
 
     void after(Invocation call) {
-        apply(striking(call, true));
+        apply(striking(call, Fault::isAfterEffect));
     }
 
     private static void apply(List<Fault> faults) {
@@ -87,7 +97,7 @@ final class Faults {
      * @return a future of the injected exception, if any, which completes once no fault delays the call
      */
     CompletableFuture<Optional<RuntimeException>> afterReply(Invocation call) {
-        List<Fault> striking = striking(call, true);
+        List<Fault> striking = striking(call, Fault::isAfterEffect);
         return CompletableFuture.allOf(striking.stream().map(Fault::released).toArray(CompletableFuture<?>[]::new))
                 .thenApply(ignored -> failureOf(striking));
     }
@@ -101,10 +111,10 @@ final class Faults {
         }
     }
 
-    private List<Fault> striking(Invocation call, boolean afterEffect) {
+    private List<Fault> striking(Invocation call, Predicate<Fault> isDue) {
         List<Fault> striking = new ArrayList<>();
         for (Fault fault : armed) {
-            if (fault.isAfterEffect() == afterEffect && fault.strikes(call)) {
+            if (fault.isAt(call) && isDue.test(fault) && fault.strikes()) {
                 striking.add(fault);
                 if (fault.fails()) {
                     break;
@@ -114,18 +124,22 @@ final class Faults {
         return striking;
     }
 
-    boolean hasRecordCondition() {
-        return armed.stream().anyMatch(Fault::hasRecordCondition);
-    }
-
-    /** Returns the faults whose record filter matches. */
-    Set<Fault> about(String transactionalId, ProducerRecord<byte[], byte[]> record) {
+    /** Describes the append of a record, with the faults whose record filter matches it. */
+    Invocation append(
+            String transactionalId,
+            TopicPartition partition,
+            long timestamp,
+            byte @Nullable [] key,
+            byte @Nullable [] value,
+            Header[] headers) {
         Set<Fault> about = new HashSet<>();
-        for (Fault fault : armed) {
-            if (fault.isAbout(transactionalId, record)) {
-                about.add(fault);
-            }
+        if (timestamp >= 0 && armed.stream().anyMatch(Fault::hasRecordCondition)) {
+            var record = new ProducerRecord<>(
+                    partition.topic(), partition.partition(), timestamp, key, value, new RecordHeaders(headers));
+            armed.stream()
+                    .filter(fault -> fault.isAbout(transactionalId, record))
+                    .forEach(about::add);
         }
-        return about;
+        return new Invocation(LogCall.APPEND, transactionalId, Set.of(partition.topic()), about);
     }
 }

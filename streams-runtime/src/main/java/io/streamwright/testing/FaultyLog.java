@@ -25,6 +25,10 @@ import java.util.Map;
  * transaction must be aborted, and a commit whose response was lost can no longer be aborted. Without faults, all calls
  * pass through unchanged.
  *
+ * <p>Each task of an application has a transactional id of its own. Its records reach the log when it commits, and only
+ * then do faults in {@link LogCall#BEGIN} and {@link LogCall#APPEND} fire. The exception is the rejection of one record,
+ * such as a {@code RecordTooLargeException}, which fires when the task produces that record.
+ *
  * <p>Faults apply to all clients opened or wrapped by this object, including those opened before the fault was armed.
  * Thread-safe.
  */

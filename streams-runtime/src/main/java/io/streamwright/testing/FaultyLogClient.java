@@ -1,6 +1,7 @@
 package io.streamwright.testing;
 
 import io.streamwright.ClientInstanceIds;
+import io.streamwright.log.GroupCommitSupport;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.GroupParticipant;
 import io.streamwright.log.LogClient;
@@ -14,10 +15,13 @@ import io.streamwright.log.WriterOptions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Metric;
 import org.apache.kafka.common.MetricName;
+import org.apache.kafka.common.TopicPartition;
 
 /** Injects faults into a client and into the readers, writers and memberships that it opens. */
 final class FaultyLogClient implements LogClient {
@@ -56,12 +60,17 @@ final class FaultyLogClient implements LogClient {
 
     @Override
     public TransactionalWriter openWriter(WriterOptions options) {
-        return new FaultyWriter(
-                faults.get(
-                        Invocation.ofWriter(LogCall.OPEN_WRITER, options.transactionalId()),
-                        () -> log.openWriter(options),
-                        TransactionalWriter::close),
-                faults);
+        return opened(options, () -> log.openWriter(options), /* checksRecords= */ true);
+    }
+
+    private FaultyWriter opened(WriterOptions options, Supplier<TransactionalWriter> open, boolean checksRecords) {
+        Invocation call = Invocation.ofWriter(LogCall.OPEN_WRITER, options.transactionalId());
+        return new FaultyWriter(faults.get(call, open, TransactionalWriter::close), faults, checksRecords);
+    }
+
+    @Override
+    public Optional<GroupCommitSupport> groupCommit() {
+        return Optional.of(new Support(GroupCommitSupport.of(log)));
     }
 
     @Override
@@ -101,5 +110,56 @@ final class FaultyLogClient implements LogClient {
     @Override
     public void close() {
         faults.run(Invocation.of(LogCall.CLOSE_LOG), log::close);
+    }
+
+    /** Gives each task a transactional id of its own, by which a fault can select it. */
+    private final class Support implements GroupCommitSupport {
+        private final GroupCommitSupport support;
+
+        Support(GroupCommitSupport support) {
+            this.support = support;
+        }
+
+        @Override
+        public boolean sharesTransactions() {
+            return false;
+        }
+
+        @Override
+        public Writer openSharedWriter(WriterOptions options) {
+            return opened(options, () -> support.openSharedWriter(options), /* checksRecords= */ false);
+        }
+
+        @Override
+        public RecordCheck recordCheck(TopicPartition partition) {
+            return support.recordCheck(partition);
+        }
+
+        @Override
+        public RecordCheck recordCheck(String transactionalId, TopicPartition partition) {
+            RecordCheck check = support.recordCheck(transactionalId, partition);
+            return (timestamp, key, value, headers) -> {
+                if (!faults.isEmpty()) {
+                    faults.check(faults.append(transactionalId, partition, timestamp, key, value, headers));
+                }
+                check.check(timestamp, key, value, headers);
+            };
+        }
+
+        @Override
+        public Map<String, Set<TopicPartition>> settle(
+                Set<String> transactionalIds, WriterOptions like, String groupId) {
+            return support.settle(transactionalIds, like, groupId);
+        }
+
+        @Override
+        public void fence(Set<String> transactionalIds, Duration transactionTimeout) {
+            support.fence(transactionalIds, transactionTimeout);
+        }
+
+        @Override
+        public Set<String> instanceIds(String groupId) {
+            return support.instanceIds(groupId);
+        }
     }
 }

@@ -1,6 +1,7 @@
 package io.streamwright.testing;
 
 import io.streamwright.log.CommitResult;
+import io.streamwright.log.GroupCommitSupport;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogErrors;
 import io.streamwright.log.TransactionalWriter;
@@ -11,16 +12,12 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ProducerFencedException;
-import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TransactionAbortableException;
-import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.header.Header;
-import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,9 +26,12 @@ import org.jspecify.annotations.Nullable;
  * <p>Tracks only the effects of injected failures, which the wrapped writer does not see. Confined to the thread of the
  * open transaction, which the wrapped writer checks.
  */
-final class FaultyWriter implements TransactionalWriter {
+final class FaultyWriter implements GroupCommitSupport.Writer {
     private final TransactionalWriter writer;
     private final Faults faults;
+
+    /** False for a committer, whose tasks have checked their records. */
+    private final boolean checksRecords;
     /** The faults whose record filter matched a record of the open transaction. */
     private final Set<Fault> byRecord = new HashSet<>();
 
@@ -43,7 +43,8 @@ final class FaultyWriter implements TransactionalWriter {
      */
     private @Nullable Ending ending;
 
-    FaultyWriter(TransactionalWriter writer, Faults faults) {
+    FaultyWriter(TransactionalWriter writer, Faults faults, boolean checksRecords) {
+        this.checksRecords = checksRecords;
         this.writer = writer;
         this.faults = faults;
     }
@@ -111,18 +112,20 @@ final class FaultyWriter implements TransactionalWriter {
             writer.append(partition, timestamp, key, value, headers);
             return;
         }
-        Set<Fault> matching = matching(partition, timestamp, key, value, headers);
-        Invocation call = new Invocation(LogCall.APPEND, transactionalId(), Set.of(partition.topic()), matching);
+        Invocation call = faults.append(transactionalId(), partition, timestamp, key, value, headers);
         try {
+            if (checksRecords) {
+                faults.check(call);
+            }
             faults.before(call);
-        } catch (RecordTooLargeException | UnknownTopicOrPartitionException refused) {
-            throw refused; // these leave the transaction unchanged
         } catch (RuntimeException injected) {
-            failed(injected);
+            if (!LogErrors.rejectsOneRecord(injected)) {
+                failed(injected);
+            }
             throw injected;
         }
         writer.append(partition, timestamp, key, value, headers);
-        byRecord.addAll(matching);
+        byRecord.addAll(call.byRecord());
         abortOnFailure(() -> faults.after(call));
     }
 
@@ -134,21 +137,6 @@ final class FaultyWriter implements TransactionalWriter {
         if (status != Status.UNAFFECTED) {
             throw WriterCallOrder.writeAfterEnd(transactionalId());
         }
-    }
-
-    private Set<Fault> matching(
-            TopicPartition partition,
-            long timestamp,
-            byte @Nullable [] key,
-            byte @Nullable [] value,
-            Header[] headers) {
-        if (!faults.hasRecordCondition() || timestamp < 0) {
-            return Set.of();
-        }
-        return faults.about(
-                transactionalId(),
-                new ProducerRecord<>(
-                        partition.topic(), partition.partition(), timestamp, key, value, new RecordHeaders(headers)));
     }
 
     /** Runs a call whose failure requires an abort. */
@@ -189,6 +177,17 @@ final class FaultyWriter implements TransactionalWriter {
         // The log accepts only its own membership objects.
         writer.addOffsets(offsets, membership instanceof FaultyMembership faulty ? faulty.membership() : membership);
         abortOnFailure(() -> faults.after(call));
+    }
+
+    @Override
+    public CompletableFuture<?> flush() {
+        checkWritable();
+        return writer.flush();
+    }
+
+    @Override
+    public Map<TopicPartition, Long> unacknowledged() {
+        return writer.unacknowledged();
     }
 
     @Override

@@ -8,8 +8,6 @@ enum LogCall {
     OPEN(TransactionApi.TRANSACTION, true),
     /** Restoring the stores from their changelogs. */
     RESTORE(TransactionApi.TRANSACTION, true),
-    /** Beginning a transaction: nothing is in it yet. */
-    BEGIN(TransactionApi.TRANSACTION, true),
     /** Writing a record. After a failure the transaction must abort. */
     APPEND(TransactionApi.PRODUCER, false),
     /** Adding consumed offsets. After a failure the transaction must abort. */
@@ -18,15 +16,14 @@ enum LogCall {
     PROCESS(TransactionApi.PRODUCER, false),
     /** Not a log call: opening or writing a transactional sink. The task reads the sink's position again. */
     SINK(TransactionApi.PRODUCER, false),
-    /** Not a log call: the transaction exceeded its timeout. */
-    TIME_OUT(TransactionApi.PRODUCER, false),
+
     /**
      * Committing a transaction. After a failure the outcome is unknown until the call is retried or the producer is
      * reinitialized.
      */
     COMMIT(TransactionApi.TRANSACTION, true),
-    /** Aborting a transaction. */
-    ABORT(TransactionApi.TRANSACTION, true);
+    /** Withdrawing a commit. After a failure its outcome is unknown until the task is reinitialized. */
+    ABORT(TransactionApi.TRANSACTION, false);
 
     private final TransactionApi api;
     private final boolean repeatable;

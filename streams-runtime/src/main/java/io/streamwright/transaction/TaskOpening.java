@@ -206,7 +206,7 @@ final class TaskOpening {
 
     void close() {
         moveTo(CLOSED);
-        LastSteps.take(List.of(this::closeRestore, writer::abandon, stores::rollback));
+        LastSteps.take(List.of(this::closeRestore, writer::close, stores::rollback));
     }
 
     /** Decides how to recover from a failed call. */

@@ -1,8 +1,6 @@
 package io.streamwright.transaction;
 
 import static io.streamwright.transaction.TransactionState.ABORTING;
-import static io.streamwright.transaction.TransactionState.ABORT_BACKOFF;
-import static io.streamwright.transaction.TransactionState.BEGINNING;
 import static io.streamwright.transaction.TransactionState.COMMITTING;
 import static io.streamwright.transaction.TransactionState.COMMIT_BACKOFF;
 import static io.streamwright.transaction.TransactionState.IDLE;
@@ -32,9 +30,8 @@ import org.slf4j.LoggerFactory;
  * asynchronous calls in the methods named {@code ...Completed}, and errors in {@link #recover}. Before the first
  * transaction and after a failed one, {@link TaskOpening} brings the task to its last commit.
  *
- * <p>While a commit is in flight, the next transaction runs in memory: the task buffers its output, and the stores keep
- * its writes apart from the committing ones. The producer begins that transaction when the commit has succeeded. Every
- * other outcome rolls the task back to its last commit, which discards it.
+ * <p>A transaction runs in memory, and reaches the log when it commits. Meanwhile the next one runs: the stores keep its
+ * writes apart from the committing ones. If the commit does not succeed, the task rolls back both.
  *
  * <p>Confined to the task's thread. Times are milliseconds of a monotonic clock.
  */
@@ -160,14 +157,14 @@ public final class TaskTransaction {
     }
 
     /**
-     * Returns whether a closing task should keep waiting, because a commit or abort is in flight, or a failed begin,
-     * commit or abort will be retried by {@code latestMs}. A running producer initialization counts too, because it
+     * Returns whether a closing task should keep waiting, because a commit or abort is in flight, or a failed
+     * commit will be retried by {@code latestMs}. A running producer initialization counts too, because it
      * could fence the instance that takes over the task.
      */
     public boolean isEndingBy(long latestMs) {
         return switch (state) {
             case COMMITTING, ABORTING -> true;
-            case COMMIT_BACKOFF, ABORT_BACKOFF, BEGINNING -> notBeforeMs <= latestMs;
+            case COMMIT_BACKOFF -> notBeforeMs <= latestMs;
             case IDLE, OPEN -> opening.state() == OpeningState.OPENING;
         };
     }
@@ -178,7 +175,7 @@ public final class TaskTransaction {
      */
     public long nextStepMs() {
         return switch (state) {
-            case COMMIT_BACKOFF, ABORT_BACKOFF, BEGINNING -> notBeforeMs;
+            case COMMIT_BACKOFF -> notBeforeMs;
             case IDLE -> opening.nextStepMs();
             case COMMITTING, ABORTING -> calledAtMs + resources.errors().requestTimeoutMs();
             case OPEN -> NEVER;
@@ -190,7 +187,7 @@ public final class TaskTransaction {
      * any of these was due.
      *
      * @throws TransactionFailedException if the error handler stops the task
-     * @throws RuntimeException from the task, when it returns to its last commit or appends its buffered output
+     * @throws RuntimeException from the task, when it returns to its last commit
      */
     public boolean step(long nowMs) {
         if (nowMs < nextStepMs()) {
@@ -198,9 +195,9 @@ public final class TaskTransaction {
         }
         switch (state) {
             case IDLE -> opening.step(nowMs);
-            case BEGINNING -> beginOverlapped(nowMs);
+
             case COMMIT_BACKOFF -> sendCommit(nowMs);
-            case ABORT_BACKOFF -> sendAbort(nowMs);
+
             case COMMITTING -> responseTimedOut(LogCall.COMMIT, nowMs);
             case ABORTING -> responseTimedOut(LogCall.ABORT, nowMs);
             case OPEN -> throw illegal("has no step");
@@ -217,32 +214,12 @@ public final class TaskTransaction {
 
     // ---- begin and commit
 
-    /**
-     * Starts a transaction unless one is running. While a commit is in flight, it starts in memory only.
-     *
-     * @throws LogCallFailedException if the log refused; nothing was changed, call {@link #failed}
-     */
+    /** Starts a transaction unless one is running. */
     public void open(long nowMs) {
         if (state != OPEN && state != COMMITTING) {
-            writer.begin();
-            begun();
+            moveTo(OPEN);
         }
         workSinceMs = Math.min(workSinceMs, nowMs);
-    }
-
-    private void beginOverlapped(long nowMs) {
-        try {
-            writer.begin();
-        } catch (LogCallFailedException e) {
-            failed(e, nowMs);
-            return;
-        }
-        begun();
-    }
-
-    private void begun() {
-        moveTo(OPEN);
-        participant.releaseOutput();
     }
 
     /**
@@ -256,7 +233,7 @@ public final class TaskTransaction {
             byte @Nullable [] key,
             byte @Nullable [] value,
             Header[] headers) {
-        if (state != OPEN && !(state == COMMITTING && resources.writer().buffersOutput())) {
+        if (state != OPEN && state != COMMITTING) {
             throw illegal("takes no output");
         }
         writer.append(partition, timestamp, key, value, headers);
@@ -316,7 +293,7 @@ public final class TaskTransaction {
         sendCommit(nowMs);
     }
 
-    /** Returns the offsets at which the task stands after a rewind, for a writer that needs them as a fence. */
+    /** Returns the offsets at which the task stands after a rewind, which fence its commit. */
     private Map<TopicPartition, OffsetAndMetadata> unchangedOffsets() {
         return lastCommit.offsets().isEmpty() ? participant.startOffsets() : lastCommit.offsets();
     }
@@ -329,7 +306,7 @@ public final class TaskTransaction {
 
     private void commitCompleted(@Nullable CommitResult result, @Nullable Throwable error, long nowMs) {
         if (error instanceof LogCallFailedException write) {
-            failed(write, nowMs); // of a writer that buffers
+            failed(write, nowMs); // the committer could not write a record
             return;
         }
         if (result == null) {
@@ -347,12 +324,7 @@ public final class TaskTransaction {
             replaceProducer(nowMs + recovery.backoffMs());
             throw e;
         }
-        if (workSinceMs == NEVER) {
-            moveTo(IDLE);
-        } else {
-            moveTo(BEGINNING);
-            beginOverlapped(nowMs);
-        }
+        moveTo(workSinceMs == NEVER ? IDLE : OPEN);
     }
 
     // ---- abort and recovery
@@ -365,28 +337,20 @@ public final class TaskTransaction {
     public void abort(Throwable cause, long nowMs) {
         LOG.debug("{} rolls back in state {}", describe(), state, cause);
         switch (state) {
-            case OPEN, BEGINNING -> rollBack(nowMs);
+            case OPEN -> rollBack(nowMs);
             case IDLE -> {
                 if (isIdle()) {
                     rewind(nowMs);
                 }
             }
             case COMMITTING, COMMIT_BACKOFF -> throw illegal("cannot abort");
-            case ABORTING, ABORT_BACKOFF -> {}
+            case ABORTING -> {}
         }
     }
 
     private void rollBack(long nowMs) {
         counters = counters.aborted();
         lastCommit.aborted();
-        if (state == BEGINNING) {
-            rewind(nowMs); // the log has not seen this transaction
-        } else {
-            sendAbort(nowMs);
-        }
-    }
-
-    private void sendAbort(long nowMs) {
         moveTo(ABORTING);
         calledAtMs = nowMs;
         writer.abort((nothing, error, completedMs) -> abortCompleted(error, completedMs));
@@ -409,15 +373,6 @@ public final class TaskTransaction {
         recover(failed.failure(), failed.call(), nowMs);
     }
 
-    /**
-     * Recovers from a transaction that has been open for longer than the transaction timeout.
-     *
-     * @throws TransactionFailedException if the error handler stops the task; the transaction is being aborted
-     */
-    public void tooOld(TimeoutException error, long nowMs) {
-        recover(error, LogCall.TIME_OUT, nowMs);
-    }
-
     private void responseTimedOut(LogCall call, long nowMs) {
         writer.forgetCall();
         recover(
@@ -425,26 +380,19 @@ public final class TaskTransaction {
                         + resources.errors().requestTimeoutMs()),
                 call,
                 nowMs);
-        if (state == COMMIT_BACKOFF || state == ABORT_BACKOFF) {
-            if (state == COMMIT_BACKOFF && !resources.writer().buffersOutput()) {
-                participant.shrink();
-            }
-            // The call may still be in flight, so the same producer cannot repeat it.
-            replaceProducer(nowMs);
+        if (state == COMMIT_BACKOFF) {
+            replaceProducer(nowMs); // the commit may still be in flight, and only opening finds out its outcome
         }
     }
 
     private void recover(Throwable error, LogCall call, long nowMs) {
-        boolean timedOut = isTimeout(error); // before the handler, which may take long itself
 
         Recovery decided = decide(error, call, nowMs);
         switch (decided.action()) {
             case RETRY -> {
                 LOG.debug("{} retries in state {}: {}", describe(), state, error.toString());
                 notBeforeMs = decided.notBeforeMs();
-                if (call != LogCall.BEGIN) {
-                    moveTo(call == LogCall.COMMIT ? COMMIT_BACKOFF : ABORT_BACKOFF);
-                }
+                moveTo(COMMIT_BACKOFF); // only a commit is repeated by itself
             }
             case ABORT_AND_REWIND -> {
                 notBeforeMs = decided.notBeforeMs();
@@ -452,20 +400,19 @@ public final class TaskTransaction {
                     replaceProducer(decided.notBeforeMs());
                 } else if (state != IDLE) {
                     LOG.warn("{} aborts and rewinds: {}", describe(), error.toString());
-                    narrow(error, timedOut, decided, nowMs);
+                    narrow(error, decided, nowMs);
                     rollBack(nowMs);
                 }
             }
             case REINITIALIZE -> {
                 LOG.warn("{} reopens its transactional id and rewinds: {}", describe(), error.toString());
-                // A broker fences the producer of a transaction that has timed out.
-                if ((state == OPEN || state == COMMITTING) && timedOut && participant.shrink()) {
+                if (state == COMMITTING && isTimeout(error) && participant.shrink()) {
                     recovery.narrowed();
                 }
                 replaceProducer(decided.notBeforeMs());
             }
             case SHUTDOWN_CLIENT, SHUTDOWN_APPLICATION -> {
-                if (state == OPEN || state == BEGINNING) {
+                if (state == OPEN) {
                     rollBack(nowMs);
                 } else if (!isIdle()) {
                     replaceProducer(decided.notBeforeMs());
@@ -482,24 +429,24 @@ public final class TaskTransaction {
     }
 
     /**
-     * Asks the task to make the retry of a failed transaction smaller: to fit the timeout if {@code timedOut}, and
+     * Asks the task to make the retry of a failed transaction smaller: to fit the timeout after one, and
      * otherwise to isolate a poison record. A timeout is never blamed on a record.
      *
      * @param decided the chosen recovery; a smaller retry skips its backoff unless the error handler specified one
      */
-    private void narrow(Throwable error, boolean timedOut, Recovery decided, long nowMs) {
-        boolean narrowed =
-                timedOut ? participant.shrink() : decided.mayBeCausedByRecord(error) && participant.narrow(error);
+    private void narrow(Throwable error, Recovery decided, long nowMs) {
+        boolean narrowed = isTimeout(error)
+                ? participant.shrink()
+                : decided.mayBeCausedByRecord(error) && participant.narrow(error);
         if (narrowed) {
             recovery.narrowed();
             notBeforeMs = decided.hasExplicitBackoff() ? decided.notBeforeMs() : nowMs;
         }
     }
 
-    /** Returns whether the transaction is too old, or its producer has run out of time to retry a write. */
-    private boolean isTimeout(Throwable error) {
-        return participant.isOverdue()
-                || (error instanceof TransactionAbortableException && error.getCause() instanceof RetriableException);
+    /** Returns whether the committer has run out of time to write the transaction. */
+    private static boolean isTimeout(Throwable error) {
+        return error instanceof TransactionAbortableException && error.getCause() instanceof RetriableException;
     }
 
     private void replaceProducer(long atMs) {

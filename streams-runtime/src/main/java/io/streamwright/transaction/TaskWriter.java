@@ -10,20 +10,14 @@ import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries the transactions of one task to the log: through a producer of its own, or through the instance's committers.
- * The calls have the order and the meaning that {@link TransactionalWriter} gives them.
+ * Collects the records of a task's transaction, and hands them to a committer at the commit. The next transaction may
+ * append while a commit is in flight.
  *
  * <p>Confined to the task's thread. Futures complete on any thread.
  */
 public interface TaskWriter {
     /** Returns the transactional id, or the pattern of the ids that the task shares with others. */
     String transactionalId();
-
-    /**
-     * Returns whether records stay in this writer until the commit. The log's transaction timeout then starts with the
-     * commit, and the next transaction may append while a commit is in flight.
-     */
-    boolean buffersOutput();
 
     /** Returns whether the open transaction has used up its share of the buffer, and should commit. */
     boolean isFull();
@@ -37,8 +31,7 @@ public interface TaskWriter {
     /** Returns how often {@link #open} has started over: once at first, and once after each {@link #abandon}. */
     int openings();
 
-    void begin();
-
+    /** Copies a record, or throws what {@link TransactionalWriter#append} throws for one that the log would reject. */
     void append(
             TopicPartition partition, long timestamp, byte @Nullable [] key, byte @Nullable [] value, Header[] headers);
 
@@ -55,8 +48,12 @@ public interface TaskWriter {
     /** Releases what was kept in order to repeat the commit, which has succeeded. */
     void committed();
 
+    /** Drops the open transaction and withdraws the committing one. The future fails if that may have taken effect. */
     CompletableFuture<@Nullable Void> abort();
 
     /** Gives up all transactions without waiting. Only {@link #open} may follow, which finds out their outcome. */
     void abandon();
+
+    /** Abandons the writer for good. */
+    void close();
 }

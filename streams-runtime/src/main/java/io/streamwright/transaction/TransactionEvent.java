@@ -9,7 +9,7 @@ public interface TransactionEvent {
      * called on the task's thread.
      *
      * @throws TransactionFailedException if the error handler stops the task
-     * @throws RuntimeException from the task, when it returns to its last commit or writes its buffered output
+     * @throws RuntimeException from the task, when it returns to its last commit
      */
     void deliver(long nowMs);
 }

@@ -30,15 +30,7 @@ public interface TransactionParticipant {
      */
     boolean narrow(Throwable cause);
 
-    /** Returns whether the transaction on the log is older than the transaction timeout. */
-    default boolean isOverdue() {
-        return false;
-    }
-
-    /**
-     * Called when the transaction has timed out, so that the task can shorten the retry by buffering its output or
-     * taking fewer records. Returns whether the retry will keep a transaction open for less time.
-     */
+    /** Called when the transaction has timed out. Returns whether its retry will take fewer records. */
     default boolean shrink() {
         return false;
     }
@@ -50,7 +42,7 @@ public interface TransactionParticipant {
 
     /**
      * Called just before the commit is sent, when the transaction's content is final. Further work belongs to the next
-     * transaction, whose output must be buffered until {@link #releaseOutput}.
+     * transaction.
      *
      * @param offsets the input offsets at which the next transaction starts
      */
@@ -63,12 +55,6 @@ public interface TransactionParticipant {
 
     /** Called when a commit has succeeded. Later rollbacks return the task to this commit. */
     void committed();
-
-    /**
-     * Called when the producer has begun a transaction, so that the task writes the output that it buffered while the
-     * previous one was committing.
-     */
-    void releaseOutput();
 
     /** Closes the open processors. {@link #rewind} recreates them. */
     void closeProcessors();

@@ -16,24 +16,16 @@ public enum TransactionState {
      * kept, but processing pauses until the retry.
      */
     COMMIT_BACKOFF,
-    /**
-     * A commit succeeded, and the producer has yet to begin a transaction for the records that were processed while
-     * that commit was in flight.
-     */
-    BEGINNING,
-    /** An abort is in flight. Ends with the response or its timeout. */
-    ABORTING,
-    /** An abort failed with a retriable error. Ends with the retry. */
-    ABORT_BACKOFF;
+    /** The task drops its uncommitted work, and withdraws a commit that has failed. Ends with the outcome. */
+    ABORTING;
 
     boolean canMoveTo(TransactionState next) {
         return switch (next) {
             case IDLE -> true; // the writer can be lost at any time
-            case OPEN -> this == IDLE || this == BEGINNING;
+            case OPEN -> this == IDLE || this == COMMITTING;
             case COMMITTING -> this == OPEN || this == COMMIT_BACKOFF;
-            case COMMIT_BACKOFF, BEGINNING -> this == COMMITTING;
-            case ABORTING -> this == OPEN || this == COMMITTING || this == ABORT_BACKOFF;
-            case ABORT_BACKOFF -> this == ABORTING;
+            case COMMIT_BACKOFF -> this == COMMITTING;
+            case ABORTING -> this == OPEN || this == COMMITTING;
         };
     }
 }

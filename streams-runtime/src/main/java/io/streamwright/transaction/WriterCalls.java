@@ -70,14 +70,6 @@ final class WriterCalls {
         return error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;
     }
 
-    void begin() {
-        try {
-            writer.begin();
-        } catch (RuntimeException e) {
-            throw new LogCallFailedException(LogCall.BEGIN, e);
-        }
-    }
-
     void append(
             TopicPartition partition,
             long timestamp,
@@ -110,6 +102,11 @@ final class WriterCalls {
     void abandon() {
         forgetCall();
         writer.abandon();
+    }
+
+    void close() {
+        abandon();
+        writer.close();
     }
 
     /** Receives the result or the error of a call, on the worker's thread. */

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.common.reflect.Reflection;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.kstream.Repartitioned;
+import io.streamwright.log.GroupCommitSupport;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogProvider;
 import io.streamwright.log.LogRecord;
@@ -38,7 +39,10 @@ final class CaughtUpTest {
                 app.start();
                 assertThat(app.awaitCaughtUp(AppHarness.LONG)).isTrue();
                 failed.begin();
-                appendUntilItIsInTheLog(harness.log(), failed, new TopicPartition("app-shuffle-repartition", 0));
+                var shuffle = new TopicPartition("app-shuffle-repartition", 0);
+                failed.append(shuffle, 0, null, new byte[1], LogRecord.NO_HEADERS);
+                failed.flush().join();
+                await().atMost(AppHarness.LONG).until(() -> hasRecord(harness.log(), shuffle));
 
                 harness.write("in", "k", "v");
 
@@ -59,8 +63,7 @@ final class CaughtUpTest {
             harness.createTopic("in", 1);
             harness.createTopic("out", 1);
             harness.write("in", "k", "v");
-            try (var app = new StreamsApp(
-                    builder.build(), harness.settings("transaction.timeout.ms", "60000"), new GroupCommitLog(logs))) {
+            try (var app = new StreamsApp(builder.build(), harness.settings("transaction.timeout.ms", "60000"), logs)) {
                 app.start();
                 await().atMost(AppHarness.LONG).until(() -> app.progress().transactions() > 0);
 
@@ -75,12 +78,8 @@ final class CaughtUpTest {
         }
     }
 
-    /** A writer keeps its records until they fill a batch, and holds back no reader before that. */
-    private static void appendUntilItIsInTheLog(LogClient log, TransactionalWriter writer, TopicPartition empty) {
-        writer.append(empty, 0, null, new byte[300_000], LogRecord.NO_HEADERS);
-        writer.append(empty, 0, null, new byte[300_000], LogRecord.NO_HEADERS);
-        await().atMost(AppHarness.LONG)
-                .until(() -> log.topics().endOffsets(Set.of(empty)).get(empty) > 0);
+    private static boolean hasRecord(LogClient log, TopicPartition partition) {
+        return log.topics().endOffsets(Set.of(partition)).get(partition) > 0;
     }
 
     /** Fails the first transaction with offsets and, like Kafka, leaves it open until its id is opened again. */
@@ -96,22 +95,18 @@ final class CaughtUpTest {
         @Override
         public LogClient open(String address, Map<String, ?> config) {
             LogClient log = Logs.installed().open(address, config);
-            return Reflection.newProxy(
-                    LogClient.class,
-                    (proxy, method, args) -> method.getName().equals("openWriter")
-                            ? openWriter(log, (WriterOptions) args[0])
-                            : GroupCommitLog.call(log, method, args));
+            return GroupCommitLog.withWriters(log, true, (support, options) -> openWriter(log, support, options));
         }
 
-        private TransactionalWriter openWriter(LogClient log, WriterOptions options) {
+        private GroupCommitSupport.Writer openWriter(LogClient log, GroupCommitSupport support, WriterOptions options) {
             String id = options.transactionalId();
             if (id.equals(abandonedId.get()) && !mayReopen) {
                 throw new TimeoutException("the coordinator is not available");
             }
-            TransactionalWriter writer = log.openWriter(options);
-            return Reflection.newProxy(TransactionalWriter.class, (proxy, method, args) -> {
+            TransactionalWriter writer = support.openSharedWriter(options);
+            return Reflection.newProxy(GroupCommitSupport.Writer.class, (proxy, method, args) -> {
                 if (method.getName().equals("addOffsets") && abandonedId.compareAndSet(null, id)) {
-                    appendUntilItIsInTheLog(log, writer, new TopicPartition("out", 0));
+                    await().atMost(AppHarness.LONG).until(() -> hasRecord(log, new TopicPartition("out", 0)));
                     throw new ProducerFencedException("the producer is unusable");
                 }
                 boolean staysOpen = method.getName().equals("close") && id.equals(abandonedId.get()) && !mayReopen;

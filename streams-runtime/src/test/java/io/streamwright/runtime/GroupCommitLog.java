@@ -4,18 +4,14 @@ import com.google.common.reflect.Reflection;
 import io.streamwright.log.GroupCommitSupport;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogProvider;
-import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.WriterOptions;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import org.apache.kafka.common.TopicPartition;
+import java.util.function.BiFunction;
 
-/** Lets a log that acknowledges every call at once, such as a faulty embedded one, run with group commit. */
+/** Makes the tasks share transactions even on a {@code FaultyLog}. */
 record GroupCommitLog(LogProvider logs) implements LogProvider {
     @Override
     public boolean accepts(String address) {
@@ -24,12 +20,30 @@ record GroupCommitLog(LogProvider logs) implements LogProvider {
 
     @Override
     public LogClient open(String address, Map<String, ?> config) {
-        LogClient log = logs.open(address, config);
-        return Reflection.newProxy(
-                LogClient.class,
-                (proxy, method, args) -> method.getName().equals("groupCommit")
-                        ? Optional.of(new Support(log))
-                        : call(log, method, args));
+        return withWriters(logs.open(address, config), true, GroupCommitSupport::openSharedWriter);
+    }
+
+    /**
+     * Returns a client whose committers get their writers from {@code writers}.
+     *
+     * @param shares whether tasks share transactions
+     */
+    static LogClient withWriters(
+            LogClient log,
+            boolean shares,
+            BiFunction<GroupCommitSupport, WriterOptions, GroupCommitSupport.Writer> writers) {
+        return Reflection.newProxy(LogClient.class, (client, ofClient, clientArgs) -> {
+            if (!ofClient.getName().equals("groupCommit")) {
+                return call(log, ofClient, clientArgs);
+            }
+            GroupCommitSupport support = GroupCommitSupport.of(log);
+            return Optional.of(Reflection.newProxy(
+                    GroupCommitSupport.class, (proxy, method, args) -> switch (method.getName()) {
+                        case "sharesTransactions" -> shares;
+                        case "openSharedWriter" -> writers.apply(support, (WriterOptions) args[0]);
+                        default -> call(support, method, args);
+                    }));
+        });
     }
 
     static Object call(Object target, Method method, Object[] args) throws Throwable {
@@ -37,33 +51,6 @@ record GroupCommitLog(LogProvider logs) implements LogProvider {
             return method.invoke(target, args);
         } catch (InvocationTargetException e) {
             throw e.getCause();
-        }
-    }
-
-    private record Support(LogClient log) implements GroupCommitSupport {
-        @Override
-        public Writer openSharedWriter(WriterOptions options) {
-            TransactionalWriter writer = log.openWriter(options);
-            return Reflection.newProxy(Writer.class, (proxy, method, args) -> switch (method.getName()) {
-                case "flush" -> CompletableFuture.completedFuture(null);
-                case "unacknowledged" -> Map.of();
-                default -> call(writer, method, args);
-            });
-        }
-
-        @Override
-        public RecordCheck recordCheck(TopicPartition partition) {
-            return (timestamp, key, value, headers) -> {};
-        }
-
-        @Override
-        public Set<String> instanceIds(String groupId) {
-            return Set.of();
-        }
-
-        @Override
-        public void fence(Set<String> transactionalIds, Duration transactionTimeout) {
-            // no task has had a producer of its own
         }
     }
 }

@@ -20,7 +20,7 @@ import io.streamwright.processor.api.ContextualProcessor;
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.Record;
 import io.streamwright.testing.LongRuns;
-import io.streamwright.transaction.committer.Committers;
+import io.streamwright.transaction.committer.SharedCommitters;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -62,7 +62,7 @@ final class GroupCommitOnKafkaTest {
                     .filteredOn(listed -> listed.transactionalId().startsWith(tasks.id + "-")
                             && !listed.transactionalId().endsWith("-in")
                             && !listed.transactionalId().contains("deployment"))
-                    .hasSize(Committers.COUNT);
+                    .hasSize(SharedCommitters.COUNT);
         }
     }
 

@@ -16,8 +16,9 @@ import io.streamwright.kstream.Produced;
 import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.WriterOptions;
+import io.streamwright.log.embedded.simulation.cluster.Response;
 import io.streamwright.log.kafka.KafkaBroker;
-import io.streamwright.transaction.committer.Committers;
+import io.streamwright.transaction.committer.SharedCommitters;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -103,7 +104,7 @@ final class KafkaErrorsTest {
             });
 
             fence(fenced);
-            for (int record = 0; record < Committers.COUNT; record++) { // the committers take turns
+            for (int record = 0; record < SharedCommitters.COUNT; record++) { // the committers take turns
                 processOne(app, input);
             }
         }

@@ -6,12 +6,11 @@ import com.google.common.reflect.Reflection;
 import io.streamwright.StreamsConfig;
 import io.streamwright.Topology;
 import io.streamwright.log.CommitResult;
+import io.streamwright.log.GroupCommitSupport;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.loop.Clock;
 import io.streamwright.task.Task;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Method;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -23,7 +22,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * An application on the test's thread with a manual clock, whose commits stay in flight until the test sends them to
- * the log. A fault armed in the meantime therefore hits a commit that is known to be overlapped.
+ * the log. Each task has a transactional id of its own. A fault armed in the meantime therefore hits a commit that is known to be overlapped.
  */
 final class ManualCommitApp implements AutoCloseable, Clock {
     private static final int MAX_ITERATIONS = 100_000;
@@ -40,10 +39,8 @@ final class ManualCommitApp implements AutoCloseable, Clock {
 
     /** Starts the application with watermarks that wait {@code idleMs} for idle tasks. */
     ManualCommitApp(Topology topology, Properties settings, LogClient log, long idleMs) {
-        LogClient delaying = Reflection.newProxy(LogClient.class, (proxy, method, arguments) -> {
-            Object result = invoke(log, method, arguments);
-            return result instanceof TransactionalWriter writer ? delayCommits(writer) : result;
-        });
+        LogClient delaying = GroupCommitLog.withWriters(
+                log, false, (support, options) -> delayCommits(support.openSharedWriter(options)));
         app = new SteppedApp(
                 topology,
                 new StreamsConfig(settings),
@@ -55,9 +52,9 @@ final class ManualCommitApp implements AutoCloseable, Clock {
         app.start(idleMs);
     }
 
-    private TransactionalWriter delayCommits(TransactionalWriter writer) {
+    private GroupCommitSupport.Writer delayCommits(TransactionalWriter writer) {
         AtomicBoolean inFlight = new AtomicBoolean();
-        return Reflection.newProxy(TransactionalWriter.class, (proxy, method, arguments) -> {
+        return Reflection.newProxy(GroupCommitSupport.Writer.class, (proxy, method, arguments) -> {
             if (inFlight.get() && !method.getName().equals("close")) {
                 throw new AssertionError(method.getName() + " was called during a commit");
             }
@@ -76,7 +73,7 @@ final class ManualCommitApp implements AutoCloseable, Clock {
                     relay(writer.abort(), response);
                     yield response;
                 }
-                default -> invoke(writer, method, arguments);
+                default -> GroupCommitLog.call(writer, method, arguments);
             };
         });
     }
@@ -87,14 +84,6 @@ final class ManualCommitApp implements AutoCloseable, Clock {
             to.complete(from.join());
         } catch (CompletionException e) {
             to.completeExceptionally(e.getCause());
-        }
-    }
-
-    private static Object invoke(Object target, Method method, Object[] arguments) throws Throwable {
-        try {
-            return method.invoke(target, arguments);
-        } catch (InvocationTargetException e) {
-            throw e.getCause();
         }
     }
 

@@ -9,7 +9,7 @@ import io.streamwright.StreamsBuilder;
 import io.streamwright.log.Logs;
 import io.streamwright.log.kafka.KafkaBroker;
 import io.streamwright.log.kafka.MetricsReceiver;
-import io.streamwright.transaction.committer.Committers;
+import io.streamwright.transaction.committer.SharedCommitters;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -46,7 +46,7 @@ final class PushedMetricsTest {
                 ClientInstanceIds ids = await().atMost(LIMIT)
                         .until(
                                 () -> app.clientInstanceIds(LIMIT),
-                                found -> found.producerInstanceIds().size() >= Committers.COUNT);
+                                found -> found.producerInstanceIds().size() >= SharedCommitters.COUNT);
 
                 assertThat(ids.producerInstanceIds())
                         .containsOnlyKeys(

@@ -8,6 +8,7 @@ import io.streamwright.StreamsConfig;
 import io.streamwright.Topology;
 import io.streamwright.log.CommitResult;
 import io.streamwright.log.FetchedRecords;
+import io.streamwright.log.GroupCommitSupport;
 import io.streamwright.log.KeyPartitioner;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogReader;
@@ -302,12 +303,14 @@ public final class SimulatedApp implements AutoCloseable, Clock {
 
     // ---- the application's view of the log
 
-    private LogClient disturbed(LogClient plain) {
+    private LogClient disturbed(LogClient log) {
+        LogClient plain = GroupCommitLog.withWriters(
+                log, true, (support, options) -> withSlowCommits(support.openSharedWriter(options)));
         return Reflection.newProxy(LogClient.class, (proxy, method, arguments) -> switch (method.getName()) {
             case "forBookkeeping" -> proxy;
             case "topics" -> withSlowRequests(plain.topics());
             case "openReader" -> withHeldFetches(plain.openReader((ReaderOptions) arguments[0]));
-            case "openWriter" -> withSlowCommits(plain.openWriter((WriterOptions) arguments[0]));
+
             default -> invoke(plain, method, arguments);
         });
     }
@@ -360,8 +363,8 @@ public final class SimulatedApp implements AutoCloseable, Clock {
         });
     }
 
-    private TransactionalWriter withSlowCommits(TransactionalWriter plain) {
-        return Reflection.newProxy(TransactionalWriter.class, (proxy, method, arguments) -> {
+    private GroupCommitSupport.Writer withSlowCommits(TransactionalWriter plain) {
+        return Reflection.newProxy(GroupCommitSupport.Writer.class, (proxy, method, arguments) -> {
             if (!method.getName().equals("commit")) {
                 return invoke(plain, method, arguments);
             }

@@ -20,7 +20,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
@@ -32,19 +31,15 @@ public final class ScriptedLog implements LogClient, LogTopics, GroupMembership 
     final Deque<KafkaException> openFailures = new ArrayDeque<>();
     final Deque<KafkaException> beginFailures = new ArrayDeque<>();
     final Deque<KafkaException> appendFailures = new ArrayDeque<>();
+    final Deque<KafkaException> offsetFailures = new ArrayDeque<>();
+    final List<Map<TopicPartition, OffsetAndMetadata>> sentOffsets = new ArrayList<>();
     final Map<TopicPartition, OffsetAndMetadata> committed = new HashMap<>();
-    Executor blockingCalls = Runnable::run;
     CompletableFuture<CommitResult> commit = new CompletableFuture<>();
-    CompletableFuture<Void> abort = new CompletableFuture<>();
+    CompletableFuture<Void> abort = CompletableFuture.completedFuture(null);
 
     @Override
     public LogTopics topics() {
         return this;
-    }
-
-    @Override
-    public Executor blockingCalls() {
-        return blockingCalls;
     }
 
     @Override
@@ -151,7 +146,11 @@ public final class ScriptedLog implements LogClient, LogTopics, GroupMembership 
 
         @Override
         public void addOffsets(Map<TopicPartition, OffsetAndMetadata> offsets, GroupMembership membership) {
+            if (!offsetFailures.isEmpty()) {
+                throw offsetFailures.remove();
+            }
             calls.add("offsets");
+            sentOffsets.add(offsets);
         }
 
         @Override

@@ -4,12 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.streamwright.log.CommitResult;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.errors.RebalanceInProgressException;
 import org.junit.jupiter.api.Test;
 
@@ -27,17 +24,12 @@ class TaskTransactionTest extends TransactionFixture {
 
     @Test
     void idOnALogThatIsFarAway_isOpenedWhileTheOwnerContinues() {
-        Deque<Runnable> calls = new ArrayDeque<>();
-        log.blockingCalls = calls::add;
-        settle(0);
+        transaction.step(0);
         assertThat(log.calls).isEmpty();
         assertThat(transaction.isEndingBy(0))
                 .as("it is not forwarded meanwhile")
                 .isTrue();
 
-        while (!calls.isEmpty()) {
-            calls.remove().run();
-        }
         deliver();
         settle(2);
 
@@ -48,32 +40,30 @@ class TaskTransactionTest extends TransactionFixture {
 
     @Test
     void idThatIsOpenWhenTheTransactionIsClosed_isGivenUp() {
-        Deque<Runnable> calls = new ArrayDeque<>();
-        log.blockingCalls = calls::add;
-        settle(0);
-        transaction.close();
+        transaction.step(0);
+        send();
 
-        while (!calls.isEmpty()) {
-            calls.remove().run();
-        }
+        transaction.close();
+        send();
 
         assertThat(log.calls).containsExactly("open", "close");
         deliver(); // the response comes too late
     }
 
     @Test
-    void transactionThatARebalanceHasOvertaken_isDoneAgain_andNoRecordIsBlamed() {
-        participant.narrows = true;
+    void transactionThatARebalanceHasOvertaken_isSentAgain_andTheTaskNoticesNothing() {
         start();
         transaction.open(1);
-        transaction.failed(
-                new LogCallFailedException(LogCall.ADD_OFFSETS, new RebalanceInProgressException("overtaken")), 2);
-        log.abort.complete(null);
+        log.offsetFailures.add(new RebalanceInProgressException("overtaken"));
+        log.commit.complete(CommitResult.NOTHING_WRITTEN);
+
+        transaction.commit(1);
         deliver();
 
-        assertThat(log.calls).containsExactly("open", "begin", "abort");
-        assertThat(participant.narrowed).isZero();
-        assertThat(transaction.isIdle()).isTrue();
+        assertThat(log.calls)
+                .containsExactly("open", "begin", "append", "abort", "begin", "append", "offsets", "commit");
+        assertThat(transaction.counters().errors()).isEmpty();
+        assertThat(participant.commits).isEqualTo(1);
     }
 
     @Test
@@ -96,15 +86,17 @@ class TaskTransactionTest extends TransactionFixture {
     }
 
     @Test
-    void transactionThatConsumedNothing_addsNoOffsets() {
+    void transactionThatChangedNothing_isNotSent() {
         log.committed.put(INPUT, new OffsetAndMetadata(0));
         start();
         participant.holdsBack = false;
         transaction.open(1);
 
         transaction.commit(1);
+        deliver();
 
-        assertThat(log.calls).containsExactly("open", "begin", "commit");
+        assertThat(log.calls).containsExactly("open");
+        assertThat(transaction.isIdle()).isTrue();
     }
 
     @Test
@@ -117,13 +109,15 @@ class TaskTransactionTest extends TransactionFixture {
     }
 
     @Test
-    void outputOnlyWrites_commitNoOffsetsAndAskNobodyForMore() {
+    void outputOnlyWrites_leaveTheOffsetsAndEmitNothingPending() {
         start();
+        participant.consumed = 5;
         transaction.commitOutputOnly(this::append, 1);
         log.commit.complete(CommitResult.NOTHING_WRITTEN);
         deliver();
 
-        assertThat(log.calls).containsExactly("open", "begin", "append", "commit");
+        assertThat(log.calls).containsExactly("open", "begin", "append", "offsets", "commit");
+        assertThat(log.sentOffsets).containsExactly(Map.of(INPUT, new OffsetAndMetadata(0)));
         assertThat(transaction.isIdle()).isTrue();
     }
 
@@ -133,8 +127,8 @@ class TaskTransactionTest extends TransactionFixture {
         CompletableFuture<CommitResult> first = log.commit;
         transaction.open(1);
         transaction.commit(1);
-        fail(new ProducerFencedException("taken"));
-        settle(AFTER_BACKOFF);
+        send();
+        settle(1 + RESPONSE_TIMEOUT_MS);
 
         first.complete(CommitResult.NOTHING_WRITTEN);
         deliver();
@@ -149,7 +143,7 @@ class TaskTransactionTest extends TransactionFixture {
         transaction.open(1);
         transaction.abort(new IllegalStateException("mapper"), 2);
         participant.failsToRewind = true;
-        log.abort.complete(null);
+
         assertThatThrownBy(this::deliver).hasMessage("init");
 
         participant.failsToRewind = false;
@@ -184,7 +178,7 @@ class TaskTransactionTest extends TransactionFixture {
         participant.onClose = () -> participant.closedBeforeRewind = participant.rewoundTo.size();
 
         transaction.abort(new IllegalStateException("mapper"), 2);
-        log.abort.complete(null);
+
         deliver();
 
         assertThat(participant.closedBeforeRewind).isEqualTo(1);

@@ -2,6 +2,7 @@ package io.streamwright.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchRuntimeException;
 
 import io.streamwright.errors.CategoryTransactionErrorHandler;
 import io.streamwright.errors.ErrorCategory;
@@ -18,21 +19,20 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.errors.ConcurrentTransactionsException;
 import org.apache.kafka.common.errors.ProducerFencedException;
+import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TransactionAbortableException;
 import org.apache.kafka.common.errors.TransactionalIdAuthorizationException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A transaction's recovery from failed log calls. */
 class TransactionErrorsTest extends TransactionFixture {
     @Test
     void abortableFailure_abortsAndRewindsWithTheSameProducer() {
         start();
-        transaction.open(1);
-
         fail(new TransactionAbortableException("full"));
-        log.abort.complete(null);
-        deliver();
 
         assertThat(log.calls).containsExactly("open", "begin", "abort");
         assertThat(participant.rewoundTo).hasSize(2);
@@ -43,8 +43,6 @@ class TransactionErrorsTest extends TransactionFixture {
     @Test
     void fencedProducer_isGivenUpAndReopened() {
         start();
-        transaction.open(1);
-
         fail(new ProducerFencedException("taken"));
         settle(AFTER_BACKOFF);
 
@@ -105,6 +103,7 @@ class TransactionErrorsTest extends TransactionFixture {
         transaction.commit(1);
         log.committed.put(INPUT, new OffsetAndMetadata(5));
 
+        send();
         assertThat(transaction.nextStepMs()).isEqualTo(1 + RESPONSE_TIMEOUT_MS);
         settle(1 + RESPONSE_TIMEOUT_MS);
 
@@ -122,10 +121,8 @@ class TransactionErrorsTest extends TransactionFixture {
         participant.narrows = true;
         start();
         for (int i = 0; i < 3; i++) {
-            transaction.open(1);
             fail(new TransactionAbortableException("full"));
-            log.abort.complete(null);
-            deliver();
+
             assertThat(transaction.notBeforeMs()).isEqualTo(2);
         }
 
@@ -155,46 +152,45 @@ class TransactionErrorsTest extends TransactionFixture {
     void refusedBegin_isTriedAgainAndNothingIsRolledBack() {
         start();
         log.beginFailures.add(new TimeoutException("busy"));
-        assertThatThrownBy(() -> transaction.open(1)).isInstanceOfSatisfying(LogCallFailedException.class, failed -> {
-            transaction.failed(failed, 1);
-        });
+        log.commit.complete(CommitResult.NOTHING_WRITTEN);
+        transaction.open(1);
+        transaction.commit(1);
 
-        assertThat(transaction.isIdle()).isTrue();
-        assertThat(transaction.notBeforeMs()).isEqualTo(101);
+        deliver();
+        assertThat(transaction.notBeforeMs()).isEqualTo(102);
+        settle(102);
+
         assertThat(participant.rewoundTo).hasSize(1);
-        transaction.open(101);
-        assertThat(log.calls).containsExactly("open", "begin");
+        assertThat(log.calls).containsExactly("open", "begin", "append", "offsets", "commit");
     }
 
     @Test
-    void abortThatFailsRetriably_isAskedForAgain() {
+    void commitWithoutResponse_thatTheHandlerGivesUp_isAbortedWithTheSameProducer() {
+        handler = context -> TransactionErrorResponse.abortAndRewind();
         start();
-        transaction.open(1);
-        fail(new TransactionAbortableException("full"));
-        log.abort.completeExceptionally(new TimeoutException("busy"));
-        deliver();
-        log.abort = CompletableFuture.completedFuture(null);
 
-        settle(AFTER_BACKOFF);
-        deliver();
+        commitWithoutResponse();
 
-        assertThat(log.calls).containsExactly("open", "begin", "abort", "abort");
+        assertThat(log.calls).endsWith("commit", "abort");
         assertThat(transaction.isIdle()).isTrue();
+        assertThat(participant.rewoundTo).hasSize(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void abortFails_theNextCommitReopensTheId(boolean isRetriable) {
+        start();
+        log.abort = CompletableFuture.failedFuture(
+                isRetriable ? new TimeoutException("busy") : new TransactionAbortableException("again"));
+        fail(new TransactionAbortableException("full"));
+        assertThat(transaction.isIdle()).isTrue();
+
+        transaction.open(AFTER_BACKOFF);
+        transaction.commit(AFTER_BACKOFF);
+        deliver(AFTER_BACKOFF);
+
+        assertThat(log.calls).startsWith("open", "begin", "abort", "close", "open", "begin");
         assertThat(transaction.counters().aborts()).isEqualTo(1);
-    }
-
-    @Test
-    void abortThatFailsAsAbortable_isNotAbortedAgain() {
-        start();
-        transaction.open(1);
-        fail(new TransactionAbortableException("full"));
-        log.abort.completeExceptionally(new TransactionAbortableException("again"));
-        deliver();
-
-        settle(AFTER_BACKOFF);
-
-        assertThat(log.calls).containsExactly("open", "begin", "abort", "close", "open");
-        assertThat(transaction.isIdle()).isTrue();
     }
 
     @Test
@@ -203,8 +199,6 @@ class TransactionErrorsTest extends TransactionFixture {
             throw new IllegalStateException("no idea");
         };
         start();
-        transaction.open(1);
-
         assertThatThrownBy(() -> fail(new TransactionAbortableException("full")))
                 .isInstanceOf(TransactionFailedException.class)
                 .hasMessageContainingAll("full", "transaction.error.handler", "threw an exception", "no idea");
@@ -215,8 +209,6 @@ class TransactionErrorsTest extends TransactionFixture {
     void illegalResponse_isRefusedWithThoseThatAreLegal() {
         handler = context -> TransactionErrorResponse.retry();
         start();
-        transaction.open(1);
-
         assertThatThrownBy(() -> fail(new ProducerFencedException("taken")))
                 .isInstanceOf(TransactionFailedException.class)
                 .hasMessageContainingAll("APPLICATION_RECOVERABLE", "legal are", "REINITIALIZE");
@@ -231,7 +223,6 @@ class TransactionErrorsTest extends TransactionFixture {
         };
         log.committed.put(INPUT, new OffsetAndMetadata(7));
         start();
-        transaction.open(1);
         TransactionAbortableException full = new TransactionAbortableException("full");
 
         fail(full);
@@ -252,6 +243,7 @@ class TransactionErrorsTest extends TransactionFixture {
         log.openFailures.add(new ConcurrentTransactionsException("busy"));
 
         assertThat(transaction.step(0)).isTrue();
+        deliver(0);
         assertThat(transaction.step(50)).isFalse();
         settle(100);
 
@@ -263,7 +255,7 @@ class TransactionErrorsTest extends TransactionFixture {
     void wrongConfiguration_endsTheTaskWithItsCategory() {
         log.openFailures.add(new TransactionalIdAuthorizationException("no WRITE on app-0_0"));
 
-        assertThatThrownBy(() -> transaction.step(0))
+        assertThatThrownBy(() -> settle(0))
                 .isInstanceOf(TransactionFailedException.class)
                 .hasMessageContaining("app-0_0")
                 .hasMessageContaining("no WRITE on app-0_0")
@@ -277,13 +269,13 @@ class TransactionErrorsTest extends TransactionFixture {
         long now = 0;
         for (int failure = 0; failure < 10; failure++) {
             log.openFailures.add(new ProducerFencedException("somebody else is faster"));
-            transaction.step(now);
+            settle(now);
             now += 2_000;
         }
         log.openFailures.add(new ProducerFencedException("somebody else is faster"));
         long last = now;
 
-        assertThatThrownBy(() -> transaction.step(last))
+        assertThatThrownBy(() -> settle(last))
                 .isInstanceOf(TransactionFailedException.class)
                 .hasMessageContaining("came back 11 times");
     }
@@ -291,17 +283,13 @@ class TransactionErrorsTest extends TransactionFixture {
     @Test
     void refusedAppend_isToldFromFailuresOfUserCode() {
         start();
-        transaction.open(1);
-        log.appendFailures.add(new TransactionAbortableException("full"));
 
-        assertThatThrownBy(this::append).isInstanceOf(LogCallFailedException.class);
+        assertThatThrownBy(this::appendRejectedRecord).isInstanceOf(LogCallFailedException.class);
     }
 
     @Test
     void failureOfTheLog_isFollowedByAPause() {
         start();
-        transaction.open(1);
-
         fail(new TransactionAbortableException("full"));
 
         assertThat(transaction.notBeforeMs()).isEqualTo(102);
@@ -310,16 +298,18 @@ class TransactionErrorsTest extends TransactionFixture {
     @Test
     void callThatUserCodeHasWrapped_isFoundAmongTheCauses() {
         start();
-        transaction.open(1);
-        log.appendFailures.add(new TransactionAbortableException("full"));
-        try {
-            append();
-        } catch (RuntimeException e) {
-            RuntimeException wrapped = new IllegalStateException("in a processor", e);
-            assertThat(LogCallFailedException.in(wrapped)).isSameAs(e);
-        }
+
+        RuntimeException e = catchRuntimeException(this::appendRejectedRecord);
+        RuntimeException wrapped = new IllegalStateException("in a processor", e);
+        assertThat(LogCallFailedException.in(wrapped)).isSameAs(e);
         assertThat(LogCallFailedException.in(new IllegalStateException("mapper")))
                 .isNull();
-        assertThat(log.appendFailures).isEmpty();
+    }
+
+    /** A log without checks of its own rejects the record in a commit, and the task's check does the next time. */
+    private void appendRejectedRecord() {
+        fail(new RecordTooLargeException("too large"));
+        transaction.open(AFTER_BACKOFF);
+        append();
     }
 }

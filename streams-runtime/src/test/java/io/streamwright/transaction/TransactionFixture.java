@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.streamwright.errors.CategoryTransactionErrorHandler;
 import io.streamwright.errors.ErrorClassifier;
 import io.streamwright.errors.TransactionErrorHandler;
+import io.streamwright.log.GroupCommitSupport;
 import io.streamwright.log.LogRecord;
-import io.streamwright.log.WriterOptions;
+import io.streamwright.log.WriterLoad;
+import io.streamwright.loop.Clock;
 import io.streamwright.loop.Jitter;
 import io.streamwright.processor.StateStoreContext;
 import io.streamwright.processor.TaskId;
@@ -14,6 +16,10 @@ import io.streamwright.store.Restorer;
 import io.streamwright.store.TaskStores;
 import io.streamwright.store.TaskStoresOptions;
 import io.streamwright.store.changelog.RestoreProgress;
+import io.streamwright.transaction.committer.CommitterResources;
+import io.streamwright.transaction.committer.CommitterSettings;
+import io.streamwright.transaction.committer.OwnCommitters;
+import io.streamwright.transaction.committer.SteppedLoops;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
@@ -28,8 +35,8 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A transaction on a scripted log, with a task that records its callbacks. */
-abstract class TransactionFixture {
+/** A transaction with its own committer on a scripted log, with a task that records its callbacks. */
+abstract class TransactionFixture implements Clock {
     static final long AFTER_BACKOFF = 5_000;
     static final long TASK_TIMEOUT_MS = 60_000;
     static final long RESPONSE_TIMEOUT_MS = 30_000;
@@ -38,6 +45,9 @@ abstract class TransactionFixture {
     final ScriptedLog log = new ScriptedLog();
     final List<TransactionEvent> events = new ArrayList<>();
     final Participant participant = new Participant();
+
+    private final SteppedLoops loops = new SteppedLoops();
+    private long nowMs;
 
     @TempDir
     Path directory;
@@ -49,23 +59,34 @@ abstract class TransactionFixture {
     void makeTransaction() {
         TaskStores stores = TaskStores.open(
                 new TaskStoresOptions(new TaskId(0, 0), directory, List.of(), () -> 0L, noContext(), 0));
+        var errors = new ErrorRules(
+                ErrorClassifier.standard(),
+                context -> handler.handle(context),
+                TASK_TIMEOUT_MS,
+                RESPONSE_TIMEOUT_MS,
+                100,
+                Jitter.NONE);
+        var settings =
+                new CommitterSettings("app", Duration.ofSeconds(10), Duration.ofSeconds(1), 1 << 20, directory, errors);
+        var committers =
+                new OwnCommitters(new CommitterResources(GroupCommitSupport.of(log), log, log, settings, this), loops);
+        TaskWriter writer = committers.writerFor(new TaskId(0, 0), WriterLoad.UNKNOWN);
         transaction = new TaskTransaction(
                 new TransactionResources(
-                        new TaskId(0, 0),
-                        log,
-                        new OwnProducer(
-                                log, new WriterOptions("app-0_0", Duration.ofSeconds(10), Duration.ofSeconds(1)), log),
-                        new Restorer(log, RestoreProgress.NONE),
-                        new ErrorRules(
-                                ErrorClassifier.standard(),
-                                context -> handler.handle(context),
-                                TASK_TIMEOUT_MS,
-                                RESPONSE_TIMEOUT_MS,
-                                100,
-                                Jitter.NONE)),
+                        new TaskId(0, 0), log, writer, new Restorer(log, RestoreProgress.NONE), errors),
                 stores,
                 participant,
                 events::add);
+    }
+
+    @Override
+    public long nowMs() {
+        return nowMs;
+    }
+
+    @Override
+    public long nanoTime() {
+        return TimeUnit.MILLISECONDS.toNanos(nowMs);
     }
 
     void commitWithoutResponse() {
@@ -76,8 +97,12 @@ abstract class TransactionFixture {
         deliver();
     }
 
+    /** Commits a transaction whose record the log does not write. */
     void fail(KafkaException error) {
-        transaction.failed(new LogCallFailedException(LogCall.APPEND, error), 2);
+        transaction.open(1);
+        log.appendFailures.add(error);
+        transaction.commit(1);
+        deliver();
     }
 
     void start() {
@@ -85,8 +110,16 @@ abstract class TransactionFixture {
         assertThat(transaction.isReady()).isTrue();
     }
 
-    void settle(long nowMs) {
-        while (transaction.step(nowMs)) {
+    void settle(long atMs) {
+        while (transaction.step(atMs)) {
+            deliver(atMs);
+            assertThat(log.calls).hasSizeLessThan(100);
+        }
+    }
+
+    /** Runs the committer until it waits. */
+    void send() {
+        while (loops.step(nowMs)) {
             assertThat(log.calls).hasSizeLessThan(100);
         }
     }
@@ -99,10 +132,12 @@ abstract class TransactionFixture {
         deliver(2);
     }
 
-    void deliver(long nowMs) {
-        List<TransactionEvent> arrived = List.copyOf(events);
-        events.clear();
-        arrived.forEach(event -> event.deliver(nowMs));
+    /** Runs the committer and delivers its responses, until there are no more. */
+    void deliver(long atMs) {
+        nowMs = atMs;
+        for (send(); !events.isEmpty(); send()) {
+            events.remove(0).deliver(atMs);
+        }
     }
 
     /** Without stores, only the application id is needed. */
@@ -164,9 +199,6 @@ abstract class TransactionFixture {
 
         @Override
         public void sealed(Map<TopicPartition, Long> offsets) {}
-
-        @Override
-        public void releaseOutput() {}
 
         @Override
         public void committed() {

@@ -1,5 +1,6 @@
 package io.streamwright.log.embedded;
 
+import io.streamwright.log.GroupCommitSupport;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogGauge;
@@ -7,7 +8,6 @@ import io.streamwright.log.LogReader;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.MemberOptions;
 import io.streamwright.log.ReaderOptions;
-import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.WriterOptions;
 import io.streamwright.log.embedded.coordinator.InitRequest;
 import io.streamwright.log.embedded.execution.JoinGroup;
@@ -16,6 +16,7 @@ import io.streamwright.log.embedded.group.GroupMember;
 import io.streamwright.log.embedded.protocol.ProducerIdentity;
 import io.streamwright.log.embedded.read.CommittedReader;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.errors.InvalidGroupIdException;
 
@@ -50,7 +51,7 @@ final class EmbeddedLogClient implements LogClient {
     }
 
     @Override
-    public TransactionalWriter openWriter(WriterOptions options) {
+    public EmbeddedWriter openWriter(WriterOptions options) {
         checkOpen();
         InitRequest request = new InitRequest(
                 options.transactionalId(), options.transactionTimeout().toMillis(), null);
@@ -59,6 +60,11 @@ final class EmbeddedLogClient implements LogClient {
                 options.openTimeout(),
                 reply -> new OpenTransactionalId(request, reply));
         return new EmbeddedWriter(log, options.transactionalId(), producer);
+    }
+
+    @Override
+    public Optional<GroupCommitSupport> groupCommit() {
+        return Optional.of(new EmbeddedGroupCommit(this, log.topics()));
     }
 
     @Override

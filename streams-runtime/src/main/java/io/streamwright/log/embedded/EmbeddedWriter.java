@@ -1,8 +1,8 @@
 package io.streamwright.log.embedded;
 
 import io.streamwright.log.CommitResult;
+import io.streamwright.log.GroupCommitSupport;
 import io.streamwright.log.GroupMembership;
-import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.client.WriterCallOrder;
 import io.streamwright.log.embedded.execution.AddOffsets;
 import io.streamwright.log.embedded.execution.AppendBatch;
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Each transaction is confined to one thread; another thread may begin the next. The loop reports results through
  * futures and a shared {@code WriterTransaction}, which the writer checks on its next call.
  */
-final class EmbeddedWriter implements TransactionalWriter {
+final class EmbeddedWriter implements GroupCommitSupport.Writer {
     /** Kafka's default {@code offset.metadata.max.bytes}. */
     private static final int MAX_METADATA_LENGTH = 4096;
 
@@ -83,12 +83,8 @@ final class EmbeddedWriter implements TransactionalWriter {
             byte @Nullable [] value,
             Header[] headers) {
         WriterTransaction open = writable();
-        if (timestamp < 0) {
-            throw new IllegalArgumentException(
-                    "negative timestamp " + timestamp + " of a record for partition " + partition);
-        }
         PartitionBuffer buffer = bufferOf(partition);
-        long bytes = buffer.checkedSize(key, value, headers);
+        long bytes = buffer.checkedSize(timestamp, key, value, headers);
         if (buffer.isFullFor(bytes)) {
             work.add(new AppendBatch(open, buffer.key(), buffer.seal(open.producer())));
             send(open);
@@ -145,6 +141,17 @@ final class EmbeddedWriter implements TransactionalWriter {
         GroupMember member = new GroupMember(membership.memberId(), membership.generation());
         int sequence = work.nextSequenceOf(membership.groupId());
         work.add(new AddOffsets(open, membership.groupId(), member, sequence, offsets));
+    }
+
+    /** Waits for nothing, because the loop executes requests in order: later lookups find the offsets unstable. */
+    @Override
+    public CompletableFuture<?> flush() {
+        WriterTransaction open = writable();
+        sealAll(open);
+        if (work.hasUnsent()) {
+            send(open);
+        }
+        return CompletableFuture.completedFuture(null);
     }
 
     @Override
@@ -238,6 +245,10 @@ final class EmbeddedWriter implements TransactionalWriter {
 
         void add(LogRequest request) {
             unsent.add(request);
+        }
+
+        boolean hasUnsent() {
+            return !unsent.isEmpty();
         }
 
         void dropUnsent() {

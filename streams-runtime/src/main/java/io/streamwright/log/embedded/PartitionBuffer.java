@@ -55,10 +55,8 @@ final class PartitionBuffer {
      * @throws org.apache.kafka.common.errors.RecordTooLargeException if that size exceeds the topic's {@code
      *     max.message.bytes}
      */
-    long checkedSize(byte @Nullable [] key, byte @Nullable [] value, Header[] headers) {
-        long bytes = BatchBuilder.sizeOfSingle(key, value, headers);
-        limit.check(bytes, partition);
-        return bytes;
+    long checkedSize(long timestamp, byte @Nullable [] key, byte @Nullable [] value, Header[] headers) {
+        return limit.checkedSize(partition, timestamp, key, value, headers);
     }
 
     void add(long timestamp, byte @Nullable [] key, byte @Nullable [] value, Header[] headers) {

@@ -1,9 +1,11 @@
 package io.streamwright.log.embedded;
 
 import io.streamwright.log.TopicSpec;
+import io.streamwright.log.embedded.batch.BatchBuilder;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,11 +44,23 @@ record RecordLimit(int maxBytes) {
                 CONFIG + "=" + value + " of topic " + topic.name() + " is not a positive number of bytes", cause);
     }
 
-    void check(long bytes, TopicPartition partition) {
+    /** Checks a record, and returns an upper bound for the size in bytes of a batch with only that record. */
+    long checkedSize(
+            TopicPartition partition,
+            long timestamp,
+            byte @Nullable [] key,
+            byte @Nullable [] value,
+            Header[] headers) {
+        if (timestamp < 0) {
+            throw new IllegalArgumentException(
+                    "negative timestamp " + timestamp + " of a record for partition " + partition);
+        }
+        long bytes = BatchBuilder.sizeOfSingle(key, value, headers);
         if (bytes > maxBytes) {
             throw new RecordTooLargeException("record for partition " + partition + " takes " + bytes
                     + " bytes in a batch of its own, topic " + partition.topic() + " allows " + CONFIG + "=" + maxBytes
                     + ": make the record smaller, or create the topic with a larger " + CONFIG);
         }
+        return bytes;
     }
 }

@@ -1,18 +1,27 @@
 package io.streamwright.log.kafka;
 
 import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
 import com.google.common.primitives.Ints;
 import io.streamwright.log.GroupCommitSupport;
 import io.streamwright.log.WriterOptions;
 import io.streamwright.log.kafka.access.AclFailures;
+import io.streamwright.loop.Pause;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeTransactionsResult;
 import org.apache.kafka.clients.admin.FenceProducersOptions;
+import org.apache.kafka.clients.admin.TransactionDescription;
+import org.apache.kafka.clients.admin.TransactionState;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TransactionalIdNotFoundException;
 
@@ -23,10 +32,18 @@ import org.apache.kafka.common.errors.TransactionalIdNotFoundException;
  * @param writers opens a writer that uses the given checks
  */
 record KafkaGroupCommit(
-        Admin admin, AclFailures acls, RecordChecks checks, BiFunction<WriterOptions, RecordChecks, Writer> writers)
+        Admin admin,
+        AclFailures acls,
+        RecordChecks checks,
+        TransactionLogCheck transactionLog,
+        TransactionEnds ends,
+        BiFunction<WriterOptions, RecordChecks, Writer> writers)
         implements GroupCommitSupport {
     /** A coordinator takes one id per request, and all requests of a call share its timeout. */
     private static final int IDS_PER_FENCING = 32;
+
+    /** A transaction that is still the same after this time has no committer that works on it. */
+    private static final long IN_USE_WAIT_MS = 2_000;
 
     @Override
     public Writer openSharedWriter(WriterOptions options) {
@@ -36,6 +53,51 @@ record KafkaGroupCommit(
     @Override
     public RecordCheck recordCheck(TopicPartition partition) {
         return checks.of(partition);
+    }
+
+    @Override
+    public Map<String, Set<TopicPartition>> settle(Set<String> transactionalIds, WriterOptions like, String groupId) {
+        transactionLog.ensure();
+        return ends.settle(transactionalIds, like, groupId);
+    }
+
+    @Override
+    public Set<String> abandonedIds(String applicationId, Set<String> instances) {
+        Pattern ofCommitter = Pattern.compile(Pattern.quote(applicationId) + "-(.+)-committer-\\d+");
+        Set<String> ids = new HashSet<>();
+        Set<String> ongoing = new HashSet<>();
+        for (var listed : KafkaFailures.await(admin.listTransactions().all())) {
+            Matcher name = ofCommitter.matcher(listed.transactionalId());
+            if (name.matches() && !instances.contains(name.group(1))) {
+                (listed.state() == TransactionState.ONGOING ? ongoing : ids).add(listed.transactionalId());
+            }
+        }
+        if (ids.isEmpty() && ongoing.isEmpty()) {
+            return ids;
+        }
+        ids.addAll(stalled(ongoing));
+        for (String group : VersionedCalls.groupIds(admin)) {
+            if (group.startsWith(applicationId + "-")) { // another application, whose ids look like ours
+                ids.removeIf(id -> id.startsWith(group + "-"));
+            }
+        }
+        return ids;
+    }
+
+    /** Tells the transactions of a dead instance from those of a dynamic member, which the group does not name. */
+    private Set<String> stalled(Set<String> ongoing) {
+        if (ongoing.isEmpty()) {
+            return ongoing;
+        }
+        Map<String, OptionalLong> before = startTimes(ongoing);
+        Pause.forMs(IN_USE_WAIT_MS);
+        return Maps.difference(before, startTimes(ongoing)).entriesInCommon().keySet();
+    }
+
+    private Map<String, OptionalLong> startTimes(Set<String> transactionalIds) {
+        return Maps.transformValues(
+                KafkaFailures.await(admin.describeTransactions(transactionalIds).all()),
+                TransactionDescription::transactionStartTimeMs);
     }
 
     @Override

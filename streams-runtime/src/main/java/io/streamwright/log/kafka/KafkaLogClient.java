@@ -174,13 +174,21 @@ final class KafkaLogClient implements LogClient {
 
     @Override
     public TransactionalWriter openWriter(WriterOptions options) {
+        checkOpen();
+        transactionLog.ensure();
+        ends.missingMarkers().takeOver(options);
         return openWriter(options, newRecordChecks(/* boundsWait= */ false));
     }
 
     @Override
     public Optional<GroupCommitSupport> groupCommit() {
         return Optional.of(new KafkaGroupCommit(
-                admin, AclFailures.of(settings.admin()), newRecordChecks(/* boundsWait= */ true), this::openWriter));
+                admin,
+                AclFailures.of(settings.admin()),
+                newRecordChecks(/* boundsWait= */ true),
+                transactionLog,
+                ends,
+                this::openWriter));
     }
 
     private RecordChecks newRecordChecks(boolean boundsWait) {
@@ -191,7 +199,7 @@ final class KafkaLogClient implements LogClient {
         checkOpen();
         transactionLog.ensure();
         OptionalInt partitions = limits.partitionsOf(options.load());
-        ends.missingMarkers().write(options);
+
         ProducerSizing sizing = new ProducerSizing(
                 Runtime.getRuntime().maxMemory(), options.load().writers(), partitions, limits.leastMessageBytes());
         Map<String, Object> config = settings.producer(options, sizing);
@@ -199,7 +207,7 @@ final class KafkaLogClient implements LogClient {
         Producer<byte[], byte[]> producer = make("a producer", () -> clients.getProducer(config));
         try {
             producer.initTransactions();
-            ends.missingMarkers().writeForAbandoned(options.transactionalId());
+
         } catch (RuntimeException failure) {
             producer.close(Duration.ZERO);
             throw acls.explainTransactionalId(

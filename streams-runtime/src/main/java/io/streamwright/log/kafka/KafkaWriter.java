@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -77,7 +78,7 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
     private volatile @Nullable CompletableFuture<?> lastReply;
     private volatile @Nullable KafkaException death;
     // Volatile: any thread may close the writer.
-    private volatile @Nullable OpenTransaction withoutCommitRequest;
+    private volatile @Nullable OpenTransaction lastBegun;
 
     /**
      * Creates a writer that runs its transactions on {@code producer}.
@@ -221,9 +222,11 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
 
     private void start(OpenTransaction open) {
         if (!open.isBegun()) {
+            ends.missingMarkers().requireSettled(options);
             producer.beginTransaction();
             open.begun(clock.nanoTime());
-            withoutCommitRequest = open;
+            lastBegun = open;
+            ends.missingMarkers().begun(transactionalId, open);
         }
     }
 
@@ -277,6 +280,7 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
         Map<TopicPartition, OffsetAndMetadata> added = new HashMap<>(offsets);
         try {
             offsetLimits.check(added);
+            open.carriesOffsetsOf(member.groupId());
             start(open);
         } catch (RuntimeException failure) {
             open.fail(KafkaFailures.of(failure));
@@ -355,7 +359,7 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
             order.endEmpty();
             return CompletableFuture.completedFuture(CommitResult.NOTHING_WRITTEN);
         }
-        withoutCommitRequest = null;
+
         return end(open, true, () -> commit(open));
     }
 
@@ -370,11 +374,15 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
             throwFailureOf(open); // a send failure is more informative
             throw refusedId(KafkaFailures.of(failure));
         }
+        ended();
+        return open.result();
+    }
+
+    private void ended() {
         switch (options.completion()) {
             case VISIBLE -> ends.awaitVisible(transactionalId);
             case DECIDED -> ends.defer(transactionalId);
         }
-        return open.result();
     }
 
     @Override
@@ -400,9 +408,9 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
         } catch (RuntimeException failure) {
             throw KafkaFailures.ofAbort(transactionalId, failure);
         }
-        ends.awaitVisible(transactionalId);
-        if (isTooOld(open)) { // a restarting broker may have aborted it
-            ends.missingMarkers().write(options);
+        ended();
+        if (isTooOld(open)) { // a restarting broker may have aborted it, and skipped the markers
+            var unused = ends.missingMarkers().settle(Set.of(transactionalId), options, open.group());
         }
         return null;
     }
@@ -450,10 +458,7 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
     public void close() {
         if (!order.isClosed()) {
             order.close();
-            OpenTransaction abandoned = withoutCommitRequest;
-            if (abandoned != null) {
-                ends.missingMarkers().abandoned(transactionalId, abandoned.partitions());
-            }
+            Optional.ofNullable(lastBegun).ifPresent(OpenTransaction::abandon);
             // The producer waits for its I/O thread, which may be waiting for a frozen broker.
             try {
                 blockingCalls.execute(this::closeProducer);

@@ -1,10 +1,18 @@
 package io.streamwright.log.kafka;
 
 import static io.streamwright.log.kafka.KafkaFailures.await;
+import static java.util.Objects.requireNonNull;
 
+import com.google.common.base.Suppliers;
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import com.google.common.primitives.Ints;
 import io.streamwright.log.WriterOptions;
+import io.streamwright.loop.Clock;
+import io.streamwright.loop.Pause;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -12,244 +20,279 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.apache.kafka.clients.admin.AbortTransactionOptions;
-import org.apache.kafka.clients.admin.AbortTransactionSpec;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.DescribeProducersOptions;
-import org.apache.kafka.clients.admin.DescribeProducersResult;
-import org.apache.kafka.clients.admin.DescribeTopicsOptions;
-import org.apache.kafka.clients.admin.DescribeTopicsResult;
 import org.apache.kafka.clients.admin.DescribeTransactionsOptions;
-import org.apache.kafka.clients.admin.FinalizedVersionRange;
+import org.apache.kafka.clients.admin.FenceProducersOptions;
 import org.apache.kafka.clients.admin.ProducerState;
 import org.apache.kafka.clients.admin.TransactionDescription;
 import org.apache.kafka.clients.admin.TransactionState;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the abort markers that a coordinator has skipped (KAFKA-20734).
+ * Makes sure that the last transaction of a transactional id is closed in all of its partitions.
  *
- * <p>A coordinator that aborts a transaction while a partition has no leader, as during the restart of its only
- * replica, leaves the transaction open there. Its offsets then stay unstable for good, and the next commit of the same
- * producer id would commit its records too.
+ * <p>A coordinator that ends a transaction while a partition has no leader can skip the marker there (KAFKA-20734). The
+ * transaction then stays open in that partition, and takes the outcome of the producer's next one: committed records are
+ * lost, or aborted ones shown.
  *
- * <p>A marker is written only for the transaction that the coordinator reports as aborted. With transaction version 2
- * (KIP-890) the epoch identifies it, because the end of each transaction adds one. With earlier versions, an open
- * transaction of the same epoch may be a previous, committed one, so it is only reported.
+ * <p><b>Invariant: no id is opened, and none begins a transaction, before it has been {@link #settle}d.</b> A transaction
+ * that is open in a partition is therefore the id's last, and the coordinator still has its outcome. Only a fence makes
+ * the coordinator forget it, and that is used only to abort.
  *
- * <p>Opening a transactional id also aborts its transaction, and the coordinator forgets the outcome at once. This class
- * therefore remembers a transaction that was abandoned without a commit request, and the id is not usable until every
- * partition of that transaction has been checked.
- *
- * <p>Thread-safe, if a transactional id is opened by one thread at a time.
+ * <p>Thread-safe.
  */
 final class MissingMarkers {
     private static final Logger LOG = LoggerFactory.getLogger(MissingMarkers.class);
-    private static final String OFFSETS_TOPIC = "__consumer_offsets";
-    private static final int TIMEOUT_MS = 5_000;
+
+    /** How long one call waits for a coordinator to write markers. */
+    private static final int COMPLETION_WAIT_MS = 500;
+
+    private static final long FIRST_PAUSE_MS = 5;
+    private static final long REPORT_INTERVAL_MS = 60_000;
 
     private final Admin admin;
+    private final Clock clock;
+    private final OpenPartitions partitions;
 
-    /** By transactional id: the written partitions of a transaction that its writer left without a commit request. */
-    private final Map<String, Set<TopicPartition>> abandoned = new ConcurrentHashMap<>();
+    /** By transactional id, the transaction that a writer of this client has begun and that is not settled yet. */
+    private final Map<String, OpenTransaction> written = new ConcurrentHashMap<>();
 
-    /** By transactional id: an abandoned transaction as the coordinator knew it, until its markers have been checked. */
-    private final Map<String, Aborted> unchecked = new ConcurrentHashMap<>();
+    /** The messages about hanging transactions that were logged lately. */
+    private final Cache<String, Boolean> reported = CacheBuilder.newBuilder()
+            .expireAfterWrite(Duration.ofMillis(REPORT_INTERVAL_MS))
+            .build();
 
-    MissingMarkers(Admin admin) {
+    MissingMarkers(Admin admin, Clock clock) {
         this.admin = admin;
+        this.clock = clock;
+        this.partitions = new OpenPartitions(admin);
     }
 
-    /** Records that a writer was closed with a transaction that can only be aborted. */
-    void abandoned(String transactionalId, Set<TopicPartition> written) {
-        abandoned.put(transactionalId, written);
+    /** Notes a writer's transaction, so that only its partitions have to be checked. */
+    void begun(String transactionalId, OpenTransaction transaction) {
+        written.put(transactionalId, transaction);
     }
 
-    /**
-     * Finishes the abort of a writer's last transaction, if it was aborted and is still open in the writer's topics or
-     * the offsets topic. Call it before the id is initialized or used again, after which the coordinator no longer knows
-     * the outcome. Partitions that have no leader or may not be read are skipped.
-     *
-     * @throws TimeoutException if a broker does not respond; call again
-     * @throws KafkaException if the transaction is open somewhere and could not be aborted
-     */
-    void write(WriterOptions writer) {
-        String id = writer.transactionalId();
-        Optional<TransactionDescription> last = lastTransaction(writer);
-        Set<TopicPartition> written = abandoned.remove(id);
-        if (written != null) {
-            last.flatMap(found -> Aborted.of(found, written)).ifPresent(aborted -> unchecked.put(id, aborted));
-        }
-        last.filter(found -> found.state() == TransactionState.COMPLETE_ABORT)
-                .ifPresent(aborted -> write(writer, aborted));
+    /** Returns whether a writer of this client is still waiting for the id to be settled. */
+    boolean isAwaited(String transactionalId) {
+        OpenTransaction last = written.get(transactionalId);
+        return last != null && !last.isAbandoned();
     }
 
     /**
-     * Finishes the abort of an abandoned transaction. Call it after {@link #write} and the initialization of the id.
+     * Settles the id of a writer that is about to begin a transaction, unless that has been done since its last one.
      *
-     * @throws TimeoutException if one of its partitions has no leader; the id must not be used, but opened again
+     * @throws TimeoutException if that takes longer than the transaction timeout
      */
-    void writeForAbandoned(String transactionalId) {
-        Aborted aborted = unchecked.get(transactionalId);
-        if (aborted == null) {
-            return;
+    void requireSettled(WriterOptions writer) {
+        if (written.containsKey(writer.transactionalId())) {
+            awaitSettled(writer, writer.transactionTimeout());
         }
-        Map<TopicPartition, Boolean> hasLeader =
-                leadersOf(aborted.partitions.stream().map(TopicPartition::topic).collect(Collectors.toSet()));
-        hasLeader.keySet().retainAll(aborted.partitions);
-        write(transactionalId, aborted.producerId, aborted.epoch, withLeader(hasLeader, true));
-        Set<TopicPartition> waiting = withLeader(hasLeader, false);
-        if (!waiting.isEmpty()) {
-            unchecked.put(transactionalId, new Aborted(aborted.producerId, aborted.epoch, waiting));
-            throw new TimeoutException("the aborted transaction of " + transactionalId + " may still be open in "
-                    + waiting + ", which have no leader; the next commit could make its records visible");
-        }
-        unchecked.remove(transactionalId);
     }
 
-    private Optional<TransactionDescription> lastTransaction(WriterOptions writer) {
+    /**
+     * Settles an id that is about to be opened, which takes it from any writer that has it.
+     *
+     * @throws TimeoutException if that takes longer than the open timeout
+     */
+    void takeOver(WriterOptions writer) {
+        Optional.ofNullable(written.get(writer.transactionalId())).ifPresent(OpenTransaction::abandon);
+        awaitSettled(writer, writer.openTimeout());
+    }
+
+    private void awaitSettled(WriterOptions writer, Duration limit) {
         String id = writer.transactionalId();
-        var options = new DescribeTransactionsOptions()
-                .timeoutMs(Ints.saturatedCast(writer.openTimeout().toMillis()));
-        try {
-            return Optional.of(
-                    await(admin.describeTransactions(Set.of(id), options).description(id)));
-        } catch (TimeoutException noResponse) {
-            throw new TimeoutException(
-                    "the coordinator of transactional id " + id + " did not respond within " + options.timeoutMs()
-                            + " ms",
-                    noResponse);
-        } catch (ApiException unknown) { // a new id, an old broker, or a refusal that the producer will report
-            LOG.debug("the last transaction of {} is not known", id, unknown);
-            return Optional.empty();
+        long startMs = clock.monotonicMs();
+        while (true) {
+            Set<TopicPartition> open =
+                    settle(Set.of(id), writer, Optional.empty()).get(id);
+            if (open == null) {
+                return;
+            }
+            if (clock.monotonicMs() - startMs >= TimeUnit.MILLISECONDS.convert(limit)) {
+                throw new TimeoutException(
+                        open.isEmpty()
+                                ? "the coordinator of transactional id " + id + " does not respond"
+                                : "the last transaction of " + id + " may still be open in " + open
+                                        + ", which are unavailable or lack its marker; the next one would decide its records");
+            }
+            Pause.forMs(COMPLETION_WAIT_MS / 5);
         }
     }
 
-    /** Writes the markers that are missing for a transaction that the coordinator has aborted. */
-    void write(WriterOptions writer, TransactionDescription aborted) {
-        Set<String> topics = new HashSet<>(writer.load().topics());
-        topics.addAll(writer.load().changelogs());
-        topics.add(OFFSETS_TOPIC);
-        write(
-                writer.transactionalId(),
-                aborted.producerId(),
-                aborted.producerEpoch() - 1,
-                withLeader(leadersOf(topics), true));
+    /** See {@link GroupCommitSupport#settle}. */
+    Map<String, Set<TopicPartition>> settle(Set<String> ids, WriterOptions like, Optional<String> group) {
+        Map<String, Set<TopicPartition>> unsettled = new HashMap<>();
+        Map<String, OpenTransaction> own = Map.copyOf(Maps.filterKeys(written, ids::contains));
+        Map<String, Set<TopicPartition>> aborted = new HashMap<>();
+        Map<String, TransactionDescription> ended = awaitEnds(ids, like.openTimeout(), own, aborted, unsettled);
+
+        Supplier<Set<TopicPartition>> anywhere = Suppliers.memoize(() -> partitions.of(like.load(), group));
+        Map<String, Set<TopicPartition>> candidates = new HashMap<>();
+        for (String id : ended.keySet()) {
+            OpenTransaction known = own.get(id);
+            candidates.put(
+                    id,
+                    Sets.union(
+                            known == null ? anywhere.get() : partitions.of(known), aborted.getOrDefault(id, Set.of())));
+        }
+        Map<TopicPartition, List<ProducerState>> open = partitions.openTransactions(
+                candidates.values().stream().flatMap(Set::stream).collect(Collectors.toSet()));
+        ended.forEach((id, last) -> {
+            Set<TopicPartition> waiting = new HashSet<>(requireNonNull(candidates.get(id)));
+            waiting.removeIf(partition -> open.containsKey(partition)
+                    && open.get(partition).stream()
+                            .filter(producer -> producer.producerId() == last.producerId())
+                            .allMatch(producer -> writeMarker(id, last, partition, producer)));
+            if (!waiting.isEmpty()) {
+                unsettled.put(id, waiting);
+            }
+        });
+        own.forEach((id, transaction) -> {
+            if (!unsettled.containsKey(id)) {
+                written.remove(id, transaction);
+            }
+        });
+        return unsettled;
     }
 
-    private void write(String transactionalId, long producerId, int epoch, Set<TopicPartition> partitions) {
-        if (partitions.isEmpty()) {
-            return;
-        }
-        DescribeProducersResult states =
-                admin.describeProducers(partitions, new DescribeProducersOptions().timeoutMs(TIMEOUT_MS));
-        for (TopicPartition partition : partitions) {
-            List<ProducerState> producers = ifAvailable(states.partitionResult(partition), partition)
-                    .map(state -> state.activeProducers())
-                    .orElse(List.of());
-            for (ProducerState producer : producers) {
-                if (producer.producerId() == producerId
-                        && producer.producerEpoch() == epoch
-                        && producer.currentTransactionStartOffset().isPresent()) {
-                    abort(transactionalId, partition, producer);
+    /**
+     * Aborts the open transactions of the ids, and waits briefly for the coordinators. Returns the transactions that
+     * they have completed.
+     *
+     * @param aborted receives the partitions of the transactions that this call has aborted
+     * @param unsettled receives the ids whose coordinator is not done, with the partitions that it waits for
+     */
+    private Map<String, TransactionDescription> awaitEnds(
+            Set<String> ids,
+            Duration timeout,
+            Map<String, OpenTransaction> own,
+            Map<String, Set<TopicPartition>> aborted,
+            Map<String, Set<TopicPartition>> unsettled) {
+        Map<String, TransactionDescription> ended = new HashMap<>();
+        Set<String> pending = Set.copyOf(ids);
+        long endMs = clock.monotonicMs() + COMPLETION_WAIT_MS;
+        for (long pauseMs = FIRST_PAUSE_MS; !pending.isEmpty() && clock.monotonicMs() < endMs; pauseMs *= 2) {
+            Pause.forMs(pauseMs); // also at first: the markers of a commit follow its response
+            unsettled.keySet().removeAll(pending);
+            Map<String, TransactionDescription> described = describe(pending, timeout, unsettled);
+            Set<String> ongoing = new HashSet<>();
+            described.forEach((id, last) -> {
+                switch (last.state()) {
+                    case ONGOING -> {
+                        // If our writer is alive, this is the transaction of a successor, which has settled the id.
+                        if (!own.containsKey(id) || own.get(id).isAbandoned()) {
+                            ongoing.add(id);
+                            aborted.put(id, last.topicPartitions());
+                            unsettled.put(id, last.topicPartitions());
+                        }
+                    }
+                    case COMPLETE_COMMIT, COMPLETE_ABORT, EMPTY -> ended.put(id, last);
+                    default -> unsettled.put(id, last.topicPartitions());
                 }
+            });
+            if (!ongoing.isEmpty()) {
+                abort(ongoing, unsettled);
+                endMs = pauseMs == FIRST_PAUSE_MS ? clock.monotonicMs() + COMPLETION_WAIT_MS : endMs;
+            }
+            pending = Sets.intersection(described.keySet(), unsettled.keySet()).immutableCopy();
+        }
+        return ended;
+    }
+
+    private Map<String, TransactionDescription> describe(
+            Set<String> ids, Duration timeout, Map<String, Set<TopicPartition>> unanswered) {
+        var described = admin.describeTransactions(
+                ids, new DescribeTransactionsOptions().timeoutMs(Ints.saturatedCast(timeout.toMillis())));
+        Map<String, TransactionDescription> found = new HashMap<>();
+        for (String id : ids) {
+            try {
+                found.put(id, await(described.description(id)));
+            } catch (RetriableException noResponse) {
+                unanswered.put(id, Set.of());
+            } catch (ApiException unknown) { // a new id, or a refusal that the producer will report
+                LOG.trace("the last transaction of {} is not known", id, unknown);
             }
         }
+        return found;
     }
 
-    /** Returns whether each partition has a leader. Topics that are deleted or may not be described are left out. */
-    private Map<TopicPartition, Boolean> leadersOf(Set<String> topics) {
-        DescribeTopicsResult described =
-                admin.describeTopics(topics, new DescribeTopicsOptions().timeoutMs(TIMEOUT_MS));
-        Map<TopicPartition, Boolean> hasLeader = new HashMap<>();
-        described
-                .topicNameValues()
-                .forEach((topic, description) -> ifAvailable(description, topic)
-                        .ifPresent(found -> found.partitions()
-                                .forEach(partition -> hasLeader.put(
-                                        new TopicPartition(topic, partition.partition()),
-                                        partition.leader() != null
-                                                && !partition.leader().isEmpty()))));
-        return hasLeader;
+    /** A producer's own abort would wait for its records, which may be waiting for a partition. */
+    private void abort(Set<String> ids, Map<String, Set<TopicPartition>> unsettled) {
+        admin.fenceProducers(ids, new FenceProducersOptions().timeoutMs(OpenPartitions.TIMEOUT_MS / 2))
+                .fencedProducers()
+                .forEach((id, fenced) -> {
+                    try {
+                        await(fenced);
+                    } catch (AuthorizationException refused) { // the producer will report it
+                        LOG.debug("the open transaction of {} may not be aborted", id, refused);
+                        unsettled.remove(id);
+                    } catch (ApiException failure) { // the coordinator's state shows what has become of it
+                        LOG.debug("the abort of {} has not completed", id, failure);
+                    }
+                });
     }
 
-    private static Set<TopicPartition> withLeader(Map<TopicPartition, Boolean> hasLeader, boolean wanted) {
-        return Set.copyOf(Maps.filterValues(hasLeader, has -> has == wanted).keySet());
-    }
-
-    /** Returns empty if the request was refused, for example because the documented ACLs do not allow it. */
-    private static <T> Optional<T> ifAvailable(KafkaFuture<T> result, Object subject) {
+    /** Writes the marker that an open transaction lacks, and returns whether it is closed now. */
+    private boolean writeMarker(String id, TransactionDescription last, TopicPartition partition, ProducerState open) {
+        if (!isSame(
+                last,
+                describe(Set.of(id), Duration.ofMillis(OpenPartitions.TIMEOUT_MS), new HashMap<>())
+                        .get(id))) {
+            return false; // another instance uses the id, and this may be its running transaction
+        }
+        String hanging = "a transaction of " + id + " hangs in " + partition + " from offset "
+                + open.currentTransactionStartOffset().orElseThrow()
+                + ", because a broker skipped its marker (KAFKA-20734)";
+        // The end of a transaction adds at most one to the epoch.
+        if (last.state() != TransactionState.EMPTY && open.producerEpoch() < last.producerEpoch() - 1) {
+            report(hanging
+                    + ". The id was used again, so its outcome is only in the coordinator's log. If it was aborted, run "
+                    + abortCommand(partition, open));
+            return false;
+        }
+        boolean commits = last.state() == TransactionState.COMPLETE_COMMIT;
         try {
-            return Optional.of(await(result));
-        } catch (TimeoutException noResponse) {
-            throw noResponse;
-        } catch (ApiException failure) {
-            LOG.debug("cannot look for a hanging transaction in {}", subject, failure);
-            return Optional.empty();
+            EndMarkers.write(admin, partition, open, commits);
+            LOG.warn("{}; the missing {} marker was written", hanging, commits ? "commit" : "abort");
+            return true;
+        } catch (KafkaException failure) {
+            report(hanging + ", and the marker cannot be written: " + failure + ". Its readers and this application's"
+                    + " output there wait. "
+                    + (commits
+                            ? "It was committed: do not abort it, which would lose its records."
+                            : "It was aborted: run " + abortCommand(partition, open) + ".")
+                    + " With ALTER on the cluster, this application writes the marker itself");
+            return false;
         }
     }
 
-    private void abort(String transactionalId, TopicPartition partition, ProducerState open) {
-        long startOffset = open.currentTransactionStartOffset().orElseThrow();
-        String hanging = "a transaction of " + transactionalId + " hangs in " + partition + " from offset "
-                + startOffset + ", because a broker skipped its marker (KAFKA-20734)";
-        if (!hasEpochPerTransaction()) {
-            LOG.error("{}, and its outcome is not known: see kafka-transactions.sh find-hanging", hanging);
-            return;
-        }
-        var marker = new AbortTransactionSpec(
-                partition,
-                open.producerId(),
-                (short) open.producerEpoch(),
-                open.coordinatorEpoch().orElse(0));
-        try {
-            await(admin.abortTransaction(marker, new AbortTransactionOptions().timeoutMs(TIMEOUT_MS))
-                    .all());
-        } catch (AuthorizationException refused) {
-            throw new AuthorizationException(
-                    hanging + ". It was aborted, and the next commit would make its records visible. Run"
-                            + " kafka-transactions.sh abort --topic " + partition.topic() + " --partition "
-                            + partition.partition() + " --start-offset " + startOffset
-                            + " as an administrator before the application starts again",
-                    refused);
-        }
-        LOG.warn("{}; the missing abort marker was written", hanging);
+    private static boolean isSame(TransactionDescription before, @Nullable TransactionDescription now) {
+        return now != null
+                && now.state() == before.state()
+                && now.producerEpoch() == before.producerEpoch()
+                && now.transactionStartTimeMs().equals(before.transactionStartTimeMs());
     }
 
-    private boolean hasEpochPerTransaction() {
-        FinalizedVersionRange version = await(admin.describeFeatures().featureMetadata())
-                .finalizedFeatures()
-                .get("transaction.version");
-        return VersionedCalls.HAS_TRANSACTION_VERSION_2 && version != null && version.maxVersionLevel() >= 2;
+    private static String abortCommand(TopicPartition partition, ProducerState open) {
+        return "kafka-transactions.sh abort --topic " + partition.topic() + " --partition " + partition.partition()
+                + " --start-offset " + open.currentTransactionStartOffset().orElseThrow();
     }
 
-    /**
-     * A transaction that is aborted, or certain to be.
-     *
-     * @param epoch the producer epoch of its records
-     */
-    private record Aborted(long producerId, int epoch, Set<TopicPartition> partitions) {
-        /**
-         * Identifies an abandoned transaction; empty if it never reached the coordinator.
-         *
-         * @param written used if the coordinator has completed the abort, and no longer knows the partitions
-         */
-        static Optional<Aborted> of(TransactionDescription last, Set<TopicPartition> written) {
-            long id = last.producerId();
-            return switch (last.state()) {
-                case ONGOING -> Optional.of(new Aborted(id, last.producerEpoch(), last.topicPartitions()));
-                case PREPARE_ABORT -> Optional.of(new Aborted(id, last.producerEpoch() - 1, last.topicPartitions()));
-                case COMPLETE_ABORT -> Optional.of(new Aborted(id, last.producerEpoch() - 1, written));
-                default -> Optional.empty();
-            };
+    private void report(String message) {
+        if (reported.asMap().putIfAbsent(message, true) == null) {
+            LOG.error(message);
         }
     }
 }

@@ -4,6 +4,7 @@ import io.streamwright.log.CommitResult;
 import io.streamwright.log.kafka.RecordChecks.PartitionCheck;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -28,6 +29,10 @@ final class OpenTransaction {
     private final AtomicReference<@Nullable RuntimeException> failure = new AtomicReference<>();
     // Volatile: set by the committing thread, read by the owner.
     private volatile boolean outcomeUnknown;
+    // Volatile: set by the owner or a closing thread, read by any thread that settles the transactional id.
+    private volatile Optional<String> group = Optional.empty();
+    private volatile boolean abandoned;
+
     private @Nullable Long startNanos;
     /**
      * Completes when the blocking producer calls queued so far for this transaction, such as sending offsets or
@@ -56,6 +61,24 @@ final class OpenTransaction {
     /** Returns the partitions that have been written. Thread-safe. */
     Set<TopicPartition> partitions() {
         return Set.copyOf(destinations.keySet());
+    }
+
+    void carriesOffsetsOf(String groupId) {
+        group = Optional.of(groupId);
+    }
+
+    /** Returns the group whose offsets it carries. Thread-safe. */
+    Optional<String> group() {
+        return group;
+    }
+
+    /** Notes that its writer will not end it. Thread-safe. */
+    void abandon() {
+        abandoned = true;
+    }
+
+    boolean isAbandoned() {
+        return abandoned;
     }
 
     Destination addDestination(TopicPartition partition, PartitionCheck check, Consumer<Exception> onFailure) {

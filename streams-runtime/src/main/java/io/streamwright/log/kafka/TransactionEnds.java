@@ -1,16 +1,20 @@
 package io.streamwright.log.kafka;
 
+import io.streamwright.log.WriterOptions;
 import io.streamwright.loop.Clock;
 import io.streamwright.loop.Pause;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeTransactionsOptions;
 import org.apache.kafka.clients.admin.DescribeTransactionsResult;
 import org.apache.kafka.clients.admin.TransactionState;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TransactionalIdNotFoundException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,7 +44,7 @@ final class TransactionEnds {
     TransactionEnds(Admin admin, Clock clock) {
         this.admin = admin;
         this.clock = clock;
-        this.missingMarkers = new MissingMarkers(admin);
+        this.missingMarkers = new MissingMarkers(admin, clock);
     }
 
     /**
@@ -48,10 +52,10 @@ final class TransactionEnds {
      * is only logged.
      */
     void awaitVisible(String transactionalId) {
-        await(Set.of(transactionalId), LIMIT);
+        await(Set.of(transactionalId), LIMIT, id -> true);
     }
 
-    /** Returns the repair of aborts that brokers left incomplete. */
+    /** Returns the repair of transactions that brokers left incomplete. */
     MissingMarkers missingMarkers() {
         return missingMarkers;
     }
@@ -62,6 +66,20 @@ final class TransactionEnds {
      */
     void defer(String transactionalId) {
         deferred.put(transactionalId, new Object());
+    }
+
+    /**
+     * Settles ids, as {@link GroupCommitSupport#settle} does. Lookups of offsets no longer wait for a transaction that is
+     * visible, or whose writer has given up waiting for an unavailable partition.
+     */
+    Map<String, Set<TopicPartition>> settle(Set<String> transactionalIds, WriterOptions like, String groupId) {
+        try {
+            return missingMarkers.settle(transactionalIds, like, Optional.of(groupId));
+        } finally {
+            transactionalIds.stream()
+                    .filter(id -> !missingMarkers.isAwaited(id))
+                    .forEach(deferred::remove);
+        }
     }
 
     /**
@@ -82,12 +100,12 @@ final class TransactionEnds {
 
     private void awaitDeferredFor(Duration limit) {
         Map<String, Object> commits = Map.copyOf(deferred);
-        if (!commits.isEmpty() && await(commits.keySet(), limit)) {
+        if (!commits.isEmpty() && await(commits.keySet(), limit, deferred::containsKey)) {
             commits.forEach(deferred::remove); // keeps the token of a later commit
         }
     }
 
-    private boolean await(Set<String> transactionalIds, Duration limit) {
+    private boolean await(Set<String> transactionalIds, Duration limit, Predicate<String> isAwaited) {
         Set<String> pending = new HashSet<>(transactionalIds);
         DescribeTransactionsOptions options = new DescribeTransactionsOptions().timeoutMs((int) limit.toMillis());
         long startNanos = clock.nanoTime();
@@ -96,7 +114,7 @@ final class TransactionEnds {
                     clock.nanoTime() - startNanos < limit.toNanos();
                     pauseMs = Math.min(2 * pauseMs, MAX_PAUSE_MS)) {
                 DescribeTransactionsResult states = admin.describeTransactions(Set.copyOf(pending), options);
-                pending.removeIf(id -> !isBeingEnded(states, id));
+                pending.removeIf(id -> !isAwaited.test(id) || !isBeingEnded(states, id));
                 if (pending.isEmpty()) {
                     return true;
                 }

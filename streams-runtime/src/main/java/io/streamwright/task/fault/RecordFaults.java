@@ -17,8 +17,6 @@ import io.streamwright.metrics.DropSite;
 import io.streamwright.processor.api.Record;
 import io.streamwright.sink.RecordRejectedBySinkException;
 import io.streamwright.task.fault.FaultListener.Fate;
-import io.streamwright.task.input.RecordBytes;
-import io.streamwright.task.output.HeldOutput;
 import io.streamwright.task.output.NoOutput;
 import io.streamwright.task.output.Output;
 import io.streamwright.task.output.OutputRecord;
@@ -76,7 +74,7 @@ public final class RecordFaults implements TransactionalState {
 
     private final RecordHandlers handlers;
     private final Output output;
-    private final HeldOutput<Origin> held;
+
     private final Clock clock;
     private final long transactionTimeoutMs;
     private final Map<DropSite, Long> dropsBySite = new HashMap<>();
@@ -93,21 +91,19 @@ public final class RecordFaults implements TransactionalState {
     private boolean overranSinceCommit;
 
     /** Creates an instance for use outside transactions, where handlers have no time limit. */
-    public RecordFaults(RecordHandlers handlers, Output output, HeldOutput<Origin> held) {
-        this(handlers, output, held, Clock.system(), Long.MAX_VALUE);
+    public RecordFaults(RecordHandlers handlers, Output output) {
+        this(handlers, output, Clock.system(), Long.MAX_VALUE);
     }
 
     /**
      * Creates an instance for one task.
      *
-     * @param output receives dead letters, and the output records that were held or are retried
-     * @param held buffers output while the previous transaction commits
+     * @param output receives dead letters, and the output records that are retried
      */
-    public RecordFaults(
-            RecordHandlers handlers, Output output, HeldOutput<Origin> held, Clock clock, long transactionTimeoutMs) {
+    public RecordFaults(RecordHandlers handlers, Output output, Clock clock, long transactionTimeoutMs) {
         this.clock = clock;
         this.transactionTimeoutMs = transactionTimeoutMs;
-        this.held = held;
+
         this.handlers = handlers;
         this.output = output;
     }
@@ -279,34 +275,14 @@ public final class RecordFaults implements TransactionalState {
     }
 
     /**
-     * Writes a record into the transaction and handles its rejection, or holds it if the task's output is being held.
-     *
-     * @throws RecordFault if the task must fail
-     */
-    public void send(OutputRecord<Origin> record) {
-        if (held.isHolding()) {
-            held.add(
-                    record,
-                    RecordBytes.of(record.key(), record.value(), record.headers())
-                            + RecordBytes.of(record.origin().at().raw()));
-        } else if (record.origin() instanceof Origin.Dropped dropped) {
-            writeDeadLetter(record, dropped);
-        } else {
-            KafkaException refusal = sendAt(record, record.timestamp());
-            if (refusal != null) {
-                refused(record, refusal);
-            }
-        }
-    }
-
-    /**
      * Handles the rejection of a sink's record, and sends it again for as long as the handler asks for that.
      *
+     * @param key the key before serialization, for messages
      * @throws RecordFault if the task must fail
      */
-    public void refused(OutputRecord<Origin> record, KafkaException firstRefusal) {
+    public void refused(FaultContext at, @Nullable Object key, OutputRecord record, KafkaException firstRefusal) {
         KafkaException refusal = firstRefusal;
-        for (int attempt = 1; refusal != null && shouldRetry(record, refusal, attempt); attempt++) {
+        for (int attempt = 1; refusal != null && shouldRetry(at, key, record, refusal, attempt); attempt++) {
             refusal = sendAt(record, record.timestamp());
         }
     }
@@ -318,13 +294,14 @@ public final class RecordFaults implements TransactionalState {
      * @return true to retry, false to drop the record
      * @throws RecordFault if the task must fail
      */
-    public boolean shouldRetry(OutputRecord<Origin> record, KafkaException refusal, int attempt) {
-        Origin.Sink sink = (Origin.Sink) record.origin();
+    public boolean shouldRetry(
+            FaultContext at, @Nullable Object key, OutputRecord record, KafkaException refusal, int attempt) {
+
         // ProducerRecord rejects a negative partition, which may be the reason for the refusal.
         Integer partition = record.partition();
         Integer shown = partition == null || partition < 0 ? null : partition;
         return shouldRetry(
-                sink.at(),
+                at,
                 new ProducerRecord<>(
                         record.topic(),
                         shown,
@@ -332,7 +309,7 @@ public final class RecordFaults implements TransactionalState {
                         record.key(),
                         record.value(),
                         List.of(record.headers())),
-                "a record for topic " + record.topic() + " with key " + shortened(sink.key()) + " is refused",
+                "a record for topic " + record.topic() + " with key " + shortened(key) + " is refused",
                 refusal,
                 attempt);
     }
@@ -490,26 +467,22 @@ public final class RecordFaults implements TransactionalState {
     }
 
     /**
-     * Writes the dead letter of a dropped record into the transaction, or buffers it if the task's output is being
-     * buffered. Fails the task if the write is rejected, so that a dead letter is never lost.
+     * Writes the dead letter of a dropped record into the transaction. Fails the task if the write is rejected, so that
+     * a dead letter is never lost.
      *
      * @param at the dropped record and the node that dropped it
      * @param error why the record was dropped
      */
     private void write(FaultKind kind, FaultContext at, Exception error, ProducerRecord<byte[], byte[]> deadLetter) {
-        send(toOutput(deadLetter, at.timestamp(), new Origin.Dropped(at, kind, error)));
-    }
-
-    private void writeDeadLetter(OutputRecord<?> deadLetter, Origin.Dropped dropped) {
-        KafkaException refusal = sendDeadLetter(deadLetter);
+        KafkaException refusal = sendDeadLetter(deadLetter, at.timestamp());
         if (refusal != null) {
             RecordFault fault = fail(
-                    dropped.kind(),
-                    dropped.at(),
+                    kind,
+                    at,
                     "its dead letter for topic " + deadLetter.topic() + " cannot be written: " + refusal
-                            + "; it was to be dropped because of " + dropped.error() + ", by "
-                            + handlers.describe(dropped.kind()),
-                    dropped.error(),
+                            + "; it was to be dropped because of " + error + ", by "
+                            + handlers.describe(kind),
+                    error,
                     List.of());
             fault.addSuppressed(refusal);
             throw fault;
@@ -523,7 +496,7 @@ public final class RecordFaults implements TransactionalState {
      */
     public void write(List<ProducerRecord<byte[], byte[]>> deadLetters) {
         for (ProducerRecord<byte[], byte[]> deadLetter : deadLetters) {
-            KafkaException refusal = sendDeadLetter(toOutput(deadLetter, 0, deadLetter));
+            KafkaException refusal = sendDeadLetter(deadLetter, 0);
             if (refusal != null) {
                 throw new StreamsException(
                         "a dead letter for topic " + deadLetter.topic() + " is refused: " + refusal, refusal);
@@ -531,26 +504,21 @@ public final class RecordFaults implements TransactionalState {
         }
     }
 
-    private static <O> OutputRecord<O> toOutput(
-            ProducerRecord<byte[], byte[]> deadLetter, long defaultTimestamp, O origin) {
+    private @Nullable KafkaException sendDeadLetter(ProducerRecord<byte[], byte[]> deadLetter, long defaultTimestamp) {
         Long timestamp = deadLetter.timestamp();
-        return new OutputRecord<>(
+        var record = new OutputRecord(
                 deadLetter.topic(),
                 deadLetter.partition(),
                 timestamp == null ? Math.max(0, defaultTimestamp) : timestamp,
                 deadLetter.key(),
                 deadLetter.value(),
-                deadLetter.headers().toArray(),
-                origin);
-    }
-
-    private @Nullable KafkaException sendDeadLetter(OutputRecord<?> deadLetter) {
-        KafkaException refusal = sendAt(deadLetter, deadLetter.timestamp());
+                deadLetter.headers().toArray());
+        KafkaException refusal = sendAt(record, record.timestamp());
         // A dead letter inherits its record's timestamp, which may be the very reason for it.
-        return refusal instanceof InvalidTimestampException ? sendAt(deadLetter, clock.nowMs()) : refusal;
+        return refusal instanceof InvalidTimestampException ? sendAt(record, clock.nowMs()) : refusal;
     }
 
-    private @Nullable KafkaException sendAt(OutputRecord<?> record, long timestamp) {
+    private @Nullable KafkaException sendAt(OutputRecord record, long timestamp) {
         return output.send(
                 record.topic(), record.partition(), timestamp, record.key(), record.value(), record.headers());
     }

@@ -4,7 +4,6 @@ import io.streamwright.Dialect;
 import io.streamwright.metrics.MetricGroup;
 import io.streamwright.processor.StreamPartitioner;
 import io.streamwright.processor.api.Record;
-import io.streamwright.task.fault.Origin;
 import io.streamwright.task.fault.RecordFaults;
 import io.streamwright.task.input.RecordBytes;
 import io.streamwright.task.output.Output;
@@ -129,8 +128,8 @@ final class SinkStep extends GraphNode {
             Record<@Nullable Object, @Nullable Object> record) {
         KafkaException refusal = output.lookUp(topic);
         for (int attempt = 1; refusal != null; attempt++) {
-            if (!faults.shouldRetry(
-                    toOutput(topic, null, key, value, record.headerArray(), record), refusal, attempt)) {
+            var refused = new OutputRecord(topic, null, record.timestamp(), key, value, record.headerArray());
+            if (!faults.shouldRetry(task.faultContext(name(), label), record.key(), refused, refusal, attempt)) {
                 return;
             }
             refusal = output.lookUp(topic);
@@ -166,26 +165,11 @@ final class SinkStep extends GraphNode {
         time().forwarded(record.timestamp(), record.timestamp());
         Header[] headers = record.headerArray();
         traffic.add(topic, RecordBytes.payload(key, value, headers));
-        if (task.heldOutput().isHolding()) {
-            faults.send(toOutput(topic, partition, key, value, headers, record));
-            return;
-        }
         KafkaException refusal = output.send(topic, partition, record.timestamp(), key, value, headers);
         if (refusal != null) {
-            faults.refused(toOutput(topic, partition, key, value, headers, record), refusal);
+            var refused = new OutputRecord(topic, partition, record.timestamp(), key, value, headers);
+            faults.refused(task.faultContext(name(), label), record.key(), refused, refusal);
         }
-    }
-
-    /** Adds the origin to a record that is held or was rejected. A record that is written at once needs none. */
-    private OutputRecord<Origin> toOutput(
-            String topic,
-            @Nullable Integer partition,
-            byte @Nullable [] key,
-            byte @Nullable [] value,
-            Header[] headers,
-            Record<@Nullable Object, @Nullable Object> record) {
-        Origin origin = new Origin.Sink(task.faultContext(name(), label), record.key());
-        return new OutputRecord<>(topic, partition, record.timestamp(), key, value, headers, origin);
     }
 
     private byte @Nullable [] serialize(

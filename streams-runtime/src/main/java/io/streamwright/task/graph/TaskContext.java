@@ -7,10 +7,8 @@ import io.streamwright.store.TaskStore;
 import io.streamwright.store.TaskStores;
 import io.streamwright.store.TaskStoresOptions;
 import io.streamwright.task.fault.FaultContext;
-import io.streamwright.task.fault.Origin;
 import io.streamwright.task.input.TaskInputs;
 import io.streamwright.task.input.TaskTime;
-import io.streamwright.task.output.HeldOutput;
 import io.streamwright.task.rollback.RollbackRegistry;
 import io.streamwright.task.rollback.TransactionalState;
 import io.streamwright.task.sink.TaskSink;
@@ -44,7 +42,6 @@ public final class TaskContext implements TransactionalState {
     private final Drops drops;
     private final long maxAheadMs;
     private final SubTopology subTopology;
-    private final HeldOutput<Origin> heldOutput = rollback.register(new HeldOutput<>());
     private final TaskTime time = rollback.register(new TaskTime());
     private final Punctuations punctuations = rollback.register(new Punctuations());
     private final BiFunction<String, StateStoreContext, Optional<StateStore>> globals;
@@ -118,10 +115,6 @@ public final class TaskContext implements TransactionalState {
 
     public Punctuations punctuations() {
         return punctuations;
-    }
-
-    public HeldOutput<Origin> heldOutput() {
-        return heldOutput;
     }
 
     public TaskStores stores() {

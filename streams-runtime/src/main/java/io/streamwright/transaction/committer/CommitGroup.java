@@ -39,6 +39,13 @@ record CommitGroup(List<PendingCommit> commits, Set<TopicPartition> stalled) {
                 .toList();
     }
 
+    /** Returns whether it has records for other partitions than these. */
+    boolean writesBeside(Set<TopicPartition> partitions) {
+        return !commits.stream()
+                .allMatch(pending ->
+                        partitions.containsAll(pending.commit().records().partitions()));
+    }
+
     /** Returns the largest number of stalled transactions that one of its commits has been in. */
     int stalls() {
         return commits.stream().mapToInt(PendingCommit::stalls).max().orElse(0);

@@ -42,8 +42,10 @@ final class CommitQueue {
     /** The idle committers by number. */
     private final NavigableSet<Integer> idle = new TreeSet<>();
 
-    /** The committer whose last transaction the brokers may still be completing. */
-    private int lastUsed = -1;
+    /** The partitions in which no transaction can end, and the commits that wait for them outside the lanes. */
+    private Set<TopicPartition> unavailable = Set.of();
+
+    private final List<PendingCommit> held = new ArrayList<>();
 
     private long mainSentMs;
 
@@ -74,10 +76,16 @@ final class CommitQueue {
 
     private void enqueue(Lane lane, List<PendingCommit> commits) {
         List<PendingCommit> free = new ArrayList<>();
-        List<PendingCommit> held = new ArrayList<>();
-        commits.forEach(commit -> (commit.commit().writesTo(stalled) ? held : free).add(commit));
+        List<PendingCommit> apart = new ArrayList<>();
+        for (PendingCommit pending : commits) {
+            if (pending.commit().writesTo(unavailable)) {
+                held.add(pending);
+            } else {
+                (pending.commit().writesTo(stalled) ? apart : free).add(pending);
+            }
+        }
         append(lane, free);
-        append(Lane.STALLED, held);
+        append(Lane.STALLED, apart);
     }
 
     private void append(Lane lane, List<PendingCommit> commits) {
@@ -104,7 +112,7 @@ final class CommitQueue {
 
     private void wakeCommitter() {
         if (!idle.isEmpty()) {
-            wake.accept(preferredCommitter());
+            wake.accept(idle.first());
         }
     }
 
@@ -115,7 +123,7 @@ final class CommitQueue {
     /** Returns the next group for an idle committer; empty if there is none, or another committer should send it. */
     synchronized Optional<CommitGroup> take(int committer, long nowMs) {
         boolean isNew = idle.add(committer);
-        if (committer != preferredCommitter()) {
+        if (committer != idle.first()) {
             if (isNew) {
                 wakeIfDue();
             }
@@ -137,18 +145,11 @@ final class CommitQueue {
         return Optional.empty();
     }
 
-    /** Wakes the preferred committer, which may have changed, if there is work for it. */
+    /** Wakes the first idle committer, which may have changed, if there is work for it. */
     private void wakeIfDue() {
         if (nextDueMs() != NEVER) {
             wakeCommitter();
         }
-    }
-
-    /** Two committers alternate, because a producer's next transaction must wait for the markers of its last. */
-    private int preferredCommitter() {
-        int first = idle.first();
-        Integer second = idle.higher(first);
-        return first == lastUsed && second != null ? second : first;
     }
 
     /** Returns when an idle committer must call {@link #take} again, unless it is woken. */
@@ -156,7 +157,7 @@ final class CommitQueue {
         if (!idle.contains(committer)) {
             return Long.MIN_VALUE;
         }
-        return committer == preferredCommitter() ? nextDueMs() : NEVER;
+        return committer == idle.first() ? nextDueMs() : NEVER;
     }
 
     private long nextDueMs() {
@@ -190,16 +191,16 @@ final class CommitQueue {
     }
 
     /** Ends a group's transaction, and queues those of its commits that are to be sent again. */
-    synchronized void finish(int committer, CommitGroup group, List<PendingCommit> again) {
+    synchronized void finish(CommitGroup group, List<PendingCommit> again) {
         Lane lane = release(group);
-        lastUsed = committer;
+
         enqueue(lane == Lane.STALLED ? Lane.MAIN : lane, again);
         wakeIfDue();
     }
 
     /** Ends a group's transaction, and queues its commits in two halves, to find the one that made it fail. */
-    synchronized void split(int committer, CommitGroup group) {
-        finish(committer, group, List.of());
+    synchronized void split(CommitGroup group) {
+        finish(group, List.of());
         List<PendingCommit> commits = group.commits();
         append(Lane.SPLIT, commits.subList(0, commits.size() / 2));
         append(Lane.SPLIT, commits.subList(commits.size() / 2, commits.size()));
@@ -250,11 +251,40 @@ final class CommitQueue {
         }
     }
 
+    /** Holds back the commits that write to these partitions, and releases those that no longer do. */
+    synchronized void unavailable(Set<TopicPartition> partitions) {
+        if (!partitions.equals(unavailable)) {
+            unavailable = partitions;
+            List<PendingCommit> before = List.copyOf(held);
+            held.clear();
+            reconsider(Lane.MAIN, Lane.MAIN);
+            reconsider(Lane.STALLED, Lane.MAIN);
+            enqueue(Lane.MAIN, before);
+        }
+    }
+
     private void reconsider(Lane from, Lane to) {
         List<PendingCommit> commits =
                 batches(from).stream().flatMap(List::stream).toList();
         batches(from).clear();
         enqueue(to, commits);
+    }
+
+    synchronized boolean hasCommits() {
+        return waiting.values().stream()
+                .flatMap(Deque::stream)
+                .flatMap(List::stream)
+                .anyMatch(commit -> !commit.isWithdrawn());
+    }
+
+    /** Tells the tasks whose commits wait for unavailable partitions why they do. */
+    void delayHeld(RuntimeException error) {
+        List<PendingCommit> commits;
+        synchronized (this) {
+            held.removeIf(PendingCommit::isWithdrawn);
+            commits = List.copyOf(held);
+        }
+        commits.forEach(commit -> commit.delayed(error));
     }
 
     /** Tells the tasks with waiting commits of an error that keeps all committers from sending them. */

@@ -7,11 +7,8 @@ import io.streamwright.errors.ErrorClassifier;
 import io.streamwright.errors.TransactionApi;
 import io.streamwright.log.BatchRejectedException;
 import io.streamwright.log.CommitResult;
-import io.streamwright.log.GroupCommitSupport;
 import io.streamwright.log.LogErrors;
-import io.streamwright.log.RecordRejectedException;
 import io.streamwright.log.TransactionalWriter;
-import io.streamwright.log.WriterOptions;
 import io.streamwright.transaction.LogCallFailedException;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,10 +25,8 @@ import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.FencedInstanceIdException;
 import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.errors.RebalanceInProgressException;
-import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
-import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,6 +37,9 @@ import org.slf4j.LoggerFactory;
  * <p><b>Invariant: a transaction commits only if each of its tasks has been held by this instance from its opening until
  * the offsets were sent.</b> The broker checks the generation in which they are sent. {@link #commit} checks the rest,
  * afterwards: the member has missed no rebalance, and no task has withdrawn its commit in order to close.
+ *
+ * <p><b>Invariant: an id begins a transaction only once its last one is closed in all of its partitions.</b> The {@link
+ * ProducerSource} checks that after each transaction, while other committers take the next groups.
  *
  * <p><b>Rule for waiting: a commit waits only for what it needs itself.</b> Whenever a transaction has had no
  * acknowledgement for the {@link StallLimit}, it is given up if it {@linkplain #holdsUpACommit holds up a commit}, and
@@ -62,9 +60,11 @@ import org.slf4j.LoggerFactory;
 final class Committer implements SteppedLoop {
     private static final Logger LOG = LoggerFactory.getLogger(Committer.class);
     private static final ErrorClassifier STANDARD = ErrorClassifier.standard();
+    private static final long SETTLE_PAUSE_MS = 20;
 
     private final int number;
-    private final WriterOptions options;
+    private final ProducerSource producers;
+    private final long timeoutMs;
     private final CommitterResources shared;
     private final CommitQueue queue;
     private final TaskOpenings openings;
@@ -73,7 +73,7 @@ final class Committer implements SteppedLoop {
     private final Runnable wake;
 
     private State state = State.CLOSED;
-    private GroupCommitSupport.@Nullable Writer writer;
+    private @Nullable TransactionalWriter writer;
     private @Nullable Attempt attempt;
 
     /** The call that the state waits for. */
@@ -82,10 +82,12 @@ final class Committer implements SteppedLoop {
     /** When the state must be looked at again, even if the call has not returned. */
     private long dueMs = AT_ONCE;
 
+    private long settleDeadlineMs;
     private int failuresInARow;
 
     Committer(
             int number,
+            ProducerSource producers,
             CommitterResources shared,
             CommitQueue queue,
             TaskOpenings openings,
@@ -93,7 +95,8 @@ final class Committer implements SteppedLoop {
             StallLimit stallLimit,
             Runnable wake) {
         this.number = number;
-        this.options = shared.settings().writer(number);
+        this.producers = producers;
+        this.timeoutMs = shared.settings().transactionTimeout().toMillis();
         this.shared = shared;
         this.queue = queue;
         this.openings = openings;
@@ -112,23 +115,25 @@ final class Committer implements SteppedLoop {
                 case COMMITTING -> awaitCommit(nowMs);
                 case COMMIT_BACKOFF -> repeatCommit(nowMs);
                 case ABORTING -> awaitAbort(nowMs);
+                case SETTLING -> settle();
             }
         } catch (RuntimeException e) {
             failed(e, nowMs);
         }
         return switch (state) {
             case IDLE -> queue.nextDueMs(number);
-            case CLOSED, COMMIT_BACKOFF -> dueMs;
-            case PROBING, WRITING, COMMITTING, ABORTING -> call.isDone() ? AT_ONCE : dueMs;
+            case CLOSED -> producers.isNeeded() ? dueMs : NEVER;
+            case SETTLING -> dueMs;
+            case PROBING, WRITING, COMMITTING, COMMIT_BACKOFF, ABORTING -> call.isDone() ? AT_ONCE : dueMs;
         };
     }
 
     private void open(long nowMs) {
-        if (nowMs < dueMs) {
+        if (nowMs < dueMs || !producers.isNeeded()) {
             return;
         }
         try {
-            writer = shared.support().openSharedWriter(options);
+            writer = producers.open();
         } catch (RuntimeException e) {
             dueMs = shared.nowMs() + shared.errors().backoffMs(++failuresInARow);
             LOG.warn("{} cannot be opened yet, attempt={}: {}", this, failuresInARow, e.toString());
@@ -153,6 +158,7 @@ final class Committer implements SteppedLoop {
             return;
         }
         writer().begin();
+        attempt().isBegun = true;
         if (group.stalled().isEmpty()) {
             write();
         } else {
@@ -180,12 +186,12 @@ final class Committer implements SteppedLoop {
     private void append(Predicate<TopicPartition> selected) {
         try {
             attempt().records += attempt().group.writeTo(writer(), selected);
-        } catch (RecordRejectedException | RecordTooLargeException | UnknownTopicOrPartitionException rejection) {
+        } catch (RuntimeException failure) {
             // The task's own check will reject the record when it is produced again, and call the production handler.
             throw LogCallFailedException.beforeWriting(
-                    new BatchRejectedException("a record was rejected: " + rejection.getMessage(), rejection));
-        } catch (RuntimeException failure) {
-            throw LogCallFailedException.beforeWriting(failure);
+                    LogErrors.rejectsOneRecord(failure)
+                            ? new BatchRejectedException("a record was rejected: " + failure.getMessage(), failure)
+                            : failure);
         }
     }
 
@@ -205,7 +211,7 @@ final class Committer implements SteppedLoop {
     }
 
     private long expiryMs() {
-        return attempt().begunMs + options.transactionTimeout().toMillis();
+        return attempt().begunMs + timeoutMs;
     }
 
     private void awaitAcknowledgements(long nowMs) {
@@ -253,14 +259,17 @@ final class Committer implements SteppedLoop {
     }
 
     /**
-     * Returns whether a commit would end sooner outside this transaction: it does not write to the silent partitions,
-     * or the transaction waits for offsets that will never be accepted.
+     * Returns whether another commit would end or be visible sooner without this transaction: one of its own that does
+     * not write to the silent partitions, or any whose records follow its records in a partition that works. Waiting for
+     * offsets that will never be accepted holds up all.
      */
     private boolean holdsUpACommit(Set<TopicPartition> silent) {
         CommitGroup group = attempt().group;
-        return silent.isEmpty()
-                ? deletedInputs.areFoundIn(group)
-                : group.waitingFor(silent).size() < group.commits().size();
+        if (silent.isEmpty()) {
+            return deletedInputs.areFoundIn(group);
+        }
+        return group.waitingFor(silent).size() < group.commits().size()
+                || (state == State.WRITING && group.writesBeside(silent));
     }
 
     /** Gives up a transaction that has reached its timeout. */
@@ -268,7 +277,7 @@ final class Committer implements SteppedLoop {
         Attempt current = attempt();
         var timeout = new TimeoutException(describe(unacknowledged.keySet())
                 + " were not acknowledged within producer.transaction.timeout.ms="
-                + options.transactionTimeout().toMillis());
+                + timeoutMs);
         long waiting =
                 unacknowledged.values().stream().mapToLong(Long::longValue).sum();
         boolean isTooLarge = !current.group.stalled().isEmpty() && waiting > 0 && waiting < current.records;
@@ -307,24 +316,44 @@ final class Committer implements SteppedLoop {
         }
     }
 
+    /** The tasks' handlers decide when a commit is repeated, and whether at all. */
     private void repeatCommit(long nowMs) {
-        if (nowMs >= dueMs) {
+        if (attempt().group.commits().stream().allMatch(PendingCommit::isWithdrawn)) {
+            abort(() -> finish(List.of()), nowMs);
+        } else if (call.isDone() || nowMs >= dueMs) {
             await(State.COMMITTING, writer().commit(), attempt().commitDeadlineMs);
+        }
+    }
+
+    private void settle() {
+        if (producers.isSettled()) {
+            state = State.IDLE;
+        } else if (shared.nowMs() < settleDeadlineMs) {
+            dueMs = shared.nowMs() + SETTLE_PAUSE_MS;
+        } else {
+            closeWriter();
+            state = State.CLOSED;
         }
     }
 
     // ---- failures
 
     private void failed(RuntimeException thrown, long nowMs) {
+        if (state == State.SETTLING) {
+            LOG.warn("{} cannot check its last transaction: {}", this, thrown.toString());
+            reset(thrown);
+            return;
+        }
         Attempt current = attempt();
         RuntimeException error = thrown instanceof LogCallFailedException append ? append.failure() : thrown;
         LOG.debug("{} has failed to commit {} in state {}", this, current.group, state, error);
         if (state == State.ABORTING) {
             abortFailed(error);
         } else if (current.isCommitRequested() && isRetriable(error) && nowMs < current.commitDeadlineMs) {
-            current.group.commits().forEach(pending -> pending.delayed(error));
-            state = State.COMMIT_BACKOFF;
-            dueMs = nowMs + shared.errors().backoffMs(++current.commitFailures);
+            CompletableFuture<?>[] reactions = current.group.commits().stream()
+                    .map(pending -> pending.delay(error))
+                    .toArray(CompletableFuture<?>[]::new);
+            await(State.COMMIT_BACKOFF, CompletableFuture.anyOf(reactions), current.commitDeadlineMs);
         } else if (!current.isCommitRequested() && shared.nowMs() >= expiryMs()) {
             closeWriter(); // an append has blocked, and the broker may have aborted the transaction
             isolate(tooSlow(new TimeoutException("the records were not written in time: " + error, error)));
@@ -358,6 +387,10 @@ final class Committer implements SteppedLoop {
 
     /** Aborts the transaction, and runs {@code next} once it is certain not to commit. */
     private void abort(Runnable next, long nowMs) {
+        if (!attempt().isBegun) {
+            next.run();
+            return;
+        }
         attempt().afterAbort = next;
         state = State.ABORTING;
         try {
@@ -409,9 +442,8 @@ final class Committer implements SteppedLoop {
             return;
         }
         LOG.warn("{} sends the commits of {} again in two halves: {}", this, group, error.toString());
-        queue.split(number, group);
-        attempt = null;
-        state = writer == null ? State.CLOSED : State.IDLE;
+        queue.split(group);
+        endAttempt();
     }
 
     private void failAll(RuntimeException error) {
@@ -431,15 +463,24 @@ final class Committer implements SteppedLoop {
     private Optional<RuntimeException> obstacleTo(PendingCommit pending) {
         return isHeld(pending)
                 ? deletedInputs.errorOf(pending)
-                : Optional.of(new CommitFailedException("this instance has dropped out of group "
-                        + shared.membership().groupId() + " since it opened task "
-                        + pending.commit().task()));
+                : Optional.of(shared.droppedOut(pending.commit().task()));
     }
 
     private void finish(List<PendingCommit> again) {
-        queue.finish(number, attempt().group, again);
+        queue.finish(attempt().group, again);
+        endAttempt();
+    }
+
+    private void endAttempt() {
+        boolean wasBegun = attempt().isBegun;
         attempt = null;
-        state = writer == null ? State.CLOSED : State.IDLE;
+        dueMs = AT_ONCE;
+        settleDeadlineMs = shared.nowMs() + stallLimit.msAfter(0);
+        if (writer == null) {
+            state = State.CLOSED;
+        } else {
+            state = wasBegun ? State.SETTLING : State.IDLE;
+        }
     }
 
     /** Discards the producer. The next one ends its transaction. */
@@ -474,7 +515,7 @@ final class Committer implements SteppedLoop {
         }
     }
 
-    private GroupCommitSupport.Writer writer() {
+    private TransactionalWriter writer() {
         return requireNonNull(writer);
     }
 
@@ -484,7 +525,7 @@ final class Committer implements SteppedLoop {
 
     @Override
     public String toString() {
-        return "committer " + options.transactionalId();
+        return "committer " + producers;
     }
 
     private enum State {
@@ -498,10 +539,12 @@ final class Committer implements SteppedLoop {
         WRITING,
         /** A commit is in flight. */
         COMMITTING,
-        /** A commit has failed with a retriable error, and will be repeated. */
+        /** A commit has failed with a retriable error, and will be repeated when one of its tasks asks for that. */
         COMMIT_BACKOFF,
         /** An abort is in flight. */
-        ABORTING
+        ABORTING,
+        /** The transaction is decided. Ends when all of its partitions have its marker, or at the stall limit. */
+        SETTLING
     }
 
     /** One transaction for a group. */
@@ -512,7 +555,7 @@ final class Committer implements SteppedLoop {
         private long flushedMs = NEVER;
         private Map<TopicPartition, Long> unacknowledged = Map.of();
         private long commitDeadlineMs = NEVER;
-        private int commitFailures;
+        private boolean isBegun;
         private Runnable afterAbort = () -> {};
 
         Attempt(CommitGroup group, long begunMs) {

@@ -3,8 +3,14 @@ package io.streamwright.transaction.committer;
 import io.streamwright.log.GroupCommitSupport;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogTopics;
+import io.streamwright.log.WriterLoad;
 import io.streamwright.loop.Clock;
+import io.streamwright.processor.TaskId;
 import io.streamwright.transaction.ErrorRules;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.clients.consumer.CommitFailedException;
+import org.apache.kafka.common.TopicPartition;
 
 /** The log, group membership and settings with which an instance's committers work. */
 public record CommitterResources(
@@ -19,5 +25,15 @@ public record CommitterResources(
 
     long nowMs() {
         return clock.monotonicMs();
+    }
+
+    /** Returns those of the ids whose last transaction cannot be closed yet; see {@link GroupCommitSupport#settle}. */
+    Map<String, Set<TopicPartition>> settle(Set<String> transactionalIds, WriterLoad load) {
+        return support.settle(transactionalIds, settings.writer(settings.applicationId(), load), membership.groupId());
+    }
+
+    CommitFailedException droppedOut(TaskId task) {
+        return new CommitFailedException(
+                "this instance has dropped out of group " + membership.groupId() + " since it opened task " + task);
     }
 }

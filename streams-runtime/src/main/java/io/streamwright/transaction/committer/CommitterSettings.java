@@ -2,48 +2,50 @@ package io.streamwright.transaction.committer;
 
 import io.streamwright.log.WriterLoad;
 import io.streamwright.log.WriterOptions;
+import io.streamwright.processor.TaskId;
 import io.streamwright.transaction.ErrorRules;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.List;
 import java.util.stream.IntStream;
 
 /**
  * The settings of an instance's committers.
  *
- * @param instance the part of their transactional ids that tells this instance from the others
  * @param openTimeout how long one attempt to open a transactional id or a task may take
- * @param load the topics that the tasks write
  * @param bufferBytes the heap for the uncommitted records of all tasks
  * @param overflowDirectory where the records of a transaction go that exceeds its part of {@code bufferBytes}
  */
 public record CommitterSettings(
         String applicationId,
-        String instance,
+
         Duration transactionTimeout,
         Duration openTimeout,
-        WriterLoad load,
+
         long bufferBytes,
         Path overflowDirectory,
         ErrorRules errors) {
-    WriterOptions writer(int committer) {
+    /** Includes the spare ones. A restart during an outage can park one more. */
+    private static final int IDS_PER_COMMITTER = 16;
+
+    WriterOptions writer(String transactionalId, WriterLoad load) {
         return new WriterOptions(
-                idPrefix(instance) + committer,
-                transactionTimeout,
-                openTimeout,
-                load,
-                WriterOptions.Completion.DECIDED);
+                transactionalId, transactionTimeout, openTimeout, load, WriterOptions.Completion.DECIDED);
     }
 
-    /** Returns the transactional ids of the committers of this or another instance. */
-    Set<String> transactionalIds(String ofInstance) {
-        return IntStream.range(0, CommitQueue.Lane.values().length)
-                .mapToObj(committer -> idPrefix(ofInstance) + committer)
-                .collect(Collectors.toUnmodifiableSet());
+    /** Returns the transactional id of a task that has a committer of its own. */
+    String ownId(TaskId task) {
+        return applicationId + "-" + task;
     }
 
-    String idPrefix(String ofInstance) {
-        return applicationId + "-" + ofInstance + "-committer-";
+    /** Returns the transactional ids of a shared committer of an instance, the usual one first. */
+    List<String> sharedIds(String instance, int committer) {
+        return IntStream.range(0, IDS_PER_COMMITTER)
+                .mapToObj(spare -> sharedIdPrefix(instance) + (committer + spare * SharedCommitters.COUNT))
+                .toList();
+    }
+
+    String sharedIdPrefix(String instance) {
+        return applicationId + "-" + instance + "-committer-";
     }
 }

@@ -1,55 +1,75 @@
 package io.streamwright.transaction.committer;
 
 import com.google.common.collect.Sets;
+import io.streamwright.log.WriterLoad;
+import java.util.HashSet;
 import java.util.Set;
 import org.apache.kafka.common.KafkaException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fences the committers of instances that have dropped out of the group. Their open transactions would otherwise hold up
- * the tasks' next owners, and all readers, until the brokers time them out. Safety does not depend on it.
+ * Closes the transactions of instances that have dropped out of the group. They would otherwise hold up the tasks' next
+ * owners, and all readers, until the brokers time them out, or for good if a marker was skipped.
  *
  * <p>Confined to its thread, which a step may block.
  */
 final class DepartedInstances implements SteppedLoop {
     private static final Logger LOG = LoggerFactory.getLogger(DepartedInstances.class);
     private static final long CHECK_INTERVAL_MS = 200;
-    private static final long RETRY_MS = 5_000;
+    private static final long RETRY_MS = 2_000;
 
     private final CommitterResources shared;
-
+    private final String self;
+    private final WriterLoad load;
+    private final Set<String> unsettled = new HashSet<>();
     private Set<String> instances = Set.of();
     private int generation = -1;
+    private boolean hasSearched;
 
-    DepartedInstances(CommitterResources shared) {
+    DepartedInstances(CommitterResources shared, String self, WriterLoad load) {
         this.shared = shared;
+        this.self = self;
+        this.load = load;
     }
 
     @Override
     public long step(long nowMs) {
-        int current = shared.membership().generation();
-        if (current != generation) {
-            try {
-                fenceDeparted();
+        try {
+            int current = shared.membership().generation();
+            if (current != generation) {
+                compareMembers();
                 generation = current;
-            } catch (KafkaException e) {
-                LOG.warn("the transactions of instances that have left may stay open until their timeout", e);
-                return shared.nowMs() + RETRY_MS;
             }
+            if (!unsettled.isEmpty()) {
+                unsettled.retainAll(shared.settle(Set.copyOf(unsettled), load).keySet());
+            }
+        } catch (KafkaException e) {
+            LOG.warn("the transactions of instances that have left may stay open until their timeout", e);
+            return shared.nowMs() + RETRY_MS;
         }
-        return nowMs + CHECK_INTERVAL_MS;
+        return shared.nowMs() + (unsettled.isEmpty() ? CHECK_INTERVAL_MS : RETRY_MS);
     }
 
-    private void fenceDeparted() {
-        CommitterSettings settings = shared.settings();
-        Set<String> present = shared.support().instanceIds(shared.membership().groupId());
+    private void compareMembers() {
+        Set<String> present = members();
+        if (!hasSearched) { // for instances that had left before this one came
+            unsettled.addAll(shared.support().abandonedIds(shared.settings().applicationId(), present));
+            hasSearched = true;
+        }
         for (String departed : Sets.difference(instances, present)) {
-            if (!departed.equals(settings.instance())) {
-                shared.support().fence(settings.transactionalIds(departed), settings.transactionTimeout());
+            for (int committer = 0; committer < SharedCommitters.COUNT; committer++) {
+                unsettled.addAll(shared.settings().sharedIds(departed, committer));
             }
         }
+        for (String instance : present) { // one that has returned settles its ids itself
+            unsettled.removeIf(id -> id.startsWith(shared.settings().sharedIdPrefix(instance)));
+        }
         instances = present;
+    }
+
+    private Set<String> members() {
+        return Sets.union(shared.support().instanceIds(shared.membership().groupId()), Set.of(self));
     }
 
     @Override

@@ -21,9 +21,8 @@ import org.jspecify.annotations.Nullable;
 final class GroupedWriter implements TaskWriter {
     private final TaskId task;
     private final int memberSince;
-    private final String idPattern;
-    private final CommitQueue queue;
-    private final TaskOpenings opener;
+    private final String transactionalId;
+    private final CommitRoute route;
     private final Supplier<RecordBuffer> buffers;
 
     private RecordBuffer records;
@@ -34,36 +33,23 @@ final class GroupedWriter implements TaskWriter {
     /** Whether a commit has failed since the last one that succeeded, so that the next should fail no group. */
     private boolean suspect;
 
-    // Volatile: set by the thread that opens the task.
-    private volatile boolean hasFencedPredecessor;
-
     private boolean abandoned = true;
     private int openings;
 
     GroupedWriter(
-            TaskId task,
-            int memberSince,
-            String idPattern,
-            CommitQueue queue,
-            TaskOpenings opener,
-            Supplier<RecordBuffer> buffers) {
+            TaskId task, String transactionalId, CommitRoute route, CommitterResources shared, BufferBudget budget) {
         this.task = task;
-        this.memberSince = memberSince;
-        this.idPattern = idPattern;
-        this.queue = queue;
-        this.opener = opener;
-        this.buffers = buffers;
+        this.memberSince = shared.membership().memberSince();
+        this.transactionalId = transactionalId;
+        this.route = route;
+        this.buffers =
+                () -> new RecordBuffer(budget, partition -> shared.support().recordCheck(transactionalId, partition));
         this.records = buffers.get();
     }
 
     @Override
     public String transactionalId() {
-        return idPattern;
-    }
-
-    @Override
-    public boolean buffersOutput() {
-        return true;
+        return transactionalId;
     }
 
     @Override
@@ -77,22 +63,12 @@ final class GroupedWriter implements TaskWriter {
             abandoned = false;
             openings++;
         }
-        // It fences only once: later this instance may be a zombie, which must not fence the next owner.
-        return opener.open(task, inputs, !hasFencedPredecessor).thenApply(committed -> {
-            hasFencedPredecessor = true;
-            return committed;
-        });
+        return route.open(inputs);
     }
 
     @Override
     public int openings() {
         return openings;
-    }
-
-    @Override
-    public void begin() {
-        // An aborted commit is kept until now, so that a repeated abort has the same result.
-        pending = null;
     }
 
     @Override
@@ -134,7 +110,7 @@ final class GroupedWriter implements TaskWriter {
         PendingCommit next = new PendingCommit(commit);
         pending = next;
         CompletableFuture<CommitResult> reply = next.nextReply();
-        queue.add(next, suspect || commit.records().isLarge());
+        route.add(next, suspect || commit.records().isLarge());
         return reply;
     }
 
@@ -169,8 +145,13 @@ final class GroupedWriter implements TaskWriter {
     @Override
     public void abandon() {
         var unused = discard();
-        pending = null;
         abandoned = true;
+        route.abandon();
+    }
+
+    @Override
+    public void close() {
+        route.close();
     }
 
     /** Drops the open transaction and withdraws the committing one. */
@@ -182,6 +163,7 @@ final class GroupedWriter implements TaskWriter {
         }
         CompletableFuture<Boolean> withdrawn = pending.withdraw();
         pending.commit().records().release();
+        pending = null;
         return withdrawn;
     }
 }

@@ -24,6 +24,9 @@ final class PendingCommit {
     // Volatile: replaced by the task's thread, completed by a committer.
     private volatile CompletableFuture<CommitResult> reply = new CompletableFuture<>();
 
+    // Volatile: replaced by a committer, completed by the task's thread.
+    private volatile CompletableFuture<Boolean> reaction = new CompletableFuture<>();
+
     PendingCommit(TaskCommit commit) {
         this.commit = commit;
     }
@@ -45,6 +48,7 @@ final class PendingCommit {
                 next.completeExceptionally(failure);
             }
         });
+        reaction.complete(true);
         return next;
     }
 
@@ -60,6 +64,7 @@ final class PendingCommit {
                 return CompletableFuture.completedFuture(true);
             }
         }
+        reaction.complete(true);
         return outcome.handle((result, failure) -> !isClaimed());
     }
 
@@ -99,9 +104,24 @@ final class PendingCommit {
         return stalls;
     }
 
-    /** Tells the task of a retriable error. The committers keep trying. */
-    void delayed(RuntimeException error) {
+    /**
+     * Tells the task of a retriable error. The commit stays queued or in flight.
+     *
+     * @return completes when the task has asked for the outcome again, or has withdrawn the commit
+     */
+    CompletableFuture<?> delay(RuntimeException error) {
+        CompletableFuture<Boolean> next = new CompletableFuture<>();
+        reaction = next;
         reply.completeExceptionally(error);
+        if (isWithdrawn()) {
+            next.complete(true);
+        }
+        return next;
+    }
+
+    /** Like {@link #delay}, for a committer that keeps trying whatever the task does. */
+    void delayed(RuntimeException error) {
+        var unused = delay(error);
     }
 
     void committed(CommitResult all) {

@@ -1,9 +1,12 @@
 package io.streamwright.transaction.committer;
 
 /** A state machine that a thread or a simulation drives. Times are milliseconds of a monotonic clock. */
-interface SteppedLoop {
+public interface SteppedLoop {
     long AT_ONCE = Long.MIN_VALUE;
     long NEVER = Long.MAX_VALUE;
+
+    /** Returned by a loop that must be reset, and not called again. */
+    long ENDED = Long.MIN_VALUE + 1;
 
     /** Does what is due, and returns when it must be called again, unless it is woken before. */
     long step(long nowMs);

@@ -3,7 +3,6 @@ package io.streamwright.transaction.committer;
 import static java.util.Objects.requireNonNull;
 
 import io.streamwright.processor.TaskId;
-import io.streamwright.transaction.OwnProducer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +22,7 @@ import org.apache.kafka.common.errors.UnstableOffsetCommitException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens an instance's tasks for group commit, many with one request.
+ * Opens the tasks of some committers, many with one request.
  *
  * <p>A task is open once its committed offsets are stable. Every shared transaction carries the offsets of its tasks, so
  * one that could still commit keeps them unstable. A previous owner with a producer for each task is fenced first.
@@ -56,6 +55,11 @@ final class TaskOpenings implements SteppedLoop {
         arrived.add(request);
         wake.run();
         return request.reply;
+    }
+
+    /** Returns whether a task waits to be opened. For the thread that takes the steps. */
+    boolean hasRequests() {
+        return !arrived.isEmpty() || !requests.isEmpty();
     }
 
     void producerOpened() {
@@ -128,8 +132,7 @@ final class TaskOpenings implements SteppedLoop {
             shared.support()
                     .fence(
                             batch.stream()
-                                    .map(request -> OwnProducer.transactionalId(
-                                            shared.settings().applicationId(), request.task))
+                                    .map(request -> shared.settings().ownId(request.task))
                                     .collect(Collectors.toSet()),
                             shared.settings().transactionTimeout());
             batch.forEach(request -> request.fences = false);

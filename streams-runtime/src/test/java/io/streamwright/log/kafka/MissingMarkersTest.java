@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.collect.Maps;
 import com.google.common.collect.Streams;
+import io.streamwright.log.GroupCommitSupport;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.Logs;
@@ -14,12 +16,12 @@ import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.WriterLoad;
 import io.streamwright.log.WriterOptions;
+import io.streamwright.loop.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.OptionalLong;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.clients.admin.AbortTransactionOptions;
 import org.apache.kafka.clients.admin.AbortTransactionResult;
@@ -33,7 +35,6 @@ import org.apache.kafka.clients.admin.TransactionState;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.StringDeserializer;
@@ -98,86 +99,117 @@ final class MissingMarkersTest {
         }
     }
 
+    /**
+     * The coordinator skips the marker of a partition without a leader. The id's next transaction has the other outcome,
+     * which it would give to the first too.
+     */
     @Test
-    void partitionOfAnAbandonedTransactionHasNoLeader_idOpensOnlyAfterItsMarkerIsWritten() {
-        WriterOptions options = options("markers-leaderless", LONG);
-        TransactionalWriter abandoned = log.openWriter(options); // creates Kafka's own topic before the peer starts
-        try (KafkaBroker peer = broker.startPeer(PEER, Map.of())) {
-            KafkaFailures.await(admin.createTopics(
-                            Set.of(new NewTopic(options.transactionalId(), Map.of(0, List.of(PEER)))))
+    void markersSkippedWhileAPartitionHasNoLeader_areWrittenBeforeTheIdsAreUsedAgain() {
+        WriterOptions committing = options("markers-committing", LONG);
+        WriterOptions abandoning = options("markers-abandoning", LONG);
+        TransactionalWriter committed = log.openWriter(committing); // creates Kafka's own topic before the peer starts
+        TransactionalWriter abandoned = log.openWriter(abandoning);
+        Set<String> ids = Set.of(committing.transactionalId(), abandoning.transactionalId());
+        var both =
+                new WriterOptions("any", LONG, LONG, new WriterLoad(1, ids, Set.of(), false), committing.completion());
+        try (KafkaBroker peer = broker.startPeer(PEER, Map.of());
+                LogClient successor = Logs.open(broker.address(), Map.of());
+                Admin refusing = withoutClusterAcl()) {
+            KafkaFailures.await(admin.createTopics(ids.stream()
+                            .map(id -> new NewTopic(id, Map.of(0, List.of(PEER))))
+                            .toList())
                     .all());
-            await().atMost(LONG).ignoreExceptions().until(() -> stableOffset(abandoned) == 0);
-            begin(abandoned, "aborted");
-            awaitRecord(abandoned);
+            for (TransactionalWriter writer : List.of(committed, abandoned)) {
+                await().atMost(LONG).ignoreExceptions().until(() -> stableOffset(writer) == 0);
+                begin(writer, "first");
+                writer.flush().join();
+            }
             peer.stop();
+            committed.commit().join();
             abandoned.close();
 
-            for (int attempt = 0; attempt < 2; attempt++) {
-                assertThatThrownBy(() -> log.openWriter(options))
-                        .isInstanceOf(TimeoutException.class)
-                        .hasMessageContaining("[markers-leaderless-0], which have no leader");
-            }
-            assertThat(describe(abandoned).state())
-                    .as("other partitions are released")
-                    .isEqualTo(TransactionState.EMPTY);
+            Map<String, Set<TopicPartition>> waiting = Maps.toMap(ids, id -> Set.of(new TopicPartition(id, 0)));
+            assertThat(GroupCommitSupport.of(log).settle(ids, both, "group")).isEqualTo(waiting);
+            assertThatThrownBy(() -> successor.openWriter(new WriterOptions(
+                            "markers-committing",
+                            LONG,
+                            Duration.ofMillis(500),
+                            committing.load(),
+                            committing.completion())))
+                    .isInstanceOf(TimeoutException.class)
+                    .hasMessageContaining("[markers-committing-0], which are unavailable");
+            assertThat(describe(committed).state()).isEqualTo(TransactionState.COMPLETE_COMMIT);
+            assertThat(describe(abandoned).state()).isEqualTo(TransactionState.EMPTY);
 
             peer.start();
-            TransactionalWriter reopened = await().atMost(LONG)
-                    .ignoreException(TimeoutException.class)
-                    .until(() -> log.openWriter(options), Objects::nonNull);
-            assertThat(stableOffset(reopened)).as("after the marker").isEqualTo(2);
-            begin(reopened, "committed");
+            await().atMost(LONG).ignoreExceptions().until(() -> stableOffset(committed) + stableOffset(abandoned) >= 0);
+            assertThat(new MissingMarkers(refusing, Clock.system()).settle(ids, both, Optional.empty()))
+                    .as("without the ACL")
+                    .isEqualTo(waiting);
+            assertThat(stableOffset(committed) + stableOffset(abandoned))
+                    .as("both hang")
+                    .isZero();
+
+            begin(committed, "second");
+            committed.flush().join();
+            committed.abort().join();
+            TransactionalWriter reopened = successor.openWriter(abandoning);
+            begin(reopened, "second");
             reopened.commit().join();
-            assertThat(committedValues(reopened)).containsExactly("committed");
+
+            assertThat(committedValues(committed)).containsExactly("first");
+            assertThat(committedValues(abandoned)).containsExactly("second");
         } finally {
-            KafkaFailures.await(
-                    admin.deleteTopics(Set.of(options.transactionalId())).all());
+            KafkaFailures.await(admin.deleteTopics(ids).all());
             KafkaFailures.await(admin.unregisterBroker(PEER).all());
         }
     }
 
-    @Test
-    void openTransaction_isAbortedOnlyIfItIsTheOneThatTheCoordinatorAborted() {
-        WriterOptions options = createTopic("markers-identity", LONG);
-        TransactionalWriter writer = log.openWriter(options);
-        begin(writer, "open");
-        awaitRecord(writer);
-        TransactionDescription open = describe(writer);
-        MissingMarkers markers = new MissingMarkers(admin);
-
-        markers.write(options);
-        markers.write(options, aborted(open.producerId(), open.producerEpoch()));
-        markers.write(options, aborted(open.producerId(), open.producerEpoch() + 2));
-        markers.write(options, aborted(Long.MAX_VALUE, open.producerEpoch() + 1));
-        assertThat(stableOffset(writer)).isZero();
-
-        markers.write(options, aborted(open.producerId(), open.producerEpoch() + 1));
-        assertThat(stableOffset(writer)).isEqualTo(2);
-        assertThat(committedValues(writer)).isEmpty();
+    /** Also cannot send a commit marker, as it is not Kafka's own implementation. */
+    private Admin withoutClusterAcl() {
+        return new ForwardingAdmin(Map.of(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, broker.address())) {
+            @Override
+            public AbortTransactionResult abortTransaction(AbortTransactionSpec marker, AbortTransactionOptions any) {
+                throw new ClusterAuthorizationException("refused");
+            }
+        };
     }
 
     @Test
-    void abortThatTheAclsRefuse_failsWithTheCommandForAnAdministrator() {
-        WriterOptions options = createTopic("markers-refused", LONG);
-        TransactionalWriter writer = log.openWriter(options);
-        begin(writer, "open");
-        awaitRecord(writer);
-        TransactionDescription open = describe(writer);
-        try (Admin refusing =
-                new ForwardingAdmin(Map.of(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, broker.address())) {
-                    @Override
-                    public AbortTransactionResult abortTransaction(
-                            AbortTransactionSpec marker, AbortTransactionOptions any) {
-                        throw new ClusterAuthorizationException("refused");
-                    }
-                }) {
-            assertThatThrownBy(() -> new MissingMarkers(refusing)
-                            .write(options, aborted(open.producerId(), open.producerEpoch() + 1)))
-                    .isInstanceOf(AuthorizationException.class)
-                    .hasMessageContaining(
-                            "kafka-transactions.sh abort --topic markers-refused --partition 0 --start-offset 0");
+    void idTakenOverSinceOurLastTransaction_theSuccessorsOpenOneIsLeftAlone() {
+        WriterOptions options = createTopic("markers-successor", LONG);
+        TransactionalWriter zombie = log.openWriter(options);
+        begin(zombie, "first");
+        zombie.commit().join();
+        try (LogClient other = Logs.open(broker.address(), Map.of())) {
+            TransactionalWriter successor = other.openWriter(options);
+            begin(successor, "second");
+            successor.flush().join();
+
+            assertThat(GroupCommitSupport.of(log).settle(Set.of(options.transactionalId()), options, "group"))
+                    .isEmpty();
+
+            successor.commit().join();
+            assertThat(committedValues(successor)).containsExactly("first", "second");
         }
-        writer.abort().join();
+    }
+
+    @Test
+    void abandonedIds_areThoseOfThisApplicationsAbsentInstances() {
+        log.topics().create(new TopicSpec("gone-dead-committer-5", 1, Map.of()));
+        for (String id : List.of(
+                "gone-present-committer-0", "gone-idle-committer-1", "gone-too-other-committer-0", "gone-0_0")) {
+            log.openWriter(options(id, LONG)).close();
+        }
+        TransactionalWriter dead = log.openWriter(options("gone-dead-committer-5", LONG));
+        begin(dead, "open");
+        dead.flush().join();
+
+        try (var otherApplication = log.join("gone-too")) {
+            assertThat(GroupCommitSupport.of(log).abandonedIds("gone", Set.of("present")))
+                    .containsExactlyInAnyOrder("gone-idle-committer-1", "gone-dead-committer-5");
+        }
+        dead.abort().join();
     }
 
     private WriterOptions createTopic(String name, Duration transactionTimeout) {
@@ -209,11 +241,6 @@ final class MissingMarkersTest {
     private TransactionDescription describe(TransactionalWriter writer) {
         String id = writer.transactionalId();
         return KafkaFailures.await(admin.describeTransactions(Set.of(id)).description(id));
-    }
-
-    private static TransactionDescription aborted(long producerId, int epoch) {
-        return new TransactionDescription(
-                1, TransactionState.COMPLETE_ABORT, producerId, epoch, 1, OptionalLong.empty(), Set.of());
     }
 
     private long stableOffset(TransactionalWriter writer) {

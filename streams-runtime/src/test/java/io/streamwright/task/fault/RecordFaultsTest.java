@@ -17,7 +17,6 @@ import io.streamwright.errors.ProductionExceptionHandler.SerializationExceptionO
 import io.streamwright.log.LogRecord;
 import io.streamwright.processor.TaskId;
 import io.streamwright.processor.api.Record;
-import io.streamwright.task.output.HeldOutput;
 import io.streamwright.task.output.Output;
 import io.streamwright.transaction.LogCallFailedException;
 import java.util.ArrayList;
@@ -332,9 +331,7 @@ class RecordFaultsTest {
             return handler.apply(error);
         };
         return new RecordFaults(
-                new RecordHandlers(unused(), counting, new FixedResponse(null), ErrorClassifier.standard()),
-                output,
-                new HeldOutput<>());
+                new RecordHandlers(unused(), counting, new FixedResponse(null), ErrorClassifier.standard()), output);
     }
 
     private RecordFaults faults(DeserializationExceptionHandler handler) {
@@ -346,8 +343,7 @@ class RecordFaultsTest {
                         },
                         new FixedResponse(null),
                         ErrorClassifier.standard()),
-                output,
-                new HeldOutput<>());
+                output);
     }
 
     private RecordFaults production(ProductionExceptionHandler.Response response) {
@@ -359,8 +355,7 @@ class RecordFaultsTest {
                         },
                         new FixedResponse(response),
                         ErrorClassifier.standard()),
-                output,
-                new HeldOutput<>());
+                output);
     }
 
     private static DeserializationExceptionHandler unused() {

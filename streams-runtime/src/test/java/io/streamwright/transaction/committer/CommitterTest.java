@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.log.CommitResult;
 import io.streamwright.log.LogRecord;
+import io.streamwright.log.WriterLoad;
 import io.streamwright.processor.TaskId;
 import io.streamwright.transaction.TaskWriter;
 import java.nio.file.Path;
@@ -58,7 +59,7 @@ class CommitterTest {
     void workerThatIsStillSealing_keepsTheGroupOpen_forALimitedTime(int tasks, boolean isSent) {
         SimulatedInstance instance = join(0);
         run(instance);
-        var unusedWorker = instance.committers.gathering().attend(() -> {});
+        var unusedWorker = instance.committers.attend(() -> {});
 
         for (int task = 0; task < tasks; task++) {
             var unused = sealed(instance, task).commit();
@@ -117,7 +118,7 @@ class CommitterTest {
         runUntil(both::isDone, instance);
 
         assertThat(both).isCompleted();
-        assertThat(brokers.producersOpened).isEqualTo(Committers.COUNT);
+        assertThat(brokers.producersOpened).isEqualTo(SharedCommitters.COUNT);
     }
 
     @Test
@@ -135,7 +136,7 @@ class CommitterTest {
         brokers.offline.add(SIDE);
         CompletableFuture<?> recovered = recovering.commit();
         CompletableFuture<?> failed = failing.commit();
-        run(instance); // for half of the timeout
+        runUntil(recovered::isDone, instance);
 
         assertThat(recovered).isCompleted();
         assertThat(failed).isNotDone();
@@ -155,7 +156,7 @@ class CommitterTest {
         runUntil(all::isDone, instance);
 
         assertThat(all).isCompleted();
-        assertThat(brokers.producersOpened).isEqualTo(Committers.COUNT + 1);
+        assertThat(brokers.producersOpened).isEqualTo(SharedCommitters.COUNT + 1);
     }
 
     @Test
@@ -211,7 +212,7 @@ class CommitterTest {
     }
 
     private static TaskWriter sealed(SimulatedInstance instance, int task, String input, List<TopicPartition> outputs) {
-        TaskWriter writer = instance.committers.writerFor(new TaskId(0, task));
+        TaskWriter writer = instance.committers.writerFor(new TaskId(0, task), WriterLoad.UNKNOWN);
         byte[] value = Integer.toString(task).getBytes(UTF_8);
         outputs.forEach(output -> writer.append(output, 0, null, value, LogRecord.NO_HEADERS));
         writer.addOffsets(Map.of(new TopicPartition(input, task), new OffsetAndMetadata(1)), true);

@@ -48,7 +48,6 @@ class GroupCommitSimulationTest {
 
         assertThat(run.violation()).isEmpty();
         assertThat(run.brokers.largestGroup).isGreaterThan(1);
-        assertThat(run.instances).allMatch(instance -> instance.closeTasks() == 0, "has released its buffers");
     }
 
     @ParameterizedTest

@@ -146,6 +146,12 @@ final class SimulatedBrokers implements Clock {
         return next;
     }
 
+    void abortIfOpen(String id) {
+        if (producers.containsKey(id) && producers.get(id).open != null) {
+            fence(id);
+        }
+    }
+
     void fence(String id) {
         if (producers.containsKey(id)) {
             producers.get(id).fence();
@@ -292,8 +298,9 @@ final class SimulatedBrokers implements Clock {
 
         @Override
         public CompletableFuture<Void> abort() {
-            assertThat(current.committed).isFalse();
-            return end(() -> null);
+            return current.committed
+                    ? CompletableFuture.failedFuture(new ProducerFencedException(id))
+                    : end(() -> null);
         }
 
         private <T> CompletableFuture<T> end(Supplier<T> decide) {

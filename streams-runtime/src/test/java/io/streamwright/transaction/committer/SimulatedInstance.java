@@ -13,6 +13,7 @@ import io.streamwright.log.LogTopics;
 import io.streamwright.log.WriterLoad;
 import io.streamwright.log.WriterOptions;
 import io.streamwright.loop.Jitter;
+import io.streamwright.loop.Signal;
 import io.streamwright.processor.TaskId;
 import io.streamwright.transaction.ErrorRules;
 import io.streamwright.transaction.TaskWriter;
@@ -48,6 +49,7 @@ final class SimulatedInstance implements GroupMembership, GroupCommitSupport {
     private final Defect defect;
     private final Path directory;
     final Committers committers;
+    private final List<SteppedLoop> machines = new ArrayList<>();
 
     /** Tasks that are lost, and whose worker has not heard of it yet. */
     private final List<SimulatedTask> zombies = new ArrayList<>();
@@ -64,10 +66,8 @@ final class SimulatedInstance implements GroupMembership, GroupCommitSupport {
         this.directory = directory;
         var settings = new CommitterSettings(
                 "app",
-                "instance" + number,
                 Duration.ofMillis(SimulatedBrokers.TRANSACTION_TIMEOUT_MS),
                 Duration.ofMillis(500),
-                WriterLoad.UNKNOWN,
                 1 << 20,
                 directory,
                 ERRORS);
@@ -77,7 +77,20 @@ final class SimulatedInstance implements GroupMembership, GroupCommitSupport {
             case "partitionCounts" -> Maps.toMap(Sets.difference((Set<String>) args[0], brokers.deleted), topic -> 1);
             default -> throw new UnsupportedOperationException(method.getName());
         });
-        this.committers = new Committers(new CommitterResources(this, topics, this, settings, brokers));
+        this.committers = new SharedCommitters(
+                new CommitterResources(this, topics, this, settings, brokers),
+                "instance" + number,
+                WriterLoad.UNKNOWN,
+                true,
+                new Loops() {
+                    @Override
+                    public void start(String name, SteppedLoop machine, Signal signal) {
+                        machines.add(machine);
+                    }
+
+                    @Override
+                    public void close() {}
+                });
     }
 
     private static TransactionErrorResponse neverGivingUp(TransactionErrorContext context) {
@@ -119,7 +132,7 @@ final class SimulatedInstance implements GroupMembership, GroupCommitSupport {
     }
 
     private SimulatedTask open(TaskId task) {
-        TaskWriter writer = committers.writerFor(task);
+        TaskWriter writer = committers.writerFor(task, WriterLoad.UNKNOWN);
         TaskWriter used = defect != Defect.CLOSED_TASK_KEEPS_ITS_COMMIT
                 ? writer
                 : Reflection.newProxy(
@@ -144,7 +157,7 @@ final class SimulatedInstance implements GroupMembership, GroupCommitSupport {
             revoked.remove(task);
             held.remove(task).close(); // at any point of its commit
         }
-        for (SteppedLoop machine : committers.machines()) {
+        for (SteppedLoop machine : machines) {
             if (random.nextInt(3) > 0) {
                 long unused = machine.step(nowMs);
             }
@@ -154,12 +167,6 @@ final class SimulatedInstance implements GroupMembership, GroupCommitSupport {
                 task.step(random, mayThrow, nowMs);
             }
         }
-    }
-
-    /** Closes the tasks, and returns the memory that their records still take. */
-    long closeTasks() {
-        Iterables.concat(held.values(), zombies).forEach(SimulatedTask::close);
-        return committers.bufferedBytes();
     }
 
     @Override
@@ -174,6 +181,12 @@ final class SimulatedInstance implements GroupMembership, GroupCommitSupport {
     @Override
     public RecordCheck recordCheck(TopicPartition partition) {
         return (timestamp, key, value, headers) -> {};
+    }
+
+    @Override
+    public Map<String, Set<TopicPartition>> settle(Set<String> transactionalIds, WriterOptions like, String groupId) {
+        transactionalIds.forEach(brokers::abortIfOpen);
+        return Map.of();
     }
 
     @Override

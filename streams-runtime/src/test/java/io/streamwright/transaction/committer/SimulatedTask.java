@@ -136,8 +136,5 @@ final class SimulatedTask implements TransactionParticipant {
     public void committed() {}
 
     @Override
-    public void releaseOutput() {}
-
-    @Override
     public void closeProcessors() {}
 }

@@ -1,5 +1,6 @@
 package io.streamwright.log.embedded.shared;
 
+import io.streamwright.log.GroupCommitSupport;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogGauge;
@@ -82,10 +83,20 @@ final class SharedClient implements LogClient {
      */
     @Override
     public GroupMembership join(MemberOptions options) {
+        return pinned().join(options);
+    }
+
+    /** Keeps the log open in this process too: committers serve a member of a group. */
+    @Override
+    public Optional<GroupCommitSupport> groupCommit() {
+        return pinned().groupCommit();
+    }
+
+    private LogClient pinned() {
         checkOpen();
         LogClient pinned = pin.get();
         opened.put(pinned, pinned::close);
-        return pinned.join(options);
+        return pinned;
     }
 
     @Override

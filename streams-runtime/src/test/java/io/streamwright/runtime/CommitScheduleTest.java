@@ -29,14 +29,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The application's clock never reaches its commit interval, so only the schedule under test commits. */
-class GroupCommitScheduleTest {
+class CommitScheduleTest {
     private static final int TASKS = 3;
     private static final long LONG_INTERVAL_MS = 1_000;
 
     private final ManualGathering gathering = new ManualGathering();
     private long nowMs;
     private int wakeUps;
-    private final CommitSchedule schedule = new GroupCommitSchedule(gathering.attend(() -> wakeUps++), () -> nowMs);
+    private final CommitSchedule schedule = new CommitSchedule(gathering.attend(() -> wakeUps++), () -> nowMs);
 
     private AppHarness harness;
     private ManualCommitApp app;
@@ -175,11 +175,8 @@ class GroupCommitScheduleTest {
         app.advance(1);
         app.run();
 
-        nowMs = 2 * LONG_INTERVAL_MS;
-        schedule.commitDue(tasks);
-        assertThat(tasks).filteredOn(task -> task.commitStartedMs() == nowMs).hasSize(inFirstGroup);
-        schedule.commitDue(tasks);
-        assertThat(tasks).allMatch(task -> task.commitStartedMs() == nowMs);
+        assertThat(commitsAt(2 * LONG_INTERVAL_MS)).isEqualTo(inFirstGroup);
+        assertThat(commitsAt(2 * LONG_INTERVAL_MS)).isEqualTo(40);
     }
 
     @Test
@@ -208,6 +205,20 @@ class GroupCommitScheduleTest {
         app.run();
 
         assertThat(commitsAt(3 * LONG_INTERVAL_MS)).isEqualTo(40);
+    }
+
+    @Test
+    void commitsOutsideAGroupAreInFlight_caughtUpTaskWaitsForItsInterval() {
+        commitEvery(100);
+        process(0, 1);
+        assertThat(commitsAt(0)).isEqualTo(2);
+
+        write(2, 1);
+        app.stepped().step();
+        app.stepped().step();
+
+        assertThat(commitsAt(99)).isEqualTo(2);
+        assertThat(commitsAt(100)).isEqualTo(3);
     }
 
     @Test

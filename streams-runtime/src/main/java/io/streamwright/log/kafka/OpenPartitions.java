@@ -1,0 +1,193 @@
+package io.streamwright.log.kafka;
+
+import static io.streamwright.log.kafka.KafkaFailures.await;
+
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+import io.streamwright.log.WriterLoad;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DescribeProducersOptions;
+import org.apache.kafka.clients.admin.DescribeTopicsOptions;
+import org.apache.kafka.clients.admin.ListOffsetsOptions;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.ProducerState;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.InvalidTopicException;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.utils.Utils;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Asks the leaders of partitions which transactions are open there. Thread-safe. */
+final class OpenPartitions {
+    /** After this time a broker or partition counts as unavailable. */
+    static final int TIMEOUT_MS = 2_000;
+
+    private static final Logger LOG = LoggerFactory.getLogger(OpenPartitions.class);
+    private static final String OFFSETS_TOPIC = "__consumer_offsets";
+    private static final long END_UNKNOWN = -1;
+
+    private final Admin admin;
+
+    /** The topics that may not be read. They are tried again now and then, because ACLs change. */
+    private final Cache<String, Boolean> unreadable =
+            CacheBuilder.newBuilder().expireAfterWrite(Duration.ofMinutes(1)).build();
+
+    /** The unreadable partitions that were unavailable, with the end offset that each had when it came back. */
+    private final Map<TopicPartition, Long> suspects = new ConcurrentHashMap<>();
+
+    // Volatile: looked up by any thread, with the same result. 0 if it may not be described, negative at first.
+    private volatile int offsetsPartitions = -1;
+
+    OpenPartitions(Admin admin) {
+        this.admin = admin;
+    }
+
+    /** Returns the partitions of a writer's transaction. */
+    Set<TopicPartition> of(OpenTransaction transaction) {
+        Set<TopicPartition> all = new HashSet<>(transaction.partitions());
+        transaction.group().flatMap(this::offsetsPartition).ifPresent(all::add);
+        return all;
+    }
+
+    /** Returns the partitions that a writer with this load may have written. */
+    Set<TopicPartition> of(WriterLoad load, Optional<String> group) {
+        Set<TopicPartition> all = new HashSet<>();
+        partitionCounts(Sets.union(load.topics(), load.changelogs()))
+                .forEach((topic, count) ->
+                        IntStream.range(0, count).forEach(number -> all.add(new TopicPartition(topic, number))));
+        group.flatMap(this::offsetsPartition).ifPresent(all::add);
+        return all;
+    }
+
+    private Optional<TopicPartition> offsetsPartition(String group) {
+        if (offsetsPartitions < 0) {
+            offsetsPartitions = partitionCounts(Set.of(OFFSETS_TOPIC)).getOrDefault(OFFSETS_TOPIC, 0);
+        }
+        return offsetsPartitions == 0
+                ? Optional.empty()
+                : Optional.of(new TopicPartition(OFFSETS_TOPIC, Utils.abs(group.hashCode()) % offsetsPartitions));
+    }
+
+    /** Leaves out the topics that are deleted or may not be described. */
+    private Map<String, Integer> partitionCounts(Set<String> topics) {
+        Map<String, Integer> counts = new HashMap<>();
+        admin.describeTopics(Set.copyOf(topics), new DescribeTopicsOptions().timeoutMs(TIMEOUT_MS))
+                .topicNameValues()
+                .forEach((topic, description) -> {
+                    try {
+                        counts.put(topic, await(description).partitions().size());
+                    } catch (UnknownTopicOrPartitionException | InvalidTopicException | AuthorizationException absent) {
+                        LOG.debug("cannot look for a hanging transaction in {}", topic, absent);
+                    }
+                });
+        return counts;
+    }
+
+    /** Returns the producers with an open transaction, by partition. A partition that cannot tell now is left out. */
+    Map<TopicPartition, List<ProducerState>> openTransactions(Set<TopicPartition> partitions) {
+        Map<TopicPartition, List<ProducerState>> open = new HashMap<>();
+        Set<TopicPartition> readable = Set.copyOf(Sets.filter(partitions, partition -> !isUnreadable(partition)));
+        if (!readable.isEmpty()) {
+            var described = admin.describeProducers(readable, new DescribeProducersOptions().timeoutMs(TIMEOUT_MS));
+            for (TopicPartition partition : readable) {
+                try {
+                    open.put(
+                            partition,
+                            await(described.partitionResult(partition)).activeProducers().stream()
+                                    .filter(producer -> producer.currentTransactionStartOffset()
+                                            .isPresent())
+                                    .toList());
+                    suspects.remove(partition);
+                } catch (AuthorizationException refused) {
+                    unreadable.put(partition.topic(), true);
+                } catch (ApiException unavailable) {
+                    LOG.debug("{} does not describe its producers", partition, unavailable);
+                }
+            }
+        }
+        Set<TopicPartition> rest = Sets.difference(partitions, open.keySet()).immutableCopy();
+        withoutHangingTransaction(Set.copyOf(Sets.filter(rest, this::isUnreadable)))
+                .forEach(partition -> open.put(partition, List.of()));
+        deletedAmong(Sets.difference(partitions, open.keySet()).immutableCopy())
+                .forEach(partition -> open.put(partition, List.of()));
+        return open;
+    }
+
+    private boolean isUnreadable(TopicPartition partition) {
+        return unreadable.getIfPresent(partition.topic()) != null;
+    }
+
+    /**
+     * Without the READ ACL, only offsets show a hanging transaction, and not whose it is. So a partition is trusted while
+     * its leader responds. After an outage, its last stable offset must pass all records from before.
+     */
+    private Set<TopicPartition> withoutHangingTransaction(Set<TopicPartition> partitions) {
+        Map<TopicPartition, Long> stable = latestOffsets(partitions, IsolationLevel.READ_COMMITTED);
+        Set<TopicPartition> returned =
+                Sets.filter(stable.keySet(), partition -> Objects.equals(suspects.get(partition), END_UNKNOWN));
+        suspects.putAll(latestOffsets(Set.copyOf(returned), IsolationLevel.READ_UNCOMMITTED));
+        for (TopicPartition partition : partitions) {
+            Long offset = stable.get(partition);
+            if (offset != null) {
+                suspects.computeIfPresent(partition, (any, end) -> end != END_UNKNOWN && offset >= end ? null : end);
+            } else if (suspects.put(partition, END_UNKNOWN) == null) {
+                LOG.warn(
+                        "{} is unavailable, and may miss a transaction's marker. If it stays blocked when it is back, give this"
+                                + " application READ on it and ALTER on the cluster, and it will write the marker",
+                        partition);
+            }
+        }
+        return Sets.difference(partitions, suspects.keySet()).immutableCopy();
+    }
+
+    private Map<TopicPartition, Long> latestOffsets(Set<TopicPartition> partitions, IsolationLevel isolation) {
+        Map<TopicPartition, Long> offsets = new HashMap<>();
+        if (!partitions.isEmpty()) {
+            var listed = admin.listOffsets(
+                    Maps.toMap(partitions, any -> OffsetSpec.latest()),
+                    new ListOffsetsOptions(isolation).timeoutMs(TIMEOUT_MS));
+            for (TopicPartition partition : partitions) {
+                try {
+                    offsets.put(
+                            partition, await(listed.partitionResult(partition)).offset());
+                } catch (ApiException unavailable) {
+                    LOG.debug("{} does not list its offsets", partition, unavailable);
+                }
+            }
+        }
+        return offsets;
+    }
+
+    /** The admin client waits for a deleted partition as for one without a leader. */
+    private Set<TopicPartition> deletedAmong(Set<TopicPartition> silent) {
+        if (silent.isEmpty()) {
+            return silent;
+        }
+        try {
+            Map<String, Integer> counts =
+                    partitionCounts(silent.stream().map(TopicPartition::topic).collect(Collectors.toSet()));
+            return Sets.filter(silent, partition -> partition.partition() >= counts.getOrDefault(partition.topic(), 0));
+        } catch (RetriableException noResponse) {
+            LOG.debug("it is not known whether {} still exist", silent, noResponse);
+            return Set.of();
+        }
+    }
+}

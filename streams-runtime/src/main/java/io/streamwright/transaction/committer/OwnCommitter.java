@@ -1,0 +1,157 @@
+package io.streamwright.transaction.committer;
+
+import io.streamwright.log.GroupMembership;
+import io.streamwright.log.TransactionalWriter;
+import io.streamwright.log.WriterLoad;
+import io.streamwright.log.WriterOptions;
+import io.streamwright.loop.Signal;
+import io.streamwright.processor.TaskId;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.ProducerFencedException;
+
+/**
+ * A committer for one task, under the task's transactional id.
+ *
+ * <p>Opening that id fences whichever instance has the task. So it is opened only when the task needs it, and reopened
+ * only after the group has confirmed that the task is still here.
+ *
+ * <p>The task's thread calls the {@link CommitRoute}, and reaches the committer's thread through queues.
+ */
+final class OwnCommitter implements CommitRoute, SteppedLoop {
+    private final TaskId task;
+    private final CommitterResources shared;
+    private final Loops loops;
+    private final Signal signal = new Signal();
+    private final CommitQueue queue;
+    private final TaskOpenings openings;
+    private final Committer committer;
+
+    /** Keeps the order of the task's calls, so that an opening never uses the producer that was given up before it. */
+    private final Queue<Runnable> calls = new ConcurrentLinkedQueue<>();
+
+    private boolean isStarted;
+
+    // Volatile: set by the task's thread.
+    private volatile boolean closed;
+
+    OwnCommitter(TaskId task, WriterLoad load, CommitterResources shared, Loops loops) {
+        this.task = task;
+        this.shared = shared;
+        this.loops = loops;
+        this.queue = new CommitQueue(shared::nowMs, any -> signal.raise());
+        this.openings = new TaskOpenings(shared, signal::raise);
+        this.committer = new Committer(
+                0,
+                new OwnId(shared.settings().writer(shared.settings().ownId(task), load)),
+                shared,
+                queue,
+                openings,
+                new DeletedInputs(shared.topics()),
+                new StallLimit(shared.settings().transactionTimeout()),
+                signal::raise);
+    }
+
+    @Override
+    public CompletableFuture<Map<TopicPartition, OffsetAndMetadata>> open(Set<TopicPartition> inputs) {
+        var turn = new CompletableFuture<Set<TopicPartition>>();
+        var reply = turn.thenCompose(partitions -> openings.open(task, partitions, /* fences= */ false));
+        call(() -> turn.complete(inputs));
+        if (!isStarted) {
+            isStarted = true;
+            loops.start("committer-" + task, this, signal);
+        }
+        return reply;
+    }
+
+    @Override
+    public void add(PendingCommit commit, boolean alone) {
+        queue.add(commit, alone);
+        signal.raise(); // the queue wakes only a committer that has a producer
+    }
+
+    @Override
+    public void abandon() {
+        call(() -> committer.reset(new ProducerFencedException("task " + task + " has given up its producer")));
+    }
+
+    private void call(Runnable action) {
+        calls.add(action);
+        signal.raise();
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        signal.raise();
+    }
+
+    @Override
+    public long step(long nowMs) {
+        if (closed) {
+            return ENDED;
+        }
+        for (Runnable call = calls.poll(); call != null; call = calls.poll()) {
+            call.run();
+        }
+        return Math.min(committer.step(nowMs), openings.step(nowMs));
+    }
+
+    @Override
+    public void reset(RuntimeException cause) {
+        committer.reset(cause);
+        openings.reset(cause);
+    }
+
+    private final class OwnId implements ProducerSource {
+        private final WriterOptions options;
+        private final int memberSince = shared.membership().memberSince();
+
+        /** The generation in which the id was last opened; empty before the first time. */
+        private OptionalInt usedGeneration = OptionalInt.empty();
+
+        OwnId(WriterOptions options) {
+            this.options = options;
+        }
+
+        @Override
+        public boolean isNeeded() {
+            return openings.hasRequests() || queue.hasCommits();
+        }
+
+        @Override
+        public TransactionalWriter open() {
+            GroupMembership membership = shared.membership();
+            usedGeneration.ifPresent(membership::confirm);
+            if (membership.memberSince() != memberSince) {
+                throw shared.droppedOut(task);
+            }
+            Map<String, Set<TopicPartition>> unsettled =
+                    shared.settle(Set.of(options.transactionalId()), options.load());
+            if (!unsettled.isEmpty()) {
+                throw ParkedIds.notSettled(unsettled);
+            }
+            int generation = membership.generation();
+            TransactionalWriter writer = shared.support().openSharedWriter(options);
+            usedGeneration = OptionalInt.of(generation);
+            return writer;
+        }
+
+        @Override
+        public boolean isSettled() {
+            return shared.settle(Set.of(options.transactionalId()), options.load())
+                    .isEmpty();
+        }
+
+        @Override
+        public String toString() {
+            return options.transactionalId();
+        }
+    }
+}

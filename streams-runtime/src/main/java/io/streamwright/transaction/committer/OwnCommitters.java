@@ -1,0 +1,53 @@
+package io.streamwright.transaction.committer;
+
+import io.streamwright.log.WriterLoad;
+import io.streamwright.processor.TaskId;
+import io.streamwright.transaction.TaskWriter;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Gives each task an {@link OwnCommitter}, for as long as it is open. Thread-safe. */
+public final class OwnCommitters implements Committers {
+    private final CommitterResources resources;
+    private final Loops loops;
+    private final BufferBudget budget;
+
+    /** Never starts, because no transaction is shared. */
+    private final Gathering gathering = new Gathering(this, () -> {});
+
+    public OwnCommitters(CommitterResources resources, Loops loops) {
+        this.resources = resources;
+        this.loops = loops;
+        this.budget = new BufferBudget(
+                resources.settings().bufferBytes(), resources.settings().overflowDirectory());
+    }
+
+    @Override
+    public TaskWriter writerFor(TaskId task, WriterLoad load) {
+        String id = resources.settings().ownId(task);
+        return new GroupedWriter(task, id, new OwnCommitter(task, load, resources, loops), resources, budget);
+    }
+
+    @Override
+    public Gathering.Attendee attend(Runnable wake) {
+        return gathering.attend(wake);
+    }
+
+    @Override
+    public Set<String> transactionalIds(List<TaskId> tasks) {
+        return tasks.stream().map(resources.settings()::ownId).collect(Collectors.toUnmodifiableSet());
+    }
+
+    @Override
+    public Optional<String> exclusiveId(TaskId task) {
+        return Optional.of(resources.settings().ownId(task));
+    }
+
+    /** A task does not continue before its committer has ended the transaction that it left. */
+    @Override
+    public boolean mayHoldBackOutput() {
+        return false;
+    }
+}
