@@ -8,6 +8,8 @@ enum LogCall {
     OPEN(TransactionApi.TRANSACTION, true),
     /** Restoring the stores from their changelogs. */
     RESTORE(TransactionApi.TRANSACTION, true),
+    /** Beginning a transaction on the log: nothing is in it yet. */
+    BEGIN(TransactionApi.TRANSACTION, true),
     /** Writing a record. After a failure the transaction must abort. */
     APPEND(TransactionApi.PRODUCER, false),
     /** Adding consumed offsets. After a failure the transaction must abort. */

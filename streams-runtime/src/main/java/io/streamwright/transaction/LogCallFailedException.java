@@ -19,6 +19,11 @@ public final class LogCallFailedException extends RuntimeException {
         this.failure = failure;
     }
 
+    /** Wraps an error in beginning a transaction on the log, which no record can have caused. */
+    public static LogCallFailedException inBegin(RuntimeException failure) {
+        return new LogCallFailedException(LogCall.BEGIN, failure);
+    }
+
     /**
      * Wraps an error in preparing a write, such as a failed lookup of the output topic. Recovery treats it as a failed
      * write of a record, after which the transaction must abort.

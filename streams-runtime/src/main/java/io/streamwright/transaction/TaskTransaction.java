@@ -306,7 +306,7 @@ public final class TaskTransaction {
 
     private void commitCompleted(@Nullable CommitResult result, @Nullable Throwable error, long nowMs) {
         if (error instanceof LogCallFailedException write) {
-            failed(write, nowMs); // the committer could not write a record
+            failed(write, nowMs); // the committer did not get as far as the commit
             return;
         }
         if (result == null) {
@@ -392,7 +392,7 @@ public final class TaskTransaction {
             case RETRY -> {
                 LOG.debug("{} retries in state {}: {}", describe(), state, error.toString());
                 notBeforeMs = decided.notBeforeMs();
-                moveTo(COMMIT_BACKOFF); // only a commit is repeated by itself
+                moveTo(COMMIT_BACKOFF); // only the calls of a committer are repeated
             }
             case ABORT_AND_REWIND -> {
                 notBeforeMs = decided.notBeforeMs();
@@ -400,7 +400,9 @@ public final class TaskTransaction {
                     replaceProducer(decided.notBeforeMs());
                 } else if (state != IDLE) {
                     LOG.warn("{} aborts and rewinds: {}", describe(), error.toString());
-                    narrow(error, decided, nowMs);
+                    if (call != LogCall.BEGIN) {
+                        narrow(error, decided, nowMs);
+                    }
                     rollBack(nowMs);
                 }
             }

@@ -74,17 +74,17 @@ class CommitScheduleTest {
 
     @Test
     void caughtUpWorker_commitsAtOnce_thenAfterAFifthOfTheInterval() {
-        process(0, 1);
+        process(0);
         commitEvery(100);
-        assertThat(commitsAt(0)).isEqualTo(2);
+        assertThat(commitsAt(0)).isEqualTo(1);
 
         commitEvery(LONG_INTERVAL_MS);
         process(2);
         commitEvery(100);
 
-        assertThat(commitsAt(19)).isEqualTo(2);
+        assertThat(commitsAt(19)).isEqualTo(1);
         assertThat(schedule.nextDueMs()).isEqualTo(20);
-        assertThat(commitsAt(20)).isEqualTo(3);
+        assertThat(commitsAt(20)).isEqualTo(2);
     }
 
     @Test
@@ -208,14 +208,14 @@ class CommitScheduleTest {
     }
 
     @Test
-    void commitsOutsideAGroupAreInFlight_caughtUpTaskWaitsForItsInterval() {
-        commitEvery(100);
+    void twoCommitsAreInFlightOutsideAGroup_caughtUpWorkerWaitsForTheInterval() {
         process(0, 1);
+        commitEvery(100);
         assertThat(commitsAt(0)).isEqualTo(2);
 
-        write(2, 1);
-        app.stepped().step();
-        app.stepped().step();
+        commitEvery(LONG_INTERVAL_MS);
+        process(2);
+        commitEvery(100);
 
         assertThat(commitsAt(99)).isEqualTo(2);
         assertThat(commitsAt(100)).isEqualTo(3);

@@ -15,7 +15,7 @@ import io.streamwright.errors.StreamsUncaughtExceptionHandler.StreamThreadExcept
 import io.streamwright.errors.TransactionErrorHandler;
 import io.streamwright.errors.TransactionErrorResponse;
 import io.streamwright.runtime.StreamsApp.State;
-import io.streamwright.testing.FaultBuilder;
+import io.streamwright.testing.Fault;
 import io.streamwright.testing.FaultyLog;
 import io.streamwright.testing.LogCall;
 import java.nio.file.Path;
@@ -275,8 +275,8 @@ class ErrorHandlerResponsesTest {
             judged.countDown();
             return StreamThreadExceptionResponse.SHUTDOWN_CLIENT;
         });
-        // the transaction that fails is begun, and not committed
-        log.at(call).ofWriter(STRUCK).skip(call == LogCall.BEGIN ? 1 : 0).fail(() -> new NetworkException("injected"));
+
+        log.at(call).ofWriter(STRUCK).fail(() -> new NetworkException("injected"));
         words.write();
         app.start();
         assertThat(asked.await(AppHarness.LONG.toSeconds(), TimeUnit.SECONDS)).isTrue();
@@ -310,13 +310,15 @@ class ErrorHandlerResponsesTest {
         settings.put("commit.interval.ms", "9000");
         StreamsApp app = application(settings, context -> TransactionErrorResponse.shutdownClient());
         beside.write();
+        Fault opening = log.at(LogCall.OPEN_WRITER)
+                .ofWriter(STRUCK)
+                .holdThenFail(() -> new ProducerFencedException("injected"));
         app.start();
-        FaultBuilder next = log.at(LogCall.BEGIN).ofWriter(STRUCK);
-        await().atMost(AppHarness.LONG).until(() -> app.progress().records() == beside.count() && other.begins() == 1);
+        await().atMost(AppHarness.LONG).until(() -> app.progress().records() == beside.count());
         assertThat(other.commits()).isZero();
         // when
-        next.fail(() -> new ProducerFencedException("injected"));
         words.write();
+        opening.release();
         // then
         assertThat(stopped.await(AppHarness.LONG.toSeconds(), TimeUnit.SECONDS)).isTrue();
         assertThat(app.state()).isEqualTo(State.ERROR);

@@ -1,7 +1,11 @@
 package io.streamwright.runtime;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.base.Throwables;
 import io.streamwright.errors.ErrorCategory;
 import io.streamwright.errors.TransactionApi;
+import io.streamwright.errors.TransactionErrorContext;
 import io.streamwright.testing.Fault;
 import io.streamwright.testing.FaultBuilder;
 import io.streamwright.testing.FaultyLog;
@@ -15,10 +19,12 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.apache.kafka.common.errors.ApplicationRecoverableException;
 import org.apache.kafka.common.errors.InvalidMetadataException;
+import org.apache.kafka.common.errors.RebalanceInProgressException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.errors.RefreshRetriableException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.errors.UnstableOffsetCommitException;
 
 /**
  * One exception of the table at one call of the log.
@@ -72,6 +78,32 @@ record ErrorTableCase(String exception, TransactionApi api, ErrorCategory catego
     boolean isOfOneRecord() {
         RuntimeException error = newError();
         return error instanceof RecordTooLargeException || error instanceof UnknownTopicOrPartitionException;
+    }
+
+    /** Returns whether the committer recovers by itself: it sends a commit again, or waits for stable offsets. */
+    boolean isHiddenFromTheTask() {
+        RuntimeException error = newError();
+        return call == LogCall.COMMITTED_OFFSETS
+                ? error instanceof UnstableOffsetCommitException
+                : error instanceof RebalanceInProgressException;
+    }
+
+    /** Returns the category that the task hears first. If a commit that took effect cannot be aborted, its outcome is unknown. */
+    ErrorCategory reportedCategory() {
+        return call == LogCall.COMMIT && tookEffect && category == ErrorCategory.ABORTABLE
+                ? ErrorCategory.APPLICATION_RECOVERABLE
+                : category;
+    }
+
+    /** Checks the first error that the task's handler was given. */
+    void assertReportedAs(TransactionErrorContext told) throws ClassNotFoundException {
+        assertThat(told.category()).isEqualTo(reportedCategory());
+        assertThat(told.api()).isEqualTo(api);
+        assertThat(told.attempt()).isEqualTo(1);
+        if (reportedCategory() == category) {
+            assertThat(call == LogCall.ABORT ? Throwables.getRootCause(told.cause()) : told.cause())
+                    .isInstanceOf(Class.forName(exception));
+        }
     }
 
     /** Creates an exception of the class, or of one directly below it if it is abstract. */

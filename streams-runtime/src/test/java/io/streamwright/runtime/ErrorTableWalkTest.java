@@ -6,6 +6,7 @@ import io.streamwright.Topology;
 import io.streamwright.errors.ErrorCategory;
 import io.streamwright.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
 import io.streamwright.errors.TransactionErrorContext;
+import io.streamwright.log.LogErrors;
 import io.streamwright.processor.TaskId;
 import io.streamwright.runtime.StreamsApp.State;
 import io.streamwright.runtime.disk.StateDirectory;
@@ -23,6 +24,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.CommitFailedException;
+import org.apache.kafka.common.errors.FencedInstanceIdException;
 import org.apache.kafka.common.errors.TransactionAbortableException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -126,7 +129,7 @@ class ErrorTableWalkTest {
             // then
             assertThat(fault.fired()).isEqualTo(1);
             Map<ErrorCategory, Long> errors = app.task().status().transactions().errors();
-            assertThat(errors).containsKey(one.category());
+            assertThat(errors.containsKey(one.reportedCategory())).isEqualTo(!one.isHiddenFromTheTask());
             if (one.category() == ErrorCategory.INVALID_CONFIGURATION) {
                 assertThat(app.stepped().takeFailure().orElseThrow())
                         .hasMessageContaining(one.category().name());
@@ -239,11 +242,9 @@ class ErrorTableWalkTest {
     private void assertTold(ErrorTableCase one) throws ClassNotFoundException {
         List<TransactionErrorContext> told = handler.told();
         assertThat(told).allSatisfy(context -> assertThat(context.taskId()).isEqualTo(STRUCK));
-        TransactionErrorContext context = told.get(one.call() == LogCall.ABORT ? 1 : 0);
-        assertThat(context.category()).isEqualTo(one.category());
-        assertThat(context.api()).isEqualTo(one.api());
-        assertThat(context.attempt()).isEqualTo(1);
-        assertThat(context.cause()).isInstanceOf(Class.forName(one.exception()));
+        if (!one.isHiddenFromTheTask()) {
+            one.assertReportedAs(told.get(0));
+        }
     }
 
     /** The other task aborted nothing: each of its transactions committed at the first attempt. */
@@ -291,15 +292,32 @@ class ErrorTableWalkTest {
         private static final Seen REOPENING = new Seen(0, 1, 1);
 
         static Seen of(ErrorTableCase one) {
+            if (one.isHiddenFromTheTask()) {
+                return new Seen(one.call() == LogCall.COMMITTED_OFFSETS ? 0 : 1, 0, 0);
+            }
             return switch (one.call()) {
                 case OPEN_WRITER -> REOPENING; // is the same call again
                 case COMMITTED_OFFSETS, RESTORE -> isRecoverable(one) ? REOPENING : SAME_CALL_AGAIN;
                 case BEGIN -> isRecoverable(one) ? REOPENING : SAME_CALL_AGAIN; // there is nothing to abort yet
-                case APPEND, ADD_OFFSETS -> isRecoverable(one) ? REOPENING : ABORT_AND_REWIND;
+                case APPEND, ADD_OFFSETS -> ofWrite(one);
                 case COMMIT -> ofCommit(one);
-                case ABORT -> isRecoverable(one) ? new Seen(1, 1, 2) : new Seen(2, 0, 2); // the first one has a cause
+                // A retry finds that the outcome is unknown, which is a second error.
+                case ABORT -> new Seen(1, 1, isRecoverable(one) ? 1 : 2);
                 default -> throw new IllegalArgumentException("not a call of a transaction: " + one);
             };
+        }
+
+        private static Seen ofWrite(ErrorTableCase one) {
+            RuntimeException error = one.newError();
+            if (one.call() == LogCall.APPEND && one.isOfOneRecord()) {
+                return new Seen(0, 0, 1); // the task rewinds before it has sent anything
+            }
+            if (LogErrors.isFenced(error)
+                    || error instanceof CommitFailedException
+                    || error instanceof FencedInstanceIdException) {
+                return REOPENING;
+            }
+            return isRecoverable(one) ? new Seen(1, 1, 1) : ABORT_AND_REWIND;
         }
 
         private static Seen ofCommit(ErrorTableCase one) {
@@ -314,7 +332,7 @@ class ErrorTableWalkTest {
         }
 
         private static boolean isRecoverable(ErrorTableCase one) {
-            return one.category() == ErrorCategory.APPLICATION_RECOVERABLE;
+            return one.reportedCategory() == ErrorCategory.APPLICATION_RECOVERABLE;
         }
     }
 }

@@ -104,7 +104,7 @@ class FailedSendTest {
     }
 
     private Map<TopicPartition, OffsetAndMetadata> committed() {
-        return harness.log().topics().committedOffsets("app", Set.of(new TopicPartition("in", 0)));
+        return harness.log().topics().lastCommittedOffsets("app", Set.of(new TopicPartition("in", 0)));
     }
 
     private static boolean isTheFiveHundredth(ProducerRecord<byte[], byte[]> record) {

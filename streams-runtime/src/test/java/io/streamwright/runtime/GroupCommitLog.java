@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 
 /** Makes the tasks share transactions even on a {@code FaultyLog}. */
-record GroupCommitLog(LogProvider logs) implements LogProvider {
+public record GroupCommitLog(LogProvider logs) implements LogProvider {
     @Override
     public boolean accepts(String address) {
         return logs.accepts(address);

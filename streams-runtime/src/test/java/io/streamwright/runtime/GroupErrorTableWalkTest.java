@@ -3,10 +3,8 @@ package io.streamwright.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.google.common.base.Throwables;
 import io.streamwright.Topology;
 import io.streamwright.errors.ErrorCategory;
-import io.streamwright.errors.TransactionErrorContext;
 import io.streamwright.processor.TaskId;
 import io.streamwright.processor.api.Processor;
 import io.streamwright.runtime.disk.StateDirectory;
@@ -31,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The walk of {@link ErrorTableWalkTest} with group commit. Each exception of the KIP-1050 table strikes a transaction of
+ * The walk of {@link ErrorTableWalkTest} with shared transactions. Each exception of the KIP-1050 table strikes a transaction of
  * one of two tasks. Checks the category that its handler gets, the output and the store, and that the other task
  * notices nothing.
  */
@@ -131,21 +129,7 @@ class GroupErrorTableWalkTest {
             return;
         }
         await().pollInterval(Duration.ofMillis(1)).until(() -> !handler.told().isEmpty());
-        TransactionErrorContext told = handler.told().get(0);
-        if (isRecordRejection(one)) {
-            assertThat(told.category()).isEqualTo(ErrorCategory.ABORTABLE);
-            assertThat(told.cause().getCause()).isInstanceOf(Class.forName(one.exception()));
-        } else if (one.call() == LogCall.COMMIT && one.tookEffect() && one.category() == ErrorCategory.ABORTABLE) {
-            // The committer's abort has failed, so the task must find out the outcome.
-            assertThat(told.category()).isEqualTo(ErrorCategory.APPLICATION_RECOVERABLE);
-        } else if (one.call() == LogCall.ABORT) {
-            assertThat(told.category()).isEqualTo(one.category());
-            assertThat(Throwables.getRootCause(told.cause())).isInstanceOf(Class.forName(one.exception()));
-        } else {
-            assertThat(told.category()).isEqualTo(one.category());
-            assertThat(told.api()).isEqualTo(one.api());
-            assertThat(told.cause()).isInstanceOf(Class.forName(one.exception()));
-        }
+        one.assertReportedAs(handler.told().get(0));
         if (one.category() == ErrorCategory.INVALID_CONFIGURATION) {
             await().pollInterval(Duration.ofMillis(1)).until(app::state, StreamsApp.State.ERROR::equals);
             assertThat(app.failure().orElseThrow())
@@ -160,11 +144,6 @@ class GroupErrorTableWalkTest {
         assertThat(app.awaitCaughtUp(AppHarness.LONG)).isTrue();
         assertThat(app.state()).isEqualTo(StreamsApp.State.RUNNING);
         words.assertOutputComplete();
-    }
-
-    /** The task repeats its transaction, so that its own check of the record calls the production handler. */
-    private static boolean isRecordRejection(ErrorTableCase one) {
-        return one.call() == LogCall.APPEND && one.isOfOneRecord();
     }
 
     private void finish() throws InterruptedException {

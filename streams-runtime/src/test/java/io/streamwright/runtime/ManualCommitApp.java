@@ -63,10 +63,16 @@ final class ManualCommitApp implements AutoCloseable, Clock {
                     CompletableFuture<CommitResult> response = new CompletableFuture<>();
                     inFlight.set(true);
                     commits.add(() -> {
-                        inFlight.set(false);
-                        relay(writer.commit(), response);
+                        if (inFlight.getAndSet(false)) {
+                            relay(writer.commit(), response);
+                        }
                     });
                     yield response;
+                }
+                case "close" -> {
+                    inFlight.set(false);
+                    writer.close();
+                    yield null;
                 }
                 case "abort" -> {
                     CompletableFuture<Void> response = new CompletableFuture<>();

@@ -184,10 +184,10 @@ class OverlappedCommitTest {
     }
 
     @Test
-    void heldRecordThatIsTooLarge_reachesTheHandlerWithItsOwnInput() {
+    void overlappingRecordThatIsTooLarge_reachesTheHandlerWithItsOwnInput() {
         startWithCommitInFlight(DEAD_LETTER_TOPIC, "dead");
         overlap("bytes:2000000", "b");
-        assertThat(app.processed()).isEqualTo(3);
+        assertThat(app.processed()).as("the record after it waits").isEqualTo(1);
 
         app.finish();
 
@@ -199,7 +199,7 @@ class OverlappedCommitTest {
     }
 
     @Test
-    void heldRecords_doNotShareArraysWithTheProcessor() {
+    void bufferedRecords_doNotShareArraysWithTheProcessor() {
         startWithCommitInFlight();
         overlap("reuse");
 
@@ -211,12 +211,12 @@ class OverlappedCommitTest {
     }
 
     @Test
-    void heldOutput_isBounded() {
+    void bufferedOutput_isBounded() {
         startWithCommitInFlight();
 
         overlap(Collections.nCopies(20, "bytes:1000000").toArray(String[]::new));
 
-        assertThat(app.processed()).as("the 17th megabyte exceeds 16 MiB").isEqualTo(1 + 17);
+        assertThat(app.processed()).as("a task buffers at most 4 MiB").isBetween(2L, 1L + 5);
         app.finish();
         assertThat(harness.readBytes("out")).hasSize(21);
     }
@@ -255,7 +255,7 @@ class OverlappedCommitTest {
         Fault release = faults.at(LogCall.APPEND).fail(() -> new TransactionAbortableException("injected"));
 
         app.sendCommits();
-        app.stepped().takeResponses();
+        app.run();
         assertThat(release.fired()).isEqualTo(1);
         write("b");
         app.finish();

@@ -9,6 +9,7 @@ import io.streamwright.errors.DeserializationExceptionHandler;
 import io.streamwright.errors.ErrorHandlerContext;
 import io.streamwright.errors.ProcessingExceptionHandler;
 import io.streamwright.errors.ProductionExceptionHandler;
+import io.streamwright.errors.ProductionExceptionHandler.SerializationExceptionOrigin;
 import io.streamwright.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
 import io.streamwright.kstream.Consumed;
 import io.streamwright.kstream.Produced;
@@ -146,9 +147,9 @@ class RecordHandlerResponsesTest {
             assertThat(app.awaitCaughtUp(AppHarness.LONG)).isTrue();
             aborts = app.progress().aborts();
         }
-        // then it was aborted in time and retried
+        // then no transaction of the log was open meanwhile
         assertThat(asked.getCount()).isZero();
-        assertThat(aborts).isPositive();
+        assertThat(aborts).isZero();
         assertThat(failures).isEmpty();
         assertThat(harness.read("out")).containsExactly("a=1@0", "c=3@2");
         assertThat(harness.read("other-out")).containsExactly("x=1@0");

@@ -8,11 +8,12 @@ import io.streamwright.errors.LogAndContinueProcessingExceptionHandler;
 import io.streamwright.errors.ProcessingExceptionHandler;
 import io.streamwright.errors.ProductionExceptionHandler;
 import io.streamwright.kstream.KStream;
-import io.streamwright.testing.Fault;
 import io.streamwright.testing.FaultyLog;
 import io.streamwright.testing.LogCall;
 import java.nio.file.Path;
 import java.util.Properties;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.ProducerFencedException;
@@ -73,7 +74,7 @@ final class SlowTransactionsTest {
     }
 
     @Test
-    void recordThatTakesLongerThanTheTimeout_isCommittedInTheSecondAttempt() {
+    void recordThatTakesLongerThanTheTimeout_isProcessedOnce() {
         input.mapValues((key, value) -> key.equals("50") ? call(TOO_LONG_MS, value) : value)
                 .to("out");
 
@@ -81,43 +82,46 @@ final class SlowTransactionsTest {
         app.finish();
 
         assertAllWrittenOnce(100);
-        assertThat(calls).isEqualTo(2);
+        assertThat(calls).isEqualTo(1);
     }
 
     @Test
-    void recordsThatAllTakeLongerThanTheTimeout_costOneAbort() {
+    void recordsThatAllTakeLongerThanTheTimeout_costNoAbort() {
         input.mapValues(value -> call(TOO_LONG_MS, value)).to("out");
 
         start(5);
+
+        while (app.stepped().step()) {
+            app.sendCommits();
+        }
         app.finish();
 
         assertAllWrittenOnce(5);
-        assertThat(calls).isEqualTo(6);
+        assertThat(calls).isEqualTo(5);
     }
 
     @Test
     void commitsThatOutlastTheTimeout_shrinkUntilTheyFit() {
         input.to("out");
-        Fault appends = log.at(LogCall.APPEND).always().watch();
+        // The log takes 100 ms for each record, and fences a producer whose transaction has timed out.
+        var begunMs = new AtomicLong();
+        log.at(LogCall.BEGIN).always().run(() -> begunMs.set(app.nowMs()));
+        var timeouts = new AtomicInteger();
+        log.at(LogCall.APPEND).always().run(() -> {
+            app.advance(100);
+            if (app.nowMs() - begunMs.get() >= 10_000) {
+                timeouts.incrementAndGet();
+                throw new ProducerFencedException("timed out");
+            }
+        });
         start(1_000);
 
-        // The log takes 100 ms for each record, and fences a producer whose transaction has timed out.
-        int timeouts = 0;
-        for (int round = 0; round < 1_000 && !app.task().status().settled(); round++) {
-            app.advance(100);
-            int appendsBefore = appends.fired();
-            app.run();
-            long commitMs = 100L * (appends.fired() - appendsBefore);
-            app.advance(Math.min(commitMs, TOO_LONG_MS));
-            if (commitMs >= 10_000) {
-                timeouts++;
-                log.at(LogCall.COMMIT).fail(() -> new ProducerFencedException("timed out"));
-            }
-            app.sendCommits();
-        }
+        app.finish();
 
         assertAllWrittenOnce(1_000);
-        assertThat(timeouts).isBetween(1, 2);
+        assertThat(timeouts)
+                .as("two until it fits, and two as the limit grows again")
+                .hasValue(4);
     }
 
     @Test

@@ -4,10 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.StreamsBuilder;
 import io.streamwright.testing.FaultyLog;
-import io.streamwright.testing.LogCall;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -94,13 +91,15 @@ class WorkerSchedulingTest {
         start(8, 100);
         write("slow", 200, "");
         write("fast", 1, "");
-        List<Integer> slowRecordsAtCommit = new ArrayList<>();
-        faults.at(LogCall.ADD_OFFSETS).ofTopic("fast").run(() -> slowRecordsAtCommit.add(slowRecords));
+        long startMs = app.nowMs();
 
         app.stepped().step();
 
         assertThat(slowRecords).isEqualTo(8);
-        assertThat(slowRecordsAtCommit).containsExactly(1);
+        assertThat(app.task().isCommitting()).as("the fast task").isTrue();
+        assertThat((app.task().status().callSentMs() - startMs) / SLOW_RECORD_MS)
+                .as("slow records before its commit")
+                .isEqualTo(1);
     }
 
     @Test

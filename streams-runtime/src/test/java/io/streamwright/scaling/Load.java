@@ -24,12 +24,12 @@ final class Load implements AutoCloseable {
     private final OutputWatch watch;
     private final int tasks;
 
-    /** Creates the topics, and starts writing input and watching output. */
+    /** Creates the topics that are missing, and starts writing input and watching output. */
     Load(CountingApplication application, int tasks) {
         this.tasks = tasks;
         this.log = Logs.open(application.address(), Map.of());
-        log.topics().create(new TopicSpec(application.input(), tasks, Map.of()));
-        log.topics().create(new TopicSpec(application.output(), tasks, Map.of()));
+        log.topics().createIfMissing(new TopicSpec(application.input(), tasks, Map.of()));
+        log.topics().createIfMissing(new TopicSpec(application.output(), tasks, Map.of()));
         this.writer = new SteadyWriter(log, application.input(), tasks * KEYS_OF_TASK);
         this.watch = new OutputWatch(log, application.output());
     }

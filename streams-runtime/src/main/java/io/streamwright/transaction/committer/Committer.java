@@ -157,7 +157,11 @@ final class Committer implements SteppedLoop {
             sendAgain();
             return;
         }
-        writer().begin();
+        try {
+            writer().begin();
+        } catch (RuntimeException failure) {
+            throw LogCallFailedException.inBegin(failure);
+        }
         attempt().isBegun = true;
         if (group.stalled().isEmpty()) {
             write();
@@ -345,7 +349,7 @@ final class Committer implements SteppedLoop {
             return;
         }
         Attempt current = attempt();
-        RuntimeException error = thrown instanceof LogCallFailedException append ? append.failure() : thrown;
+        RuntimeException error = thrown instanceof LogCallFailedException tagged ? tagged.failure() : thrown;
         LOG.debug("{} has failed to commit {} in state {}", this, current.group, state, error);
         if (state == State.ABORTING) {
             abortFailed(error);

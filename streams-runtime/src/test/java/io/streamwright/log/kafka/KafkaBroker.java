@@ -247,6 +247,15 @@ public final class KafkaBroker implements AutoCloseable {
         }
     }
 
+    /** Returns how many lines of its log contain this text. */
+    public long countLogLines(String text) {
+        try (Stream<String> lines = Files.lines(logFile())) {
+            return lines.filter(line -> line.contains(text)).count();
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+    }
+
     /** Returns the last lines that the broker wrote to its log. */
     public String endOfLog() {
         try {
