@@ -62,15 +62,15 @@ public class StreamsConfig extends AbstractConfig {
     public static final String COMMIT_INTERVAL_MS_CONFIG = "commit.interval.ms";
 
     /**
-     * Whether the tasks of an instance share Kafka transactions: {@link #TRANSACTION_SCOPE_INSTANCE}, the default, or
-     * {@link #TRANSACTION_SCOPE_TASK}. On the embedded log, each task always has transactions of its own.
+     * Whether the tasks of an instance share transactions: {@link #TRANSACTION_SCOPE_INSTANCE}, the default, or
+     * {@link #TRANSACTION_SCOPE_TASK}.
      */
     public static final String TRANSACTION_SCOPE_CONFIG = "transaction.scope";
 
     /** Value of {@link #TRANSACTION_SCOPE_CONFIG} with which a few producers commit all tasks of an instance. */
     public static final String TRANSACTION_SCOPE_INSTANCE = "instance";
 
-    /** Value of {@link #TRANSACTION_SCOPE_CONFIG} with which each task has a producer of its own. */
+    /** Value of {@link #TRANSACTION_SCOPE_CONFIG} with which each task has a transactional id of its own. */
     public static final String TRANSACTION_SCOPE_TASK = "task";
 
     /** The default key serde class. Unset by default. */

@@ -166,7 +166,7 @@ final class StreamsConfigDef {
                     Presence.defaultsTo(StreamsConfig.TRANSACTION_SCOPE_INSTANCE),
                     MEDIUM,
                     Rule.oneOfAnyCase(StreamsConfig.TRANSACTION_SCOPE_INSTANCE, StreamsConfig.TRANSACTION_SCOPE_TASK),
-                    "Whether the tasks of an instance share Kafka transactions, or each has a producer of its own."),
+                    "Whether the tasks of an instance share transactions, or each has a transactional id of its own."),
             new Setting(
                     StreamsConfig.REPLICATION_FACTOR_CONFIG,
                     INT,
