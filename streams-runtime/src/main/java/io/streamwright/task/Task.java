@@ -124,7 +124,7 @@ public final class Task {
     private @Nullable TaskFailure failure;
 
     /**
-     * Creates a task and opens its stores. The first calls of {@code step} initialize its transactional producer.
+     * Creates a task and opens its stores. The first calls of {@code step} bring it to its last commit.
      *
      * @param input the stream thread's consumer, with the task's partitions assigned
      * @param events hands the results of asynchronous calls, such as commits, to the task's stream thread; called by

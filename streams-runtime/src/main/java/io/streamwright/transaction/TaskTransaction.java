@@ -64,7 +64,7 @@ public final class TaskTransaction {
     private long notBeforeMs = AT_ONCE;
 
     /**
-     * Creates an instance whose transactional producer is not initialized yet: call {@link #step} until {@link
+     * Creates an instance whose writer is not open yet: call {@link #step} until {@link
      * #isReady}.
      *
      * @param participant the task's callbacks for commits and rollbacks

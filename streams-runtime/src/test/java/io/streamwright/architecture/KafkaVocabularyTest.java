@@ -38,6 +38,9 @@ final class KafkaVocabularyTest {
 
     @ArchTest
     static final ArchRule everyClass_usesOnlyWhatKafkaPublishes = classes()
+            .that()
+            // Exempt: no published API writes a commit marker. It reports a client whose internals have changed.
+            .haveNameNotMatching("io\\.streamwright\\.log\\.kafka\\.EndMarkers(\\$.*)?")
             .should(Violations.noneOf("use only what kafka-clients publishes", KafkaVocabularyTest::internalsUsed));
 
     private static Stream<String> internalsUsed(JavaClass type) {

@@ -17,7 +17,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeProducersOptions;
 import org.apache.kafka.clients.admin.DescribeTopicsOptions;
@@ -26,12 +25,11 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.ProducerState;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.InvalidTopicException;
-import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
-import org.apache.kafka.common.utils.Utils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,6 +51,12 @@ final class OpenPartitions {
     /** The unreadable partitions that were unavailable, with the end offset that each had when it came back. */
     private final Map<TopicPartition, Long> suspects = new ConcurrentHashMap<>();
 
+    /**
+     * The partitions that did not respond, or had no leader. They are asked again only when metadata shows one, because
+     * the admin client would search for it without a backoff, and also for that of a deleted topic.
+     */
+    private final Set<TopicPartition> silent = ConcurrentHashMap.newKeySet();
+
     // Volatile: looked up by any thread, with the same result. 0 if it may not be described, negative at first.
     private volatile int offsetsPartitions = -1;
 
@@ -69,45 +73,65 @@ final class OpenPartitions {
 
     /** Returns the partitions that a writer with this load may have written. */
     Set<TopicPartition> of(WriterLoad load, Optional<String> group) {
-        Set<TopicPartition> all = new HashSet<>();
-        partitionCounts(Sets.union(load.topics(), load.changelogs()))
-                .forEach((topic, count) ->
-                        IntStream.range(0, count).forEach(number -> all.add(new TopicPartition(topic, number))));
+        Set<TopicPartition> all = existing(Sets.union(load.topics(), load.changelogs()));
         group.flatMap(this::offsetsPartition).ifPresent(all::add);
         return all;
     }
 
     private Optional<TopicPartition> offsetsPartition(String group) {
         if (offsetsPartitions < 0) {
-            offsetsPartitions = partitionCounts(Set.of(OFFSETS_TOPIC)).getOrDefault(OFFSETS_TOPIC, 0);
+            offsetsPartitions = existing(Set.of(OFFSETS_TOPIC)).size();
         }
+        int hash = group.hashCode() == Integer.MIN_VALUE ? 0 : Math.abs(group.hashCode()); // as the brokers compute it
         return offsetsPartitions == 0
                 ? Optional.empty()
-                : Optional.of(new TopicPartition(OFFSETS_TOPIC, Utils.abs(group.hashCode()) % offsetsPartitions));
+                : Optional.of(new TopicPartition(OFFSETS_TOPIC, hash % offsetsPartitions));
     }
 
-    /** Leaves out the topics that are deleted or may not be described. */
-    private Map<String, Integer> partitionCounts(Set<String> topics) {
-        Map<String, Integer> counts = new HashMap<>();
-        admin.describeTopics(Set.copyOf(topics), new DescribeTopicsOptions().timeoutMs(TIMEOUT_MS))
-                .topicNameValues()
-                .forEach((topic, description) -> {
-                    try {
-                        counts.put(topic, await(description).partitions().size());
-                    } catch (UnknownTopicOrPartitionException | InvalidTopicException | AuthorizationException absent) {
-                        LOG.debug("cannot look for a hanging transaction in {}", topic, absent);
+    /** Returns the partitions of the topics that exist and may be described, and notes which have a leader. */
+    private Set<TopicPartition> existing(Set<String> topics) {
+        Set<TopicPartition> found = new HashSet<>();
+        var described = admin.describeTopics(Set.copyOf(topics), new DescribeTopicsOptions().timeoutMs(TIMEOUT_MS));
+        for (String topic : topics) {
+            try {
+                for (TopicPartitionInfo info :
+                        await(described.topicNameValues(), topic).partitions()) {
+                    var partition = new TopicPartition(topic, info.partition());
+                    found.add(partition);
+                    if (info.leader() == null || info.leader().isEmpty()) {
+                        silent.add(partition);
+                    } else {
+                        silent.remove(partition);
                     }
-                });
-        return counts;
+                }
+            } catch (UnknownTopicOrPartitionException | InvalidTopicException | AuthorizationException absent) {
+                LOG.debug("cannot look for a hanging transaction in {}", topic, absent);
+            }
+        }
+        return found;
     }
 
     /** Returns the producers with an open transaction, by partition. A partition that cannot tell now is left out. */
     Map<TopicPartition, List<ProducerState>> openTransactions(Set<TopicPartition> partitions) {
+        Set<TopicPartition> deleted = new HashSet<>(Sets.intersection(partitions, silent));
+        if (!deleted.isEmpty()) {
+            deleted.removeAll(
+                    existing(deleted.stream().map(TopicPartition::topic).collect(Collectors.toSet())));
+            silent.removeAll(deleted);
+        }
+        Set<TopicPartition> existing = Sets.difference(partitions, deleted);
+        Map<TopicPartition, List<ProducerState>> open = describeProducers(Set.copyOf(
+                Sets.filter(existing, partition -> !isUnreadable(partition) && !silent.contains(partition))));
+        Set<TopicPartition> trusted = withoutHangingTransaction(Set.copyOf(Sets.filter(existing, this::isUnreadable)));
+        Sets.union(deleted, trusted).forEach(partition -> open.put(partition, List.of()));
+        return open;
+    }
+
+    private Map<TopicPartition, List<ProducerState>> describeProducers(Set<TopicPartition> partitions) {
         Map<TopicPartition, List<ProducerState>> open = new HashMap<>();
-        Set<TopicPartition> readable = Set.copyOf(Sets.filter(partitions, partition -> !isUnreadable(partition)));
-        if (!readable.isEmpty()) {
-            var described = admin.describeProducers(readable, new DescribeProducersOptions().timeoutMs(TIMEOUT_MS));
-            for (TopicPartition partition : readable) {
+        if (!partitions.isEmpty()) {
+            var described = admin.describeProducers(partitions, new DescribeProducersOptions().timeoutMs(TIMEOUT_MS));
+            for (TopicPartition partition : partitions) {
                 try {
                     open.put(
                             partition,
@@ -120,14 +144,10 @@ final class OpenPartitions {
                     unreadable.put(partition.topic(), true);
                 } catch (ApiException unavailable) {
                     LOG.debug("{} does not describe its producers", partition, unavailable);
+                    silent.add(partition);
                 }
             }
         }
-        Set<TopicPartition> rest = Sets.difference(partitions, open.keySet()).immutableCopy();
-        withoutHangingTransaction(Set.copyOf(Sets.filter(rest, this::isUnreadable)))
-                .forEach(partition -> open.put(partition, List.of()));
-        deletedAmong(Sets.difference(partitions, open.keySet()).immutableCopy())
-                .forEach(partition -> open.put(partition, List.of()));
         return open;
     }
 
@@ -140,7 +160,8 @@ final class OpenPartitions {
      * its leader responds. After an outage, its last stable offset must pass all records from before.
      */
     private Set<TopicPartition> withoutHangingTransaction(Set<TopicPartition> partitions) {
-        Map<TopicPartition, Long> stable = latestOffsets(partitions, IsolationLevel.READ_COMMITTED);
+        Map<TopicPartition, Long> stable =
+                latestOffsets(Sets.difference(partitions, silent).immutableCopy(), IsolationLevel.READ_COMMITTED);
         Set<TopicPartition> returned =
                 Sets.filter(stable.keySet(), partition -> Objects.equals(suspects.get(partition), END_UNKNOWN));
         suspects.putAll(latestOffsets(Set.copyOf(returned), IsolationLevel.READ_UNCOMMITTED));
@@ -170,24 +191,10 @@ final class OpenPartitions {
                             partition, await(listed.partitionResult(partition)).offset());
                 } catch (ApiException unavailable) {
                     LOG.debug("{} does not list its offsets", partition, unavailable);
+                    silent.add(partition);
                 }
             }
         }
         return offsets;
-    }
-
-    /** The admin client waits for a deleted partition as for one without a leader. */
-    private Set<TopicPartition> deletedAmong(Set<TopicPartition> silent) {
-        if (silent.isEmpty()) {
-            return silent;
-        }
-        try {
-            Map<String, Integer> counts =
-                    partitionCounts(silent.stream().map(TopicPartition::topic).collect(Collectors.toSet()));
-            return Sets.filter(silent, partition -> partition.partition() >= counts.getOrDefault(partition.topic(), 0));
-        } catch (RetriableException noResponse) {
-            LOG.debug("it is not known whether {} still exist", silent, noResponse);
-            return Set.of();
-        }
     }
 }
