@@ -229,6 +229,24 @@ final class GroupCommitOnKafkaTest {
     }
 
     @Test
+    void openTransactionOfAnInstanceThatDiedUnseen_isAborted_longBeforeItsTimeout() {
+        try (var tasks = new ManyTasks(directory, KafkaBroker.shared().address())) {
+            TransactionalWriter dead = tasks.harness
+                    .log()
+                    .openWriter(new WriterOptions(
+                            tasks.id + "-lost-disk-committer-1", Duration.ofMinutes(15), AppHarness.LONG));
+            dead.begin();
+            dead.append(new TopicPartition(tasks.id + "-out", 0), 0, new byte[1], new byte[1], LogRecord.NO_HEADERS);
+            dead.flush().join();
+
+            tasks.start(); // waits until all output is visible
+
+            assertThat(dead.commit()).failsWithin(AppHarness.LONG);
+            tasks.assertOthersNoticedNothing();
+        }
+    }
+
+    @Test
     void punctuatingTaskWhoseInputIsDeleted_doesNotHoldUpTheOthers() {
         try (var harness =
                 new AppHarness(directory, Logs.installed(), KafkaBroker.shared().address())) {

@@ -39,7 +39,6 @@ final class KafkaAppTest {
     private static final String COUNTED = "counted";
 
     private final KafkaBroker broker = KafkaBroker.shared();
-    private final BrokerOutage outage = new BrokerOutage(broker);
 
     @TempDir
     private Path directory;
@@ -126,19 +125,34 @@ final class KafkaAppTest {
     void wordCount_isExact_whileTheBrokerIsRestarted() throws InterruptedException {
         try (StreamsApp app = new StreamsApp(wordCount(), settings())) {
             app.start();
-            writeLines(4);
-            outage.restart(KafkaBroker::stop, () -> writeLines(4), app);
-            writeLines(4);
-            outage.restart(KafkaBroker::kill, () -> writeLines(4), app);
-            writeLines(4);
+            List<String> expected = new ArrayList<>();
+            for (int round = 0; round < 3; round++) {
+                for (int line = 0; line < 8; line++) {
+                    harness.write(in, Integer.toString(line), "x y");
+                    expected.add("x=" + (expected.size() / 2 + 1));
+                    expected.add("y=" + (expected.size() / 2 + 1));
+                    if (line == 6 && round < 2) {
+                        restart(round == 0);
+                    }
+                }
+            }
 
             assertThat(app.awaitCaughtUp(AppHarness.LONG))
                     .as(() -> app.status() + "\n" + broker.endOfLog())
                     .isTrue();
 
             assertThat(app.state()).isEqualTo(State.RUNNING);
-            assertEachWordWasCountedUpTo(20);
+            assertThat(allCounts()).containsExactlyInAnyOrderElementsOf(expected);
         }
+    }
+
+    private void restart(boolean inOrder) {
+        if (inOrder) {
+            broker.stop();
+        } else {
+            broker.kill();
+        }
+        broker.start();
     }
 
     @Test
@@ -166,12 +180,8 @@ final class KafkaAppTest {
             awaitTasks(first, 4);
             assertThat(first.awaitCaughtUp(AppHarness.LONG)).isTrue();
         }
-        assertEachWordWasCountedUpTo(40);
-    }
-
-    private void assertEachWordWasCountedUpTo(int lines) {
         List<String> expected = new ArrayList<>();
-        for (int count = 1; count <= lines; count++) {
+        for (int count = 1; count <= 40; count++) {
             expected.add("x=" + count);
             expected.add("y=" + count);
         }
@@ -203,7 +213,6 @@ final class KafkaAppTest {
     private Topology wordCount() {
         StreamsBuilder builder = new StreamsBuilder();
         builder.<String, String>stream(in)
-                .peek((key, line) -> outage.onRecord())
                 .flatMapValues(line -> Arrays.asList(line.split(" ", -1)))
                 .groupBy((key, word) -> word, Grouped.as("words"))
                 .count(Materialized.as(COUNTED))

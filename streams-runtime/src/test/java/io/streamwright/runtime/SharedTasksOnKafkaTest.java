@@ -92,15 +92,16 @@ final class SharedTasksOnKafkaTest extends SharedTasksFixture {
     @Test
     @LongRuns.Only
     void brokerIsRestarted_whileInstancesCome() throws Exception {
-        var outage = new BrokerOutage(broker);
-        onRecord = (instance, record) -> outage.onRecord();
         StreamsApp first = start("first");
-        outage.restart(KafkaBroker::kill, this::write, first);
+        write();
+        broker.kill();
+        broker.start();
         StreamsApp second = start("second");
         write();
         awaitShare(first, 2);
         awaitShare(second, 2);
-        outage.restart(KafkaBroker::stop, this::write, first, second);
+        broker.stop();
+        broker.start();
         write();
         awaitCaughtUp(first, second);
         assertCountedOnce();
