@@ -36,7 +36,6 @@ import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.InvalidPidMappingException;
 import org.apache.kafka.common.errors.InvalidProducerEpochException;
-import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.serialization.LongDeserializer;
 import org.apache.kafka.common.serialization.Serdes;
@@ -78,7 +77,7 @@ final class KafkaErrorsTest {
             fence(id + "-0_0");
             processOne(app);
             assertThat(told(ErrorCategory.APPLICATION_RECOVERABLE))
-                    .hasOnlyElementsOfType(ProducerFencedException.class)
+                    .hasOnlyElementsOfType(InvalidProducerEpochException.class)
                     .hasSize(1);
         });
     }

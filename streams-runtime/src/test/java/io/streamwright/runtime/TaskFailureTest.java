@@ -2,6 +2,7 @@ package io.streamwright.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
@@ -13,6 +14,7 @@ import io.streamwright.kstream.Named;
 import io.streamwright.kstream.Produced;
 import io.streamwright.runtime.StreamsApp.State;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -203,7 +205,10 @@ class TaskFailureTest {
     private String failureOf(Topology topology) {
         StreamsApp app = new StreamsApp(
                 topology, harness.settings("commit.interval.ms", "60000", "producer.transaction.timeout.ms", "120000"));
+        app.pause(); // until all tasks are open, so that they get their input in the same round
         app.start();
+        await().atMost(AppHarness.LONG).pollDelay(Duration.ZERO).until(app::state, StreamsApp.State.RUNNING::equals);
+        app.resume();
         assertThatThrownBy(() -> app.awaitCaughtUp(AppHarness.LONG)).hasMessageContaining("ended with state");
         return AppHarness.awaitFailure(app).getMessage();
     }

@@ -82,7 +82,7 @@ final class OpenPartitions {
         if (offsetsPartitions < 0) {
             offsetsPartitions = existing(Set.of(OFFSETS_TOPIC)).size();
         }
-        int hash = group.hashCode() == Integer.MIN_VALUE ? 0 : Math.abs(group.hashCode()); // as the brokers compute it
+        int hash = (int) (Math.abs((long) group.hashCode()) & Integer.MAX_VALUE); // as the brokers compute it
         return offsetsPartitions == 0
                 ? Optional.empty()
                 : Optional.of(new TopicPartition(OFFSETS_TOPIC, hash % offsetsPartitions));
