@@ -188,7 +188,7 @@ final class Worker {
         });
     }
 
-    /** Asks the worker to close a revoked task immediately, without committing. Thread-safe. */
+    /** Asks the worker to close a lost task immediately, without committing. Thread-safe. */
     void drop(TaskId task) {
         mailbox.post(() -> ifOpen(task, lost -> {
             lost.takeFailure().ifPresent(Worker::ignore);

@@ -231,13 +231,12 @@ final class WorkerPool implements TaskHolder {
         if (owner == null) {
             throw new IllegalStateException("task " + task + " has no worker");
         }
-        boolean first = leaving.add(task);
-        if (first) {
+        if (withoutCommit) {
+            owner.drop(task); // first, or the task could begin to close with a commit
+        }
+        if (leaving.add(task)) {
             supervisor.ready(task.toString());
             owner.revoke(task, this::released);
-        }
-        if (withoutCommit) {
-            owner.drop(task);
         }
     }
 
