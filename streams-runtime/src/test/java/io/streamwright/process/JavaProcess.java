@@ -34,6 +34,8 @@ public final class JavaProcess {
                 "-Xmx256m",
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
+                "-XX:+UnlockDiagnosticVMOptions",
+                "-XX:-BytecodeVerificationRemote", // shortens the start
                 "-cp",
                 System.getProperty("java.class.path"),
                 main.getName()));

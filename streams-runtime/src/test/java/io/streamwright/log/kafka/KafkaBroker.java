@@ -133,6 +133,8 @@ public final class KafkaBroker implements AutoCloseable {
                             "-Xmx384m",
                             "-XX:+UseSerialGC",
                             "-XX:TieredStopAtLevel=1",
+                            "-XX:+UnlockDiagnosticVMOptions",
+                            "-XX:-BytecodeVerificationRemote", // shortens the start
                             "-Dorg.slf4j.simpleLogger.defaultLogLevel=info",
                             "-cp",
                             classPath(),
