@@ -3,7 +3,6 @@ package io.streamwright.scaling;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.google.common.util.concurrent.Futures;
 import io.streamwright.StreamsConfig;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.Logs;
@@ -52,6 +51,7 @@ final class UnavailablePartitionTest {
     Path directory;
 
     private final FaultyLog faults = new FaultyLog();
+    private final Fault openings = faults.at(LogCall.OPEN_WRITER).always().watch();
     private final KafkaBroker first = KafkaBroker.start(Map.of());
     private final CountingApplication application = new CountingApplication(first.address(), "outage");
     private final Admin admin = Admin.create(Map.of("bootstrap.servers", first.address()));
@@ -116,6 +116,7 @@ final class UnavailablePartitionTest {
     }
 
     private void outage(String kind, KafkaBroker broker, Load load) {
+        int openedBefore = openings.fired();
         long startMs = System.currentTimeMillis();
         broker.kill();
         load.awaitCommits(HEALTHY, 10);
@@ -131,7 +132,7 @@ final class UnavailablePartitionTest {
         load.awaitCommits(Set.of(0), 3);
 
         System.out.printf(
-                "%s for %d s: the longest pause of another task was %d ms; %d transactional ids have been used%n",
+                "%s for %d s: the longest pause of another task was %d ms; %d producers were replaced%n",
                 kind,
                 (endMs - startMs) / 1_000,
                 load.watch().waits().stream()
@@ -139,13 +140,7 @@ final class UnavailablePartitionTest {
                         .mapToLong(OutputWatch.Wait::ms)
                         .max()
                         .orElseThrow(),
-                committerIds());
-    }
-
-    private long committerIds() {
-        return Futures.getUnchecked(admin.listTransactions().all()).stream()
-                .filter(listed -> listed.transactionalId().contains("-committer-"))
-                .count();
+                openings.fired() - openedBefore);
     }
 
     /** The leader goes between the last acknowledgement and the commit. Each id's next transaction there then aborts. */

@@ -20,6 +20,7 @@ import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeTransactionsResult;
 import org.apache.kafka.clients.admin.FenceProducersOptions;
+import org.apache.kafka.clients.admin.ListTransactionsOptions;
 import org.apache.kafka.clients.admin.TransactionDescription;
 import org.apache.kafka.clients.admin.TransactionState;
 import org.apache.kafka.common.TopicPartition;
@@ -45,6 +46,8 @@ record KafkaGroupCommit(
     /** A transaction that is still the same after this time has no committer that works on it. */
     private static final long IN_USE_WAIT_MS = 2_000;
 
+    private static final int LISTING_TIMEOUT_MS = 10_000;
+
     @Override
     public Writer openSharedWriter(WriterOptions options) {
         return writers.apply(options, checks);
@@ -66,7 +69,9 @@ record KafkaGroupCommit(
         Pattern ofCommitter = Pattern.compile(Pattern.quote(applicationId) + "-(.+)-committer-\\d+");
         Set<String> ids = new HashSet<>();
         Set<String> ongoing = new HashSet<>();
-        for (var listed : KafkaFailures.await(admin.listTransactions().all())) {
+        for (var listed :
+                KafkaFailures.await(admin.listTransactions(new ListTransactionsOptions().timeoutMs(LISTING_TIMEOUT_MS))
+                        .all())) {
             Matcher name = ofCommitter.matcher(listed.transactionalId());
             if (name.matches() && !instances.contains(name.group(1))) {
                 (listed.state() == TransactionState.ONGOING ? ongoing : ids).add(listed.transactionalId());

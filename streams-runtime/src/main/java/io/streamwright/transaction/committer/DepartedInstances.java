@@ -4,7 +4,6 @@ import com.google.common.collect.Sets;
 import io.streamwright.log.WriterLoad;
 import java.util.HashSet;
 import java.util.Set;
-import org.apache.kafka.common.KafkaException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,13 +17,14 @@ final class DepartedInstances implements SteppedLoop {
     private static final Logger LOG = LoggerFactory.getLogger(DepartedInstances.class);
     private static final long CHECK_INTERVAL_MS = 200;
     private static final long RETRY_MS = 2_000;
+    private static final int UNKNOWN = Integer.MIN_VALUE;
 
     private final CommitterResources shared;
     private final String self;
     private final WriterLoad load;
     private final Set<String> unsettled = new HashSet<>();
     private Set<String> instances = Set.of();
-    private int generation = -1;
+    private int generation = UNKNOWN;
     private boolean hasSearched;
 
     DepartedInstances(CommitterResources shared, String self, WriterLoad load) {
@@ -44,7 +44,13 @@ final class DepartedInstances implements SteppedLoop {
             if (!unsettled.isEmpty()) {
                 unsettled.retainAll(shared.settle(Set.copyOf(unsettled), load).keySet());
             }
-        } catch (KafkaException e) {
+            if (!hasSearched) { // for instances that had left before this one came
+                unsettled.addAll(shared.support().abandonedIds(shared.settings().applicationId(), instances));
+                hasSearched = true;
+                generation = UNKNOWN; // one of them may have returned meanwhile
+                return AT_ONCE;
+            }
+        } catch (RuntimeException e) { // while a broker is down, the admin client also throws other than KafkaException
             LOG.warn("the transactions of instances that have left may stay open until their timeout", e);
             return shared.nowMs() + RETRY_MS;
         }
@@ -53,10 +59,6 @@ final class DepartedInstances implements SteppedLoop {
 
     private void compareMembers() {
         Set<String> present = members();
-        if (!hasSearched) { // for instances that had left before this one came
-            unsettled.addAll(shared.support().abandonedIds(shared.settings().applicationId(), present));
-            hasSearched = true;
-        }
         for (String departed : Sets.difference(instances, present)) {
             for (int committer = 0; committer < SharedCommitters.COUNT; committer++) {
                 unsettled.addAll(shared.settings().sharedIds(departed, committer));

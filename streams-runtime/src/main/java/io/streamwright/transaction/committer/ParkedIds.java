@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.slf4j.Logger;
@@ -59,7 +58,7 @@ final class ParkedIds implements SteppedLoop {
         }
         try {
             update(ids, shared.settle(ids, load));
-        } catch (KafkaException e) {
+        } catch (RuntimeException e) {
             LOG.warn("transactional ids {} stay parked, because they cannot be checked: {}", ids, e.toString());
         }
         if (nowMs >= reportDueMs) {
