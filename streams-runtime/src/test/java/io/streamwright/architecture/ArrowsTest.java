@@ -11,6 +11,7 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import io.streamwright.log.TransactionalWriter;
 import java.util.stream.Stream;
 
 /** Dependencies between packages go one way. */
@@ -52,6 +53,18 @@ final class ArrowsTest {
             .haveNameMatching(
                     "org\\.apache\\.kafka\\.clients\\.(admin\\.(?!AdminClientConfig).*|(producer|consumer)\\.(Kafka|Mock|)"
                             + "(Producer|Consumer))");
+
+    @ArchTest
+    static final ArchRule transactionalWriters_areUsedByCommittersOnly = noClasses()
+            .that()
+            .resideOutsideOfPackages(
+                    "io.streamwright.transaction.committer", "io.streamwright.log..", "io.streamwright.testing")
+            .and()
+            // Tools for an application that is stopped, and the record that precedes its tasks.
+            .resideOutsideOfPackages("io.streamwright.reset", "io.streamwright.runtime.deployment")
+            .should()
+            .dependOnClassesThat()
+            .areAssignableTo(TransactionalWriter.class);
 
     @ArchTest
     static final ArchRule partsOfTheEmbeddedLog_haveNoCycle =
