@@ -154,8 +154,7 @@ public final class Task {
         this.watch = new TaskWatch(context.cursor(), definition.subTopology()::label);
         try {
             Output output = new TransactionOutput(this::append, partitionCount);
-            this.faults =
-                    new RecordFaults(settings.handlers(), output, environment.clock(), settings.transactionTimeoutMs());
+            this.faults = new RecordFaults(settings.handlers(), output, environment.clock());
 
             var graph =
                     new ProcessorGraph(definition.subTopology(), context, output, faults, settings.defaultExtractor());

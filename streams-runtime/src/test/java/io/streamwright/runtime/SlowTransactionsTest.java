@@ -139,7 +139,7 @@ final class SlowTransactionsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"deserialization", "processing", "production"})
-    void handlerThatOutlastsTheTimeoutTwice_failsTheTaskWithHandlerRecordAndDuration(String kind) {
+    void handlerThatOutlastsTheTimeout_isCalledOnceForEachRecord(String kind) {
         Object handler = switch (kind) {
             case "deserialization" -> {
                 settings.put("default.value.serde", Serdes.LongSerde.class);
@@ -161,14 +161,15 @@ final class SlowTransactionsTest {
         settings.put(kind + ".exception.handler", handler);
 
         start(20);
+
+        while (app.stepped().step()) {
+            app.sendCommits();
+        }
         app.finish();
 
-        assertThat(app.stepped().takeFailure().orElseThrow())
-                .hasMessageContainingAll(
-                        kind + ".exception.handler " + handler.getClass().getName(),
-                        "topic=in partition=0 offset=",
-                        "took 15000 ms");
-        assertThat(calls).isEqualTo(2);
+        assertThat(app.stepped().takeFailure()).isEmpty();
+        assertThat(app.task().status().dropped()).isEqualTo(20);
+        assertThat(calls).isEqualTo(20);
     }
 
     private <T> T call(long durationMs, T result) {

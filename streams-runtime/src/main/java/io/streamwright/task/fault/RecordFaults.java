@@ -29,7 +29,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -76,33 +75,18 @@ public final class RecordFaults implements TransactionalState {
     private final Output output;
 
     private final Clock clock;
-    private final long transactionTimeoutMs;
     private final Map<DropSite, Long> dropsBySite = new HashMap<>();
     private FaultCounts counts = FaultCounts.NONE;
     private int failuresInARow;
     private @Nullable RecordFault fatal;
 
     /**
-     * Describes the last record and processor for which an exception handler took longer than the transaction timeout;
-     * null if none has.
-     */
-    private @Nullable String overrunAt;
-
-    private boolean overranSinceCommit;
-
-    /** Creates an instance for use outside transactions, where handlers have no time limit. */
-    public RecordFaults(RecordHandlers handlers, Output output) {
-        this(handlers, output, Clock.system(), Long.MAX_VALUE);
-    }
-
-    /**
      * Creates an instance for one task.
      *
      * @param output receives dead letters, and the output records that are retried
      */
-    public RecordFaults(RecordHandlers handlers, Output output, Clock clock, long transactionTimeoutMs) {
+    public RecordFaults(RecordHandlers handlers, Output output, Clock clock) {
         this.clock = clock;
-        this.transactionTimeoutMs = transactionTimeoutMs;
 
         this.handlers = handlers;
         this.output = output;
@@ -383,14 +367,14 @@ public final class RecordFaults implements TransactionalState {
     }
 
     private <R> R callHandler(FaultKind kind, FaultContext at, Exception error, Supplier<@Nullable R> call) {
-        long startNanos = clock.nanoTime();
+
         R response;
         try {
             response = call.get();
         } catch (Throwable failure) {
             throw handlerThrew(kind, handlers.describe(kind), at, error, failure);
         }
-        checkDuration(kind, at, error, TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - startNanos));
+
         if (response == null) {
             throw fail(
                     kind,
@@ -410,29 +394,6 @@ public final class RecordFaults implements TransactionalState {
             fault.addSuppressed(failure);
         }
         return fault;
-    }
-
-    /**
-     * Fails the task if a handler outlasts the transaction timeout twice, for the same record or without a commit in
-     * between. The first time is only logged, since it may be a JVM pause.
-     */
-    private void checkDuration(FaultKind kind, FaultContext at, Exception error, long elapsedMs) {
-        if (elapsedMs < transactionTimeoutMs) {
-            return;
-        }
-        String overrun = handlers.describe(kind) + " took " + elapsedMs
-                + " ms, longer than producer.transaction.timeout.ms=" + transactionTimeoutMs;
-        if (overranSinceCommit || at.describe().equals(overrunAt)) {
-            throw fail(
-                    kind,
-                    at,
-                    overrun + ", to handle " + error + "; make the handler faster or raise the timeout",
-                    error,
-                    List.of());
-        }
-        overrunAt = at.describe();
-        overranSinceCommit = true;
-        LOG.warn("task {} at {}: {}", at.taskId(), overrunAt, overrun);
     }
 
     private void drop(
@@ -580,7 +541,7 @@ public final class RecordFaults implements TransactionalState {
      */
     @Override
     public void committed() {
-        overranSinceCommit = false;
+
         failuresInARow = fatal == null ? 0 : 1;
     }
 

@@ -46,7 +46,8 @@ public final class StoreFeed {
             SubTopology part, TaskContext context, RecordHandlers handlers, TimestampExtractor defaultExtractor) {
         this.context = context;
         NoOutput output = new NoOutput(part.id());
-        this.faults = new RecordFaults(handlers.withoutDeadLetters(), output);
+        this.faults = new RecordFaults(
+                handlers.withoutDeadLetters(), output, context.environment().clock());
         this.graph = new ProcessorGraph(part, context, output, faults, defaultExtractor);
         this.source = graph.source(part.nodes().get(0).name());
     }

@@ -15,6 +15,7 @@ import io.streamwright.errors.ProcessorStateException;
 import io.streamwright.errors.ProductionExceptionHandler;
 import io.streamwright.errors.ProductionExceptionHandler.SerializationExceptionOrigin;
 import io.streamwright.log.LogRecord;
+import io.streamwright.loop.Clock;
 import io.streamwright.processor.TaskId;
 import io.streamwright.processor.api.Record;
 import io.streamwright.task.output.Output;
@@ -331,7 +332,9 @@ class RecordFaultsTest {
             return handler.apply(error);
         };
         return new RecordFaults(
-                new RecordHandlers(unused(), counting, new FixedResponse(null), ErrorClassifier.standard()), output);
+                new RecordHandlers(unused(), counting, new FixedResponse(null), ErrorClassifier.standard()),
+                output,
+                Clock.system());
     }
 
     private RecordFaults faults(DeserializationExceptionHandler handler) {
@@ -343,7 +346,8 @@ class RecordFaultsTest {
                         },
                         new FixedResponse(null),
                         ErrorClassifier.standard()),
-                output);
+                output,
+                Clock.system());
     }
 
     private RecordFaults production(ProductionExceptionHandler.Response response) {
@@ -355,7 +359,8 @@ class RecordFaultsTest {
                         },
                         new FixedResponse(response),
                         ErrorClassifier.standard()),
-                output);
+                output,
+                Clock.system());
     }
 
     private static DeserializationExceptionHandler unused() {
