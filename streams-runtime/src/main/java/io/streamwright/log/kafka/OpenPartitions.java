@@ -30,6 +30,7 @@ import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,7 +45,7 @@ final class OpenPartitions {
 
     private final Admin admin;
 
-    /** The topics that may not be read. They are tried again now and then, because ACLs change. */
+    /** The topics whose producers this client may not describe. They are tried again now and then, because ACLs change. */
     private final Cache<String, Boolean> unreadable =
             CacheBuilder.newBuilder().expireAfterWrite(Duration.ofMinutes(1)).build();
 
@@ -140,7 +141,7 @@ final class OpenPartitions {
                                             .isPresent())
                                     .toList());
                     suspects.remove(partition);
-                } catch (AuthorizationException refused) {
+                } catch (AuthorizationException | UnsupportedVersionException refused) {
                     unreadable.put(partition.topic(), true);
                 } catch (ApiException unavailable) {
                     LOG.debug("{} does not describe its producers", partition, unavailable);
