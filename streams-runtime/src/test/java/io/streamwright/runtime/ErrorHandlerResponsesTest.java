@@ -230,6 +230,23 @@ class ErrorHandlerResponsesTest {
     }
 
     @Test
+    void handlerThatWantsADayBeforeASharedCommitIsRetried_delaysNoOtherTask() throws Exception {
+        // given
+        words.write();
+        Fault failed = log.at(LogCall.COMMIT).fail(() -> new NetworkException("injected"));
+        Properties settings = harness.settings("request.timeout.ms", "3600000", "transaction.timeout.ms", "600000");
+        try (var app = new StreamsApp(beside.addTo(words.addTo(new Topology())), settings, new GroupCommitLog(log))) {
+            app.setTransactionErrorHandler(context -> retry().withBackoff(Duration.ofDays(1)));
+            app.start();
+            failed.awaitFired(AppHarness.LONG);
+            // when
+            beside.write();
+            // then
+            await().atMost(AppHarness.LONG).untilAsserted(beside::assertOutputComplete);
+        }
+    }
+
+    @Test
     void handlerThatWantsADayBetweenTries_doesNotKeepTheApplicationFromClosing() throws Exception {
         // given
         beside.write();

@@ -320,7 +320,7 @@ final class Committer implements SteppedLoop {
         }
     }
 
-    /** The tasks' handlers decide when a commit is repeated, and whether at all. */
+    /** Repeats a commit when one of its tasks asks for that, or it has held up its lane for long enough. */
     private void repeatCommit(long nowMs) {
         if (attempt().group.commits().stream().allMatch(PendingCommit::isWithdrawn)) {
             abort(() -> finish(List.of()), nowMs);
@@ -357,7 +357,10 @@ final class Committer implements SteppedLoop {
             CompletableFuture<?>[] reactions = current.group.commits().stream()
                     .map(pending -> pending.delay(error))
                     .toArray(CompletableFuture<?>[]::new);
-            await(State.COMMIT_BACKOFF, CompletableFuture.anyOf(reactions), current.commitDeadlineMs);
+            long latestMs = producers.isExclusive()
+                    ? current.commitDeadlineMs
+                    : nowMs + shared.errors().backoffMs(++current.commitFailures);
+            await(State.COMMIT_BACKOFF, CompletableFuture.anyOf(reactions), latestMs);
         } else if (!current.isCommitRequested() && shared.nowMs() >= expiryMs()) {
             closeWriter(); // an append has blocked, and the broker may have aborted the transaction
             isolate(tooSlow(new TimeoutException("the records were not written in time: " + error, error)));
@@ -543,7 +546,7 @@ final class Committer implements SteppedLoop {
         WRITING,
         /** A commit is in flight. */
         COMMITTING,
-        /** A commit has failed with a retriable error, and will be repeated when one of its tasks asks for that. */
+        /** A commit has failed with a retriable error, and will be repeated unless all its tasks withdraw. */
         COMMIT_BACKOFF,
         /** An abort is in flight. */
         ABORTING,
@@ -559,6 +562,7 @@ final class Committer implements SteppedLoop {
         private long flushedMs = NEVER;
         private Map<TopicPartition, Long> unacknowledged = Map.of();
         private long commitDeadlineMs = NEVER;
+        private int commitFailures;
         private boolean isBegun;
         private Runnable afterAbort = () -> {};
 

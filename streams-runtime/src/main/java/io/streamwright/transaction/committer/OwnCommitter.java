@@ -126,6 +126,11 @@ final class OwnCommitter implements CommitRoute, SteppedLoop {
         }
 
         @Override
+        public boolean isExclusive() {
+            return true;
+        }
+
+        @Override
         public TransactionalWriter open() {
             GroupMembership membership = shared.membership();
             usedGeneration.ifPresent(membership::confirm);

@@ -9,6 +9,11 @@ interface ProducerSource {
         return true;
     }
 
+    /** Returns whether its transactions carry one task only, so that no other waits while that task backs off. */
+    default boolean isExclusive() {
+        return false;
+    }
+
     /**
      * Opens a producer under a transactional id whose last transaction is closed in all of its partitions.
      *
