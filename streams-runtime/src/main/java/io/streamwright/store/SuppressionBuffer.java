@@ -263,7 +263,7 @@ final class SuppressionBuffer<K, V> extends TypedStore<K, V>
 
     @Override
     public boolean persistent() {
-        return spec.loggingEnabled();
+        return spec.loggingEnabled() && !spec.inMemory();
     }
 
     /** The input record that caused an update. */
