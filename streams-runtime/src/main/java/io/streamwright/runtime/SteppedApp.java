@@ -31,7 +31,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
@@ -128,24 +127,16 @@ public final class SteppedApp {
 
     /** Like {@link #start()}, for a caller that advances the clock while watermarks wait {@code idleMs} for idle tasks. */
     void start(long idleMs) {
-        start(reorders -> settings.task().time().forDriver(reorders, idleMs, true), null);
+        start(reorders -> settings.task().time().forDriver(reorders, idleMs, true));
     }
 
     /** Like {@link #start()}, with the configured watermarks and idle time. Time advances as soon as they allow it. */
     public void startAsInProduction() {
         TimeSettings time = settings.task().time();
-        start(reorders -> time.forDriver(true, time.idleMs(), false), null);
+        start(reorders -> time.forDriver(true, time.idleMs(), false));
     }
 
-    /**
-     * Starts with the event-time settings of a {@link StreamsApp}. Requests for the progress of upstream tasks go to
-     * {@code background}, which must run them outside {@link #step}.
-     */
-    void start(Executor background) {
-        start(reorders -> settings.task().time(), background);
-    }
-
-    private void start(Function<Boolean, TimeSettings> timeIfReordered, @Nullable Executor background) {
+    private void start(Function<Boolean, TimeSettings> timeIfReordered) {
         if (running != null) {
             throw new IllegalStateException("application " + settings.applicationId() + " runs already");
         }
@@ -174,12 +165,12 @@ public final class SteppedApp {
             cleanup.add(committers::close);
             var writers = new TaskWriters(services, config, definitions, log, membership, layout.tasks(), committers);
             var engine = new Engine(
-                    services, definitions, log, topics, () -> layout, membership, writers, time, background, cleanup);
+                    services, definitions, log, topics, () -> layout, membership, writers, time, null, cleanup);
             engine.globalLoop().ifPresent(loop -> cleanup.add(loop::close));
             var worker = new Worker(Thread.currentThread().getName(), layout.tasks(), engine);
             cleanup.add(worker::close);
             worker.start();
-            running = new Running(engine, worker, committers, background == null);
+            running = new Running(engine, worker, committers);
         } catch (Throwable e) {
             Optional.ofNullable(LastSteps.take(List.of(cleanup::run), null)).ifPresent(e::addSuppressed);
             throw e;
@@ -303,7 +294,7 @@ public final class SteppedApp {
     }
 
     /** The components that exist between start and stop. */
-    private record Running(Engine engine, Worker worker, SteppedLoops committers, boolean readsProgress) {
+    private record Running(Engine engine, Worker worker, SteppedLoops committers) {
         /**
          * Steps the worker and the committers, and returns whether there was any work. If all were idle,
          * refreshes the event time of upstream tasks, which may close windows, and steps the worker again.
@@ -311,7 +302,7 @@ public final class SteppedApp {
         boolean stepWorker(long nowMs) {
             boolean worked = worker.step();
             worked |= committers.step(nowMs);
-            return worked || (readsProgress && engine.upstream().refresh() > 0 && worker.step());
+            return worked || (engine.upstream().refresh() > 0 && worker.step());
         }
     }
 

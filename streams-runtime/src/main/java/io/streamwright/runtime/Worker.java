@@ -308,7 +308,7 @@ final class Worker {
         group.value("records-lag", "The number of input offsets left to process", () -> board.lag(id));
     }
 
-    private boolean isDone() {
+    boolean isDone() {
         return ownership.isIdle()
                 && ((closing && tasks().stream().allMatch(Task::isClosed))
                         || (retiring && tasks.isEmpty() && leaving.isEmpty()));

@@ -114,7 +114,8 @@ final class WorkerPool implements TaskHolder {
         takeWaiting().forEach(Worker::abandon);
     }
 
-    private synchronized List<Worker> takeWaiting() {
+    /** Returns the workers that have no thread yet, which the caller must run or close. */
+    synchronized List<Worker> takeWaiting() {
         List<Worker> unstarted = waiting;
         waiting = List.of();
         return unstarted;

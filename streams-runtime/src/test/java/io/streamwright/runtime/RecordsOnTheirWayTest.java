@@ -111,7 +111,7 @@ final class RecordsOnTheirWayTest {
         write("in", "a", 1, 1);
         write("in", "b", 1, 1);
         app.at(1_500, () -> {
-            app.holdFetches(partition -> partition.topic().equals("in"), 3_000);
+            app.cluster().holdFetches(partition -> partition.topic().equals("in"), 3_000);
             write("in", "a", ANSWER, 2);
         });
 

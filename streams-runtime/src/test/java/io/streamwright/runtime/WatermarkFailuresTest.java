@@ -87,12 +87,13 @@ final class WatermarkFailuresTest {
             app.createTopic(out, 1);
             IntStream.range(0, ROUNDS)
                     .forEach(round -> app.at(round * ROUND_MS, () -> app.write(anHourApart(round, 1L))));
+            SimulatedInstance instance = app.instances().get(0);
             app.at(2_600, () -> {
                 switch (trouble) {
-                    case SLOW_REQUEST -> app.delayNextRequest(SLOW_REQUEST_MS, 0);
-                    case SLOW_RESPONSE -> app.delayNextRequest(0, SLOW_REQUEST_MS);
-                    case FAILING_REQUESTS -> app.failRequests(SLOW_REQUEST_MS);
-                    case PAUSE -> app.pause(SLOW_REQUEST_MS);
+                    case SLOW_REQUEST -> instance.background().delayNext(SLOW_REQUEST_MS, 0);
+                    case SLOW_RESPONSE -> instance.background().delayNext(0, SLOW_REQUEST_MS);
+                    case FAILING_REQUESTS -> instance.background().fail(SLOW_REQUEST_MS);
+                    case PAUSE -> instance.pause(SLOW_REQUEST_MS);
                 }
             });
             app.start();

@@ -1,31 +1,33 @@
 package io.streamwright.testing.oracle;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.google.common.base.Splitter;
 import io.streamwright.runtime.InMemoryTempDir;
+import io.streamwright.testing.LongRuns;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Generated topologies end with the results of a batch computation. docs/contributing.md has the options. */
+/** Generated topologies keep the engine's promises under generated faults. docs/contributing.md has the options. */
 @Tag("slow")
 final class BatchOracleTest {
-    private static final long QUICK_SEEDS = 25;
+    private static final long SEED_WITH_MANY_FAULTS = 29;
 
     /** Shrinking a failure takes as long as a hundred seeds. */
     private static final AtomicInteger FAILURES_TO_SHRINK = new AtomicInteger(Integer.getInteger("oracle.shrink", 1));
 
     static LongStream seeds() {
-        Long only = Long.getLong("oracle.seed");
-        long first = Long.getLong("oracle.first", 0);
-        return only != null
-                ? LongStream.of(only)
-                : LongStream.range(first, first + Long.getLong("oracle.seeds", QUICK_SEEDS));
+        return LongRuns.seeds(25, 2_000);
     }
 
     @ParameterizedTest(name = "seed={0}")
@@ -44,5 +46,21 @@ final class BatchOracleTest {
             Trial.Failure shown = shrinks ? Trial.shrink(failure.get(), directory) : failure.get();
             throw new AssertionError(shown.toString(), shown.cause());
         }
+    }
+
+    @Test
+    void sameSeed_repeatsItsEventsAndOutput(@TempDir(factory = InMemoryTempDir.class) Path directory) {
+        assertThat(historyOf(directory)).isEqualTo(historyOf(directory));
+    }
+
+    private static List<String> historyOf(Path directory) {
+        var choices = new Choices(SEED_WITH_MANY_FAULTS, Feature.parse("all"), any -> true);
+        List<Object> history = new ArrayList<>();
+        try (var run = new SimulatedRun(choices, new RandomTopology(choices), directory, history)) {
+            run.writeInput();
+            run.closeWindows(false);
+            history.addAll(run.output());
+        }
+        return history.stream().map(Object::toString).toList();
     }
 }

@@ -62,7 +62,7 @@ final class Choices {
         return new Choices(seed, features, Set.copyOf(steps)::contains);
     }
 
-    Choices without(Feature feature) {
-        return new Choices(seed, Sets.difference(features, Set.of(feature)), keeps);
+    Choices without(Set<Feature> omitted) {
+        return new Choices(seed, Sets.difference(features, omitted), keeps);
     }
 }

@@ -39,8 +39,22 @@ enum Feature {
     DELETED_TOPIC(8),
 
     // ---- disturbances
-    /** Aborts, lost commit responses, crashes and lost local state. */
+    /** Two or three instances instead of one. */
+    SEVERAL_INSTANCES(2),
+    /** {@code transaction.scope=task}. */
+    TASK_SCOPE(3),
+    /** The brokers reject the transactions of one task. */
+    ABORTS(2),
+    /** Lost requests and responses, crashes and lost local state. */
     FAILURES(2),
+    /** Pauses beyond the session timeout. */
+    ZOMBIES(3),
+    /** Rebalances that move tasks, and instances that close and start again. */
+    REBALANCES(2),
+    /** Repartition topics are purged several times a second. */
+    PURGES(2),
+    /** A partition has too few replicas or no leader, and its markers wait or are skipped. */
+    OUTAGES(2),
     /** Commits and fetches that take longer than the idle time. */
     SLOW_TASKS(2),
     SLOW_REQUESTS(2),
@@ -67,6 +81,11 @@ enum Feature {
 
     int oneSeedIn() {
         return oneSeedIn;
+    }
+
+    /** Returns those that change how a topology is run, and none of its results. */
+    static Set<Feature> disturbances() {
+        return EnumSet.range(SEVERAL_INSTANCES, PAUSES);
     }
 
     /** Parses a list such as {@code all,-FLOOD} or {@code PAUSES,SKEW}. */

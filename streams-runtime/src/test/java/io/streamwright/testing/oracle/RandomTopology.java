@@ -98,6 +98,9 @@ final class RandomTopology {
             draft.note("suppressed count of " + UNRELATED + ", rekeyed");
             RandomStreams.countUntilClosed(draft.builder().stream(UNRELATED));
         }
+        if (choices.has(Feature.OUTAGES)) {
+            Bystanders.addTo(draft);
+        }
         results.addAll(0, tables.nodes());
         streams.nodes().forEach(node -> draft.write(node.name(), node.stream()));
         results.forEach(node -> draft.write(node.name(), node.table().toStream()));

@@ -1,24 +1,24 @@
 package io.streamwright.testing.oracle;
 
 import io.streamwright.StreamsConfig;
+import io.streamwright.log.LogClient;
+import io.streamwright.log.simulated.Partition;
 import io.streamwright.runtime.SimulatedApp;
-import io.streamwright.testing.LogCall;
 import io.streamwright.testing.TestRecord;
 import io.streamwright.testing.oracle.Batch.Event;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
+import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.stream.IntStream;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.TimeoutException;
-import org.apache.kafka.common.errors.TransactionAbortableException;
 
 /**
- * Runs a generated topology with a real idle time and disturbances. The input starts with a backlog and continues live.
+ * Runs a generated topology with a real idle time, {@link Disturbances} and audits. The input starts with a backlog and continues live.
  *
  * <p>Where an idle partition would make records late, every partition gets a heartbeat well within each idle time. The
  * producers do not notice the disturbances, so none of those is a reason to take a partition for idle.
@@ -36,6 +36,11 @@ final class SimulatedRun implements AutoCloseable {
     private final List<Object> history;
     private final long idleMs;
     private final SimulatedApp app;
+    private final Exposure exposure;
+    private final Bystanders bystanders;
+    private final Disturbances disturbances;
+    private final TransactionAudit transactions;
+    private final StoreAudit stores;
 
     private int written;
     private int heartbeats;
@@ -49,33 +54,44 @@ final class SimulatedRun implements AutoCloseable {
         Dice dice = choices.dice("runtime");
         idleMs = generated.needsLiveSources() ? dice.pick(List.of(1_000, 2_000)) : dice.pick(List.of(0, 1_000));
         int commitMs = Math.max(choices.has(Feature.FLOOD) ? 20 : 0, dice.pick(List.of(0, 20, 100, 100, 300)));
-        history.add("watermark.idle.ms=" + idleMs + " commit.interval.ms=" + commitMs);
-        Properties settings = generated.settings();
+        Properties settings = Disturbances.settings(choices);
         settings.put(StreamsConfig.WATERMARK_IDLE_MS_CONFIG, String.valueOf(idleMs));
         settings.put(StreamsConfig.COMMIT_INTERVAL_MS_CONFIG, String.valueOf(commitMs));
+        history.add(new TreeMap<>(settings));
+        settings.putAll(generated.settings());
         app = new SimulatedApp(generated.topology(), settings, directory, choices.seed());
         generated.sources().forEach(topic -> app.createTopic(topic, workload.partitions()));
         app.createTopic(Workload.ROWS, workload.partitions());
         app.createTopic(RandomTopology.UNRELATED, 2);
         app.createTopic(Draft.OUTPUT, 1);
+        exposure = new Exposure(app);
+        bystanders = new Bystanders(app, exposure);
+        disturbances = new Disturbances(choices, app, exposure, bystanders, idleMs);
+        transactions = new TransactionAudit(app);
+        stores = new StoreAudit(app);
+        IsolationAudit.watch(app, exposure);
+    }
+
+    /** Puts a wrapper between each instance and the cluster. */
+    void plant(UnaryOperator<LogClient> defect) {
+        app.instances().forEach(instance -> instance.wrapClients(defect));
     }
 
     /** Writes the workload, and runs until the application has committed all of it. */
     void writeInput() {
         app.write(generated.rows().stream().map(Workload.Input::toRecord).toList());
         long endMs = scheduleRecords();
-        scheduleDisturbances(endMs);
+        disturbances.schedule(endMs);
         if (generated.needsLiveSources()) {
             writeHeartbeats();
         }
-        history.add("start");
+        note("start");
         app.start();
         app.runFor(endMs);
-        Map<TopicPartition, Long> ends = app.topics()
-                .endOffsets(generated.sources().stream()
-                        .flatMap(topic -> IntStream.range(0, workload.partitions())
-                                .mapToObj(partition -> new TopicPartition(topic, partition)))
-                        .toList());
+        Map<TopicPartition, Long> ends = app.cluster().partitions().stream()
+                .filter(partition ->
+                        generated.sources().contains(partition.name().topic()))
+                .collect(Collectors.toMap(Partition::name, Partition::endOffset));
         app.runUntil("the input is committed", () -> hasCommitted(ends));
     }
 
@@ -117,53 +133,13 @@ final class SimulatedRun implements AutoCloseable {
                 .toList());
     }
 
-    private void scheduleDisturbances(long endMs) {
-        for (Disturbance disturbance : Disturbance.values()) {
-            for (int index = 0; index < disturbance.times && choices.has(disturbance.feature); index++) {
-                String step = disturbance.name().toLowerCase(Locale.ROOT) + index;
-                Dice dice = choices.dice(step);
-                if (choices.takes(step)) {
-                    app.at(endMs * dice.between(0, 99) / 100, () -> disturb(disturbance, dice));
-                }
-            }
-        }
-    }
-
-    private void disturb(Disturbance disturbance, Dice dice) {
-        long durationMs = idleMs + dice.between(100, 1_000);
-        int partition = dice.between(0, workload.partitions() - 1);
-        note(disturbance + "(" + durationMs + " ms)");
-        switch (disturbance) {
-            case ABORT -> app.faults().at(LogCall.COMMIT).fail(() -> new TransactionAbortableException("injected"));
-            case LOST_COMMIT_RESPONSE ->
-                app.faults().at(LogCall.COMMIT).afterItTookEffect().fail(() -> new TimeoutException("no response"));
-            case CRASH -> {
-                if (app.topics().names().contains(RandomTopology.UNRELATED)) { // or it would refuse to start
-                    app.crash(dice.oneIn(2));
-                }
-            }
-            case SLOW_COMMIT -> app.delayNextCommit(durationMs);
-            case SLOW_FETCH -> app.holdFetches(held -> held.partition() == partition, durationMs);
-            case SLOW_REQUEST -> app.delayNextRequest(durationMs, 0);
-            case SLOW_RESPONSE -> {
-                for (int earlier = dice.between(0, 2); earlier > 0; earlier--) { // a reading has several requests
-                    app.delayNextRequest(0, 0);
-                }
-                app.delayNextRequest(0, durationMs);
-            }
-            case FAILING_REQUESTS -> app.failRequests(durationMs);
-            case PAUSE -> app.pause(durationMs);
-            case DELETED_TOPIC -> app.deleteTopic(RandomTopology.UNRELATED);
-        }
-    }
-
     private void note(Object event) {
-        history.add(app.elapsedMs() + ":" + event);
+        app.cluster().timeline().note(event);
     }
 
     /** The last offset of a partition is a transaction marker. */
     private boolean hasCommitted(Map<TopicPartition, Long> ends) {
-        Map<TopicPartition, OffsetAndMetadata> committed = app.topics().lastCommittedOffsets("app", ends.keySet());
+        Map<TopicPartition, OffsetAndMetadata> committed = app.cluster().committedOffsets();
         return ends.entrySet().stream()
                 .allMatch(end -> end.getValue() == 0
                         || (committed.containsKey(end.getKey())
@@ -186,13 +162,21 @@ final class SimulatedRun implements AutoCloseable {
         settle();
     }
 
+    /** Makes the checks that need a run to have settled. */
+    void auditEnd() {
+        transactions.checkEnd();
+        stores.checkEnd();
+        bystanders.checkEnd();
+    }
+
     List<TestRecord<String, Long>> output() {
         return app.read(Draft.OUTPUT);
     }
 
     /** Returns the operators that have dropped a record as late. */
     List<String> lateDrops() {
-        return app.metrics().keySet().stream()
+        return app.instances().stream()
+                .flatMap(instance -> instance.metrics().keySet().stream())
                 .filter(name -> name.name().equals("operator-drops-total")
                         && name.tags().get("reason").equals("late"))
                 .map(name -> name.tags().get("processor-node-id") + " in "
@@ -203,28 +187,9 @@ final class SimulatedRun implements AutoCloseable {
 
     @Override
     public void close() {
-        app.close();
-    }
-
-    private enum Disturbance {
-        /** Only once, because a task gives up on a record whose transaction is aborted twice. */
-        ABORT(Feature.FAILURES, 1),
-        LOST_COMMIT_RESPONSE(Feature.FAILURES, 1),
-        CRASH(Feature.FAILURES, 2),
-        SLOW_COMMIT(Feature.SLOW_TASKS, 2),
-        SLOW_FETCH(Feature.SLOW_TASKS, 1),
-        SLOW_REQUEST(Feature.SLOW_REQUESTS, 2),
-        SLOW_RESPONSE(Feature.SLOW_REQUESTS, 1),
-        FAILING_REQUESTS(Feature.FAILING_REQUESTS, 1),
-        PAUSE(Feature.PAUSES, 2),
-        DELETED_TOPIC(Feature.DELETED_TOPIC, 1);
-
-        private final Feature feature;
-        private final int times;
-
-        Disturbance(Feature feature, int times) {
-            this.feature = feature;
-            this.times = times;
+        history.addAll(app.cluster().timeline().events());
+        try (app) {
+            stores.close();
         }
     }
 }

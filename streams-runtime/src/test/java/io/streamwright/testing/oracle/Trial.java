@@ -2,7 +2,11 @@ package io.streamwright.testing.oracle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.base.Joiner;
 import com.google.common.collect.Lists;
+import com.google.common.collect.Sets;
+import io.streamwright.log.LogClient;
+import io.streamwright.runtime.Violation;
 import io.streamwright.testing.TestRecord;
 import io.streamwright.testing.oracle.Lineage.Trait;
 import java.io.IOException;
@@ -10,11 +14,16 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.UnaryOperator;
 
-/** One seed: generates a topology, runs it in a simulated instance and in the test driver, and checks all properties. */
+/** One seed: generates a topology, runs it in simulated instances and in the test driver, and checks all properties. */
 final class Trial {
+    static final String BATCH_RESULTS = "results equal the batch computation";
+
     private final Choices choices;
     private final Path directory;
+    private final UnaryOperator<LogClient> defect;
     private final List<Object> history = new ArrayList<>();
 
     private RandomTopology generated;
@@ -24,23 +33,34 @@ final class Trial {
     record Failure(String property, Throwable cause, Choices choices, String description) {
         @Override
         public String toString() {
-            return "violated: " + property + "\n" + cause + "\n" + description + "\nrepeat with -Doracle.seed="
+            return "violated: " + property + "\n" + cause + "\n" + description + "\nrepeat with -Dseed="
                     + choices.seed() + " -Doracle.steps=" + String.join(",", choices.steps());
         }
     }
 
-    private Trial(Choices choices, Path directory) {
+    private Trial(Choices choices, Path directory, UnaryOperator<LogClient> defect) {
+        this.defect = defect;
         this.choices = choices;
         this.directory = directory;
     }
 
     static Optional<Failure> run(Choices choices, Path directory) throws IOException {
-        var trial = new Trial(choices, directory);
+        return run(choices, directory, UnaryOperator.identity());
+    }
+
+    /** Runs a trial whose simulated instances reach the cluster through a wrapper. */
+    static Optional<Failure> run(Choices choices, Path directory, UnaryOperator<LogClient> defect) throws IOException {
+        var trial = new Trial(choices, directory, defect);
         try {
             trial.check();
             return Optional.empty();
         } catch (AssertionError | RuntimeException e) {
-            return Optional.of(new Failure(trial.property, e, choices, trial.generated + "\n" + trial.history));
+            String property = e instanceof Violation violation ? violation.property() : trial.property;
+            return Optional.of(new Failure(
+                    property,
+                    e,
+                    choices,
+                    trial.generated + "\n" + Joiner.on('\n').join(trial.history)));
         }
     }
 
@@ -102,6 +122,7 @@ final class Trial {
     private Optional<List<String>> checkRuntime() {
         property = "all input is processed";
         try (var run = new SimulatedRun(choices, generated, directory.resolve("runtime"), history)) {
+            run.plant(defect);
             run.writeInput();
             Optional<List<String>> emitted = Optional.empty();
             if (!generated.needsLiveSources()) {
@@ -114,9 +135,10 @@ final class Trial {
                 withIdlePartitions = run.output();
             }
             run.closeWindows(false);
+            run.auditEnd();
             property = "no record is late";
             assertThat(run.lateDrops()).isEmpty();
-            property = "results equal the batch computation";
+            property = BATCH_RESULTS;
             generated.compare(run.output(), any -> true);
             if (withIdlePartitions != null) {
                 property = "idle partitions hold no window open behind a repartition";
@@ -133,7 +155,7 @@ final class Trial {
 
     private void compareWithoutProcessors(List<String> withProcessors) {
         property = "a processor that changes nothing changes no result";
-        Choices others = choices.without(Feature.PROCESSORS);
+        Choices others = choices.without(Sets.union(Feature.disturbances(), Set.of(Feature.PROCESSORS)));
         var plain = new RandomTopology(others);
         try (var run = new SimulatedRun(others, plain, directory.resolve("runtime"), new ArrayList<>())) {
             run.writeInput();
@@ -147,7 +169,7 @@ final class Trial {
 
     private void checkDriver(DriverRun.Mode mode, Optional<List<String>> ofRuntime) throws IOException {
         property = "the test driver's results equal the batch computation, " + mode;
-        history.add("\nin the test driver:");
+        history.add("in the test driver:");
         try (var run = new DriverRun(mode, choices, generated, directory.resolve("driver"), history)) {
             run.writeInput();
             if (ofRuntime.isPresent()) {

@@ -1,11 +1,19 @@
 package io.streamwright.transaction.committer;
 
+import static io.streamwright.log.simulated.Partition.Availability.AVAILABLE;
+import static io.streamwright.log.simulated.Partition.Availability.NO_LEADER;
+import static io.streamwright.transaction.committer.SteppedCommitters.TRANSACTION_TIMEOUT_MS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.log.CommitResult;
 import io.streamwright.log.LogRecord;
+import io.streamwright.log.TopicSpec;
 import io.streamwright.log.WriterLoad;
+import io.streamwright.log.simulated.Partition;
+import io.streamwright.log.simulated.Partition.Availability;
+import io.streamwright.log.simulated.SimulatedCluster;
+import io.streamwright.log.simulated.Timeline;
 import io.streamwright.processor.TaskId;
 import io.streamwright.transaction.TaskWriter;
 import java.nio.file.Path;
@@ -13,23 +21,24 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TransactionAbortableException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.errors.UnstableOffsetCommitException;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Single situations of the committers, on simulated brokers. */
+/** Single situations of the committers, on a simulated cluster. */
 class CommitterTest {
     private static final TopicPartition OUTPUT = new TopicPartition("out", 0);
     private static final TopicPartition SIDE = new TopicPartition("side", 0);
@@ -37,12 +46,19 @@ class CommitterTest {
     @TempDir
     Path directory;
 
-    private final SimulatedBrokers brokers = new SimulatedBrokers(new Random(1));
+    private final SimulatedCluster cluster = new SimulatedCluster(1);
+    private final Timeline time = cluster.timeline();
+
+    @BeforeEach
+    void createTopics() {
+        Stream.of("in", "gone", "out", "side")
+                .forEach(topic -> cluster.topics().create(new TopicSpec(topic, 64, Map.of())));
+    }
 
     @Test
     void groupTooLargeForTheTimeout_isHalved_andNoTaskIsToldToShrink() {
-        SimulatedInstance instance = join(0);
-        brokers.msPerRecord = SimulatedBrokers.TRANSACTION_TIMEOUT_MS / 6;
+        SteppedCommitters instance = join(0);
+        acceptOneRecordEvery(TRANSACTION_TIMEOUT_MS / 6);
         List<TaskWriter> writers =
                 IntStream.range(0, 8).mapToObj(task -> sealed(instance, task)).toList();
 
@@ -51,29 +67,29 @@ class CommitterTest {
             runUntil(commit::isDone, instance);
             assertThat(commit).isCompleted();
         }
-        assertThat(brokers.committedValues(OUTPUT)).hasSize(8).doesNotHaveDuplicates();
+        assertThat(committedValues(OUTPUT)).hasSize(8).doesNotHaveDuplicates();
     }
 
     @ParameterizedTest
     @CsvSource({"40, false", "60, true"})
     void workerThatIsStillSealing_keepsTheGroupOpen_forALimitedTime(int tasks, boolean isSent) {
-        SimulatedInstance instance = join(0);
+        SteppedCommitters instance = join(0);
         run(instance);
         var unusedWorker = instance.committers.attend(() -> {});
 
         for (int task = 0; task < tasks; task++) {
             var unused = sealed(instance, task).commit();
-            long nextMs = brokers.nowMs() + 5;
-            runUntil(() -> brokers.nowMs() >= nextMs, instance);
+            long nextMs = time.elapsedMs() + 5;
+            runUntil(() -> time.elapsedMs() >= nextMs, instance);
         }
 
-        assertThat(brokers.recordsIn(OUTPUT) > 0).isEqualTo(isSent);
+        assertThat(cluster.partition(OUTPUT).recordCount() > 0).isEqualTo(isSent);
     }
 
     @Test
     void oneCommitTooLargeForTheTimeout_isToldToShrink_onlyAfterASecondAttempt() {
-        SimulatedInstance instance = join(0);
-        brokers.msPerRecord = SimulatedBrokers.TRANSACTION_TIMEOUT_MS / 6;
+        SteppedCommitters instance = join(0);
+        acceptOneRecordEvery(TRANSACTION_TIMEOUT_MS / 6);
         TaskWriter writer = sealed(instance, 0, "in", Collections.nCopies(8, OUTPUT));
 
         assertThat(failureOf(writer.commit(), instance)).isInstanceOf(TimeoutException.class);
@@ -84,8 +100,8 @@ class CommitterTest {
 
     @Test
     void partitionUnavailable_onlyItsWriterWaits_andIsNeverToldToShrink() {
-        SimulatedInstance instance = join(0);
-        brokers.offline.add(SIDE);
+        SteppedCommitters instance = join(0);
+        set(SIDE, NO_LEADER);
         TaskWriter waiting = sealed(instance, 0, "in", List.of(OUTPUT, SIDE));
         CompletableFuture<?> first = waiting.commit();
         CompletableFuture<?> other = sealed(instance, 1).commit();
@@ -93,47 +109,47 @@ class CommitterTest {
         runUntil(other::isDone, instance);
         assertThat(other).isCompleted();
         assertThat(first).isNotDone();
-        int records = brokers.recordsIn(OUTPUT);
+        int records = cluster.partition(OUTPUT).recordCount();
 
         assertThat(failureOf(first, instance)).isInstanceOf(TimeoutException.class);
         assertThat(failureOf(waiting.commit(), instance)).isInstanceOf(TimeoutException.class);
-        assertThat(brokers.recordsIn(OUTPUT))
+        assertThat(cluster.partition(OUTPUT).recordCount())
                 .as("records that hold back readers")
                 .isEqualTo(records);
 
-        brokers.offline.clear();
+        set(SIDE, AVAILABLE);
         runUntil(retried(waiting)::isDone, instance);
-        assertThat(brokers.committedValues(OUTPUT)).containsExactly("1", "0");
+        assertThat(committedValues(OUTPUT)).containsExactly("1", "0");
     }
 
     @Test
     void partitionUnavailableForAllCommits_theProducerIsKept() {
-        SimulatedInstance instance = join(0);
+        SteppedCommitters instance = join(0);
         run(instance);
-        brokers.offline.add(OUTPUT);
-        brokers.after(SimulatedBrokers.TRANSACTION_TIMEOUT_MS * 3 / 4, brokers.offline::clear);
+        set(OUTPUT, NO_LEADER);
+        time.after(TRANSACTION_TIMEOUT_MS * 3 / 4, () -> set(OUTPUT, AVAILABLE));
 
         var both = CompletableFuture.allOf(
                 sealed(instance, 0).commit(), sealed(instance, 1).commit());
         runUntil(both::isDone, instance);
 
         assertThat(both).isCompleted();
-        assertThat(brokers.producersOpened).isEqualTo(SharedCommitters.COUNT);
+        assertThat(instance.client.writersOpened()).isEqualTo(SharedCommitters.COUNT);
     }
 
     @Test
     void partitionRecoversWhileAnotherFails_aCommitThatNeedsOnlyTheFirstIsNotHeldUp() {
-        SimulatedInstance instance = join(0);
+        SteppedCommitters instance = join(0);
         run(instance);
-        brokers.offline.add(OUTPUT);
+        set(OUTPUT, NO_LEADER);
         TaskWriter recovering = sealed(instance, 1);
         TaskWriter failing = sealed(instance, 0, "in", List.of(OUTPUT, SIDE));
         CompletableFuture<?> timedOut = recovering.commit();
         var unused = failing.commit();
         assertThat(failureOf(timedOut, instance)).isInstanceOf(TimeoutException.class);
 
-        brokers.offline.remove(OUTPUT);
-        brokers.offline.add(SIDE);
+        set(OUTPUT, AVAILABLE);
+        set(SIDE, NO_LEADER);
         CompletableFuture<?> recovered = recovering.commit();
         CompletableFuture<?> failed = failing.commit();
         runUntil(recovered::isDone, instance);
@@ -145,9 +161,9 @@ class CommitterTest {
 
     @Test
     void somePartitionIsSlowInEveryTransaction_theGroupIsGivenUpOnce() {
-        SimulatedInstance instance = join(0);
+        SteppedCommitters instance = join(0);
         run(instance);
-        brokers.lastPartitionDelayMs = SimulatedBrokers.TRANSACTION_TIMEOUT_MS * 3 / 4;
+        cluster.throttle((isLastPartition, ageMs) -> !isLastPartition || ageMs >= TRANSACTION_TIMEOUT_MS * 3 / 4);
 
         var all = CompletableFuture.allOf(IntStream.range(0, 8)
                 .mapToObj(task -> sealed(instance, task, "in", List.of(new TopicPartition("out", task))))
@@ -156,13 +172,13 @@ class CommitterTest {
         runUntil(all::isDone, instance);
 
         assertThat(all).isCompleted();
-        assertThat(brokers.producersOpened).isEqualTo(SharedCommitters.COUNT + 1);
+        assertThat(instance.client.writersOpened()).isEqualTo(SharedCommitters.COUNT + 1);
     }
 
     @Test
     void inputDeleted_onlyItsTaskIsTold() {
-        SimulatedInstance instance = join(0);
-        brokers.deleted.add("gone");
+        SteppedCommitters instance = join(0);
+        cluster.topics().delete("gone");
         CompletableFuture<?> orphan =
                 sealed(instance, 0, "gone", List.of(OUTPUT)).commit();
         CompletableFuture<?> other = sealed(instance, 1).commit();
@@ -171,47 +187,68 @@ class CommitterTest {
         runUntil(other::isDone, instance);
 
         assertThat(other).isCompleted();
-        assertThat(brokers.committedValues(OUTPUT)).containsExactly("1");
+        assertThat(committedValues(OUTPUT)).containsExactly("1");
     }
 
     @Test
     void instanceDropsOutWithAnOpenTransaction_anotherEndsItBeforeTheTimeout() {
-        SimulatedInstance victim = join(0);
-        SimulatedInstance survivor = join(1);
+        SteppedCommitters victim = join(0);
+        SteppedCommitters survivor = join(1);
         run(victim, survivor);
         var unused = sealed(victim, 0).commit();
         runUntil(() -> !isStable(), victim);
-        long killedMs = brokers.nowMs();
+        long killedMs = time.elapsedMs();
 
-        brokers.members.remove(victim.joinedAs);
-        survivor.assign(++brokers.generation, Set.of());
+        victim.client.close();
+        cluster.expel("instance0");
         runUntil(this::isStable, survivor);
 
-        assertThat(brokers.nowMs() - killedMs).isLessThan(SimulatedBrokers.TRANSACTION_TIMEOUT_MS / 2);
+        assertThat(time.elapsedMs() - killedMs).isLessThan(TRANSACTION_TIMEOUT_MS / 2);
     }
 
     private boolean isStable() {
         try {
-            return brokers.stableOffsets(List.of(new TopicPartition("in", 0))).isEmpty();
+            return cluster.topics()
+                    .committedOffsets("app", List.of(new TopicPartition("in", 0)))
+                    .isEmpty();
         } catch (UnstableOffsetCommitException pending) {
             return false;
         }
     }
 
-    private SimulatedInstance join(int number) {
-        var instance = new SimulatedInstance(number, brokers, SimulatedInstance.Defect.NONE, directory);
-        instance.joinedAs = "instance" + number + "/1";
-        brokers.members.add(instance.joinedAs);
-        instance.assign(brokers.generation, Set.of());
-        runUntil(() -> !instance.hasPendingAssignment(), instance);
+    private SteppedCommitters join(int number) {
+        var instance = new SteppedCommitters(cluster, "instance" + number, directory);
+        runUntil(cluster::isGroupStable);
         return instance;
     }
 
-    private static TaskWriter sealed(SimulatedInstance instance, int task) {
+    private void acceptOneRecordEvery(long intervalMs) {
+        var nextMs = new AtomicLong();
+        cluster.throttle((isLastPartition, ageMs) -> {
+            boolean accepts = time.elapsedMs() >= nextMs.get();
+            if (accepts) {
+                nextMs.set(time.elapsedMs() + intervalMs);
+            }
+            return accepts;
+        });
+    }
+
+    private void set(TopicPartition partition, Availability availability) {
+        cluster.partition(partition).become(availability);
+    }
+
+    private List<String> committedValues(TopicPartition name) {
+        Partition partition = cluster.partition(name);
+        return partition.committed(0, partition.endOffset()).stream()
+                .map(record -> new String(record.value(), UTF_8))
+                .toList();
+    }
+
+    private static TaskWriter sealed(SteppedCommitters instance, int task) {
         return sealed(instance, task, "in", List.of(OUTPUT));
     }
 
-    private static TaskWriter sealed(SimulatedInstance instance, int task, String input, List<TopicPartition> outputs) {
+    private static TaskWriter sealed(SteppedCommitters instance, int task, String input, List<TopicPartition> outputs) {
         TaskWriter writer = instance.committers.writerFor(new TaskId(0, task), WriterLoad.UNKNOWN);
         byte[] value = Integer.toString(task).getBytes(UTF_8);
         outputs.forEach(output -> writer.append(output, 0, null, value, LogRecord.NO_HEADERS));
@@ -219,7 +256,7 @@ class CommitterTest {
         return writer;
     }
 
-    private Throwable failureOf(CompletableFuture<?> commit, SimulatedInstance instance) {
+    private Throwable failureOf(CompletableFuture<?> commit, SteppedCommitters instance) {
         runUntil(commit::isDone, instance);
         assertThat(commit).isCompletedExceptionally();
         return commit.handle((result, failure) -> failure).join();
@@ -232,16 +269,17 @@ class CommitterTest {
                         error instanceof TimeoutException ? retried(writer) : CompletableFuture.failedFuture(error));
     }
 
-    private void run(SimulatedInstance... instances) {
-        long endMs = brokers.nowMs() + 1_000;
-        runUntil(() -> brokers.nowMs() >= endMs, instances);
+    private void run(SteppedCommitters... instances) {
+        long endMs = time.elapsedMs() + 1_000;
+        runUntil(() -> time.elapsedMs() >= endMs, instances);
     }
 
-    private void runUntil(BooleanSupplier done, SimulatedInstance... instances) {
+    private void runUntil(BooleanSupplier done, SteppedCommitters... instances) {
         while (!done.getAsBoolean()) {
-            assertThat(brokers.nowMs()).as("simulated time").isLessThan(60_000);
-            brokers.advance(1);
-            Arrays.stream(instances).forEach(instance -> instance.step(false));
+            assertThat(time.elapsedMs()).as("simulated time").isLessThan(60_000);
+            time.advance(1);
+            cluster.step();
+            Arrays.stream(instances).forEach(SteppedCommitters::step);
         }
     }
 }

@@ -1,0 +1,250 @@
+package io.streamwright.log.simulated;
+
+import io.streamwright.log.GroupCommitSupport;
+import io.streamwright.log.GroupMembership;
+import io.streamwright.log.GroupParticipant;
+import io.streamwright.log.LogClient;
+import io.streamwright.log.LogReader;
+import io.streamwright.log.LogTopics;
+import io.streamwright.log.MemberOptions;
+import io.streamwright.log.ReaderOptions;
+import io.streamwright.log.TransactionalWriter;
+import io.streamwright.log.WriterLoad;
+import io.streamwright.log.WriterOptions;
+import io.streamwright.log.simulated.Network.Loss;
+import io.streamwright.log.simulated.Network.Request;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TimeoutException;
+
+/** The connection of one process to the cluster. While it is paused, and once it is dead, it sends and receives nothing. */
+public final class SimulatedClient implements LogClient, GroupCommitSupport {
+    private final SimulatedCluster cluster;
+    private final String instanceId;
+    private final List<SimulatedWriter> writers = new ArrayList<>();
+
+    /** By transactional id, the writer whose last transaction has not been settled yet. */
+    private final Map<String, SimulatedWriter> lastWriters = new HashMap<>();
+
+    /** Null before the client joins. */
+    private SimulatedMember member;
+
+    private long pausedUntilMs;
+    private boolean isDead;
+    private int writersOpened;
+
+    SimulatedClient(SimulatedCluster cluster, String instanceId) {
+        this.cluster = cluster;
+        this.instanceId = instanceId;
+    }
+
+    /** Returns its {@code group.instance.id}. */
+    public String instanceId() {
+        return instanceId;
+    }
+
+    public void pause(long durationMs) {
+        pausedUntilMs = Math.max(pausedUntilMs, cluster.timeline().elapsedMs() + durationMs);
+    }
+
+    public boolean isRunning() {
+        return !isDead && cluster.timeline().elapsedMs() >= pausedUntilMs;
+    }
+
+    boolean isDead() {
+        return isDead;
+    }
+
+    public int writersOpened() {
+        return writersOpened;
+    }
+
+    boolean step() {
+        boolean worked = member != null && member.step();
+        for (int index = 0; index < writers.size(); index++) {
+            worked |= writers.get(index).step();
+        }
+        writers.removeIf(SimulatedWriter::hasEnded);
+        return worked;
+    }
+
+    boolean hasEnded() {
+        return isDead && writers.isEmpty();
+    }
+
+    boolean isIdle() {
+        return writers.stream().allMatch(SimulatedWriter::isIdle);
+    }
+
+    boolean isCurrent() {
+        return isDead || member == null || (isRunning() && member.isCurrent());
+    }
+
+    // ---- LogClient
+
+    @Override
+    public LogTopics topics() {
+        return cluster.topics();
+    }
+
+    @Override
+    public LogReader openReader(ReaderOptions options) {
+        return new SimulatedReader(cluster, options);
+    }
+
+    @Override
+    public TransactionalWriter openWriter(WriterOptions options) {
+        return openSharedWriter(options);
+    }
+
+    @Override
+    public Optional<GroupCommitSupport> groupCommit() {
+        return Optional.of(this);
+    }
+
+    @Override
+    public boolean hasSharedGroups() {
+        return true;
+    }
+
+    @Override
+    public GroupMembership join(MemberOptions options) {
+        throw new UnsupportedOperationException("every member takes part in rebalances");
+    }
+
+    /** Returns at once. The membership has a negative generation until its first rebalance is complete. */
+    @Override
+    public GroupMembership join(MemberOptions options, GroupParticipant participant) {
+        member = new SimulatedMember(cluster, this, options.groupId(), participant);
+        return member;
+    }
+
+    /** Ends the process, without telling the cluster. */
+    @Override
+    public void close() {
+        isDead = true;
+    }
+
+    // ---- GroupCommitSupport
+
+    @Override
+    public Writer openSharedWriter(WriterOptions options) {
+        Coordinator.Id id = blocking(
+                Request.OPEN,
+                () -> cluster.coordinator.open(
+                        options.transactionalId(), options.transactionTimeout().toMillis()));
+        var writer = new SimulatedWriter(cluster, this, options, id);
+        writers.add(writer);
+        writersOpened++;
+        return writer;
+    }
+
+    private <T> T blocking(Request kind, Supplier<T> atBrokers) {
+        Loss loss = cluster.network()
+                .send(kind, () -> new Network.Sent(this, List.of()))
+                .loss();
+        T response = loss == Loss.REQUEST ? null : atBrokers.get();
+        if (loss != Loss.NOTHING) {
+            throw new TimeoutException("no response to " + kind);
+        }
+        return response;
+    }
+
+    @Override
+    public RecordCheck recordCheck(TopicPartition partition) {
+        cluster.partition(partition);
+        return (timestamp, key, value, headers) -> {};
+    }
+
+    @Override
+    public Map<String, Set<TopicPartition>> settle(Set<String> transactionalIds, WriterOptions like, String groupId) {
+        return blocking(Request.SETTLE, () -> {
+            Map<String, Set<TopicPartition>> unsettled = new HashMap<>();
+            for (String name : new TreeSet<>(transactionalIds)) {
+                Set<TopicPartition> open = cluster.coordinator.find(name).stream()
+                        .flatMap(id -> settle(id, lastWriters.get(name), like.load()).stream())
+                        .map(Partition::name)
+                        .collect(Collectors.toSet());
+                if (open.isEmpty()) {
+                    lastWriters.remove(name);
+                } else {
+                    unsettled.put(name, open);
+                }
+            }
+            return unsettled;
+        });
+    }
+
+    /**
+     * Returns the partitions in which the id's last transaction may be open. A coordinator does not tell those of a
+     * complete transaction, so unless it is this client's, any partition without a leader is among them.
+     */
+    private Set<Partition> settle(Coordinator.Id id, SimulatedWriter own, WriterLoad load) {
+        if (id.isOngoing() && own != null && !own.isClosed()) {
+            return Set.of(); // the transaction of a successor
+        }
+        id.fenceIfOngoing();
+        if (id.isEnding()) {
+            return id.unmarked();
+        }
+        if (cluster.letsClientsWriteMarkers()) {
+            id.writeSkippedMarkers();
+        }
+        Set<Partition> open = new HashSet<>(id.skipped());
+        for (Partition partition : cluster.partitions()) {
+            if (!partition.hasLeader() && (own == null ? mayWrite(load, partition) : own.hasWritten(partition))) {
+                open.add(partition);
+            }
+        }
+        return open;
+    }
+
+    private boolean mayWrite(WriterLoad load, Partition partition) {
+        String topic = partition.name().topic();
+        return load.topics().contains(topic)
+                || load.changelogs().contains(topic)
+                || partition == cluster.offsetsPartition();
+    }
+
+    void begun(SimulatedWriter writer) {
+        lastWriters.put(writer.transactionalId(), writer);
+    }
+
+    @Override
+    public Set<String> abandonedIds(String applicationId, Set<String> instances) {
+        return cluster.coordinator.transactionalIds().stream()
+                .filter(id -> id.contains("-committer-"))
+                .filter(id -> instances.stream()
+                        .noneMatch(instance -> id.startsWith(applicationId + "-" + instance + "-committer-")))
+                .collect(Collectors.toSet());
+    }
+
+    @Override
+    public void fence(Set<String> transactionalIds, Duration transactionTimeout) {
+        for (String id : new TreeSet<>(transactionalIds)) {
+            if (cluster.coordinator.find(id).isPresent()) {
+                cluster.coordinator.open(id, transactionTimeout.toMillis());
+            }
+        }
+    }
+
+    @Override
+    public Set<String> instanceIds(String groupId) {
+        return cluster.group.instanceIds();
+    }
+
+    @Override
+    public String toString() {
+        return instanceId;
+    }
+}

@@ -1,0 +1,199 @@
+package io.streamwright.log.simulated;
+
+import io.streamwright.log.LogRecord;
+import io.streamwright.log.LogTopics;
+import io.streamwright.log.simulated.Network.Request;
+import io.streamwright.log.simulated.Transaction.Outcome;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TransactionAbortableException;
+
+/** The brokers, as a test sees and disturbs them. Nothing happens in them except in {@link #step}, or in a call that blocks. */
+public final class SimulatedCluster {
+    public static final long SESSION_TIMEOUT_MS = 4_000;
+
+    final Offsets offsets = new Offsets();
+    final Coordinator coordinator;
+    final Group group;
+
+    private final Timeline timeline = new Timeline();
+    private final Network network;
+    private final SimulatedTopics topics = new SimulatedTopics(offsets);
+    private final List<SimulatedClient> clients = new CopyOnWriteArrayList<>();
+    private final Map<Predicate<TopicPartition>, Long> fetchesHeldUntilMs = new HashMap<>();
+    private final Map<Request, Predicate<Transaction>> rejections = new EnumMap<>(Request.class);
+
+    private Throttle throttle = (isLastPartition, ageMs) -> true;
+    private boolean letsClientsWriteMarkers = true;
+
+    /** Creates a cluster without topics. The seed decides how long messages take. */
+    public SimulatedCluster(long seed) {
+        network = new Network(new SplittableRandom(seed));
+        coordinator = new Coordinator(timeline, network);
+        group = new Group(timeline);
+    }
+
+    public Timeline timeline() {
+        return timeline;
+    }
+
+    public Network network() {
+        return network;
+    }
+
+    public LogTopics topics() {
+        return topics;
+    }
+
+    /** Connects a process that has this {@code group.instance.id}. */
+    public SimulatedClient connect(String instanceId) {
+        var client = new SimulatedClient(this, instanceId);
+        clients.add(client);
+        return client;
+    }
+
+    /** Takes each request, marker and rebalance one stage further that is due, and returns whether there was any. */
+    public boolean step() {
+        boolean worked = coordinator.step();
+        worked |= topics.step();
+        for (SimulatedClient client : clients) {
+            worked |= client.step();
+        }
+        clients.removeIf(SimulatedClient::hasEnded);
+        return group.step() || worked;
+    }
+
+    /** Returns whether no request, transaction, rebalance or disturbance is under way. */
+    public boolean isIdle() {
+        fetchesHeldUntilMs.values().removeIf(untilMs -> untilMs <= timeline.elapsedMs());
+        return fetchesHeldUntilMs.isEmpty()
+                && isGroupStable()
+                && coordinator.isIdle()
+                && clients.stream().allMatch(SimulatedClient::isIdle);
+    }
+
+    /** Returns whether all members run, have their assignment and want no other. */
+    public boolean isGroupStable() {
+        return group.isStable() && clients.stream().allMatch(SimulatedClient::isCurrent);
+    }
+
+    // ---- contents
+
+    /** Returns a partition of a topic, or throws the exception of Kafka's clients if there is none. */
+    public Partition partition(TopicPartition name) {
+        return topics.get(name);
+    }
+
+    Optional<Partition> find(TopicPartition name) {
+        return topics.find(name);
+    }
+
+    /** Returns the partition that holds the offsets of the group. */
+    public Partition offsetsPartition() {
+        return offsets.partition;
+    }
+
+    public List<Partition> partitions() {
+        return Stream.concat(topics.all().stream(), Stream.of(offsets.partition))
+                .toList();
+    }
+
+    /** Writes one transaction of another application, which no disturbance affects. */
+    public void write(Map<TopicPartition, List<LogRecord>> records) {
+        var transaction = new Transaction("input", null);
+        transaction.outcome = Outcome.COMMITTED;
+        records.forEach((name, ofPartition) -> {
+            ofPartition.forEach(record -> partition(name).append(transaction, record));
+            partition(name).appendMarker(transaction.id, Outcome.COMMITTED);
+        });
+    }
+
+    /** Returns the group's offsets that have their marker. */
+    public Map<TopicPartition, OffsetAndMetadata> committedOffsets() {
+        return offsets.committed();
+    }
+
+    /** Calls a listener at the last moment before the coordinator decides to commit a transaction. */
+    public void beforeEachCommit(Consumer<Transaction> listener) {
+        coordinator.beforeEachCommit(listener);
+    }
+
+    // ---- disturbances
+
+    /** Ends the session of an instance, as its timeout would. */
+    public void expel(String instanceId) {
+        group.remove(instanceId);
+    }
+
+    /** Serves no fetches of some partitions for a while. */
+    public void holdFetches(Predicate<TopicPartition> partitions, long durationMs) {
+        fetchesHeldUntilMs.put(partitions, timeline.elapsedMs() + durationMs);
+    }
+
+    boolean servesFetches(Partition partition) {
+        for (Map.Entry<Predicate<TopicPartition>, Long> hold : fetchesHeldUntilMs.entrySet()) {
+            if (timeline.elapsedMs() < hold.getValue() && hold.getKey().test(partition.name())) {
+                return false;
+            }
+        }
+        return partition.hasLeader();
+    }
+
+    /** Fails the offsets or the commit request of some transactions with an abortable error. */
+    public void reject(Request kind, Predicate<Transaction> transactions) {
+        rejections.put(kind, transactions);
+    }
+
+    void checkRejection(Request kind, Transaction transaction) {
+        if (transaction.outcome == Outcome.UNDECIDED
+                && rejections.getOrDefault(kind, any -> false).test(transaction)) {
+            timeline.note(transaction + " is rejected");
+            throw new TransactionAbortableException("the brokers have rejected " + transaction);
+        }
+    }
+
+    public void throttle(Throttle newThrottle) {
+        throttle = newThrottle;
+    }
+
+    Throttle throttle() {
+        return throttle;
+    }
+
+    /** Takes away the ACL with which clients write skipped markers, which leaves them to {@link #writeSkippedMarkers}. */
+    public void forbidWritingMarkers() {
+        letsClientsWriteMarkers = false;
+    }
+
+    public boolean letsClientsWriteMarkers() {
+        return letsClientsWriteMarkers;
+    }
+
+    /** Repairs the available partitions as an administrator would, with the outcomes that the coordinator still knows. */
+    public void writeSkippedMarkers() {
+        coordinator
+                .transactionalIds()
+                .forEach(id -> coordinator.find(id).orElseThrow().writeSkippedMarkers());
+    }
+
+    /** Slows down available partitions. */
+    public interface Throttle {
+        /**
+         * Returns whether a partition accepts one more record of a transaction now.
+         *
+         * @param isLastPartition whether the transaction's last record goes there
+         * @param ageMs the time since the transaction began
+         */
+        boolean accepts(boolean isLastPartition, long ageMs);
+    }
+}

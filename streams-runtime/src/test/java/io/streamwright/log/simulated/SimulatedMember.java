@@ -1,0 +1,143 @@
+package io.streamwright.log.simulated;
+
+import io.streamwright.log.GroupMembership;
+import io.streamwright.log.GroupParticipant;
+import io.streamwright.log.client.MemberExpelledException;
+import java.util.Map;
+import java.util.Optional;
+
+/** A client's view of its membership. It learns of rebalances and of its expulsion from heartbeats. */
+final class SimulatedMember implements GroupMembership {
+    private static final long HEARTBEAT_MS = 200;
+
+    private final SimulatedCluster cluster;
+    private final SimulatedClient client;
+    private final String groupId;
+    private final GroupParticipant participant;
+
+    /** The id under which the member has last joined. It becomes the member id with the next assignment. */
+    private String joinedAs = "";
+
+    private String memberId = "";
+    private int generation = -1;
+    private int memberSince;
+    private boolean awaitsAssignment;
+    private boolean wantsRound;
+    private boolean isClosed;
+    private long dueMs;
+
+    /** Null unless an assignment is on its way. */
+    private Assignment assignment;
+
+    SimulatedMember(SimulatedCluster cluster, SimulatedClient client, String groupId, GroupParticipant participant) {
+        this.cluster = cluster;
+        this.client = client;
+        this.groupId = groupId;
+        this.participant = participant;
+    }
+
+    boolean isRunning() {
+        return client.isRunning() && !isClosed;
+    }
+
+    /** Returns whether the member has its assignment for the group's generation, and wants no other. */
+    boolean isCurrent() {
+        return generation == cluster.group.generation() && !mustJoin();
+    }
+
+    private boolean mustJoin() {
+        return wantsRound
+                || participant.wantsRound()
+                || cluster.group.isRebalancing()
+                || !cluster.group.contains(joinedAs);
+    }
+
+    /** Does the work of the membership's thread, and returns whether it has changed anything. */
+    boolean step() {
+        long nowMs = cluster.timeline().elapsedMs();
+        if (!isRunning() || nowMs < dueMs) {
+            return false;
+        }
+        if (assignment != null) {
+            adopt(assignment);
+            return true;
+        }
+        cluster.group.heartbeat(joinedAs);
+        dueMs = nowMs + HEARTBEAT_MS;
+        if (!mustJoin() || (awaitsAssignment && cluster.group.contains(joinedAs))) {
+            return false;
+        }
+        wantsRound = false;
+        awaitsAssignment = true;
+        joinedAs = cluster.group.join(this, joinedAs, participant.introduce());
+        return true;
+    }
+
+    Map<String, byte[]> lead(Map<String, byte[]> members) {
+        return participant.lead(members);
+    }
+
+    void send(int newGeneration, byte[] part) {
+        assignment = new Assignment(newGeneration, part);
+        dueMs = cluster.timeline().elapsedMs() + cluster.network().latencyMs();
+    }
+
+    private void adopt(Assignment received) {
+        assignment = null;
+        awaitsAssignment = false;
+        if (generation >= 0 && !memberId.equals(joinedAs)) {
+            participant.lost();
+            memberSince = received.generation;
+        }
+        memberId = joinedAs;
+        generation = received.generation;
+        participant.assigned(generation, received.part);
+    }
+
+    @Override
+    public String groupId() {
+        return groupId;
+    }
+
+    @Override
+    public String memberId() {
+        return memberId;
+    }
+
+    @Override
+    public int generation() {
+        return generation;
+    }
+
+    @Override
+    public int memberSince() {
+        return memberSince;
+    }
+
+    @Override
+    public Optional<String> instanceId() {
+        return Optional.of(client.instanceId());
+    }
+
+    @Override
+    public void requestRound() {
+        wantsRound = true;
+    }
+
+    @Override
+    public void confirm(int usedGeneration) {
+        if (!cluster.group.contains(memberId)) {
+            throw new MemberExpelledException(groupId, memberId);
+        }
+    }
+
+    @Override
+    public void close() {
+        if (isRunning()) {
+            cluster.group.leave(joinedAs);
+        }
+        isClosed = true;
+    }
+
+    private record Assignment(int generation, byte[] part) {}
+}

@@ -1,0 +1,194 @@
+package io.streamwright.runtime;
+
+import io.streamwright.log.LogClient;
+import io.streamwright.log.LogTopics;
+import io.streamwright.log.simulated.Proxies;
+import io.streamwright.log.simulated.SimulatedClient;
+import io.streamwright.log.simulated.SimulatedCluster;
+import io.streamwright.runtime.disk.StateDirectory;
+import io.streamwright.task.Task;
+import io.streamwright.transaction.ErrorListener;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
+import java.util.function.UnaryOperator;
+import org.apache.kafka.common.Metric;
+import org.apache.kafka.common.MetricName;
+
+/** One machine of a {@link SimulatedApp}: its disk, and the process that currently runs on it. */
+public final class SimulatedInstance {
+    private final String name;
+    private final SteppedMember.Application app;
+    private final SimulatedCluster cluster;
+    private final Path directory;
+    private final BackgroundRequests background;
+
+    private Function<LogClient, LogClient> wrapper = Function.identity();
+    private ErrorListener errors = ErrorListener.NONE;
+    private int disksLost;
+    private long workerStalledUntilMs;
+    private long committersStalledUntilMs;
+    private boolean isClosing;
+
+    /** That of the current or last process. */
+    private SimulatedClient client;
+
+    /** Null while no process runs. */
+    private SteppedMember member;
+
+    SimulatedInstance(
+            String name, SteppedMember.Application app, SimulatedCluster cluster, Path directory, LongConsumer runFor) {
+        this.name = name;
+        this.app = app;
+        this.cluster = cluster;
+        this.directory = directory;
+        this.background = new BackgroundRequests(cluster.timeline(), durationMs -> {
+            runFor.accept(durationMs);
+            while (isUp() && !client.isRunning()) {
+                runFor.accept(1);
+            }
+        });
+    }
+
+    /** Puts a wrapper between the cluster and the processes that start from now on. */
+    public void wrapClients(UnaryOperator<LogClient> newWrapper) {
+        wrapper = wrapper.andThen(newWrapper);
+    }
+
+    /** Tells a listener of the errors that tasks get from the log, in the processes that start from now on. */
+    public void reportErrorsTo(ErrorListener listener) {
+        errors = listener;
+    }
+
+    // ---- life cycle
+
+    public void start() {
+        client = cluster.connect(disk());
+        LogTopics topics = background.disturb(client.topics());
+        LogClient log = wrapper.apply(Proxies.mapping(LogClient.class, client, "topics", plain -> topics));
+        member = new SteppedMember(
+                app, new SteppedMember.Run(new UUID(name.hashCode(), disksLost), directory, errors), log, background);
+    }
+
+    /** Returns the name of its disk, which is also the {@code group.instance.id} that is kept there. */
+    public String disk() {
+        return name + disksLost;
+    }
+
+    public boolean isUp() {
+        return member != null;
+    }
+
+    /** Ends the process at once. Its requests that are under way still arrive, and its stores keep their last commit. */
+    public void crash() {
+        client.close();
+        background.dropJobs();
+        workerStalledUntilMs = 0;
+        committersStalledUntilMs = 0;
+        isClosing = false;
+        SteppedMember stopped = member;
+        member = null;
+        stopped.close();
+    }
+
+    /** Deletes the local state of an instance that is down. */
+    public void loseDisk() {
+        new StateDirectory(directory).delete();
+        disksLost++;
+    }
+
+    /** Lets the process commit, leave the group and end, in the next steps. */
+    public void requestClose() {
+        isClosing = true;
+        member.worker().requestClose();
+    }
+
+    /** Stops all threads, as a garbage collection does. */
+    public void pause(long durationMs) {
+        client.pause(durationMs);
+    }
+
+    /** Stops only the worker, as a slow record does. */
+    public void stallWorker(long durationMs) {
+        workerStalledUntilMs = cluster.timeline().elapsedMs() + durationMs;
+    }
+
+    public void stallCommitters(long durationMs) {
+        committersStalledUntilMs = cluster.timeline().elapsedMs() + durationMs;
+    }
+
+    public void requestRebalance() {
+        member.membership().requestRound();
+    }
+
+    public BackgroundRequests background() {
+        return background;
+    }
+
+    // ---- steps
+
+    /** Lets the worker and the committers each take a step, or not, and returns whether they may have more to do. */
+    boolean step(SplittableRandom random) {
+        if (!isUp() || !client.isRunning() || member.membership().generation() < 0) {
+            return false;
+        }
+        long nowMs = cluster.timeline().elapsedMs();
+        boolean worked = nowMs >= committersStalledUntilMs && (random.nextInt(8) == 0 || member.stepCommitters());
+        if (nowMs >= workerStalledUntilMs) {
+            worked |= random.nextInt(8) == 0 || member.worker().step();
+            if (isClosing && member.worker().isDone()) {
+                cluster.timeline().note(disk() + " has closed");
+                member.membership().close();
+                crash();
+            }
+        }
+        return worked;
+    }
+
+    void stepBackground() {
+        if (isUp() && client.isRunning()) {
+            background.step();
+        }
+    }
+
+    public boolean isClosing() {
+        return isClosing;
+    }
+
+    /** Returns whether all threads run, and all tasks have opened. */
+    public boolean isSteady() {
+        return isUp()
+                && !isClosing
+                && cluster.timeline().elapsedMs() >= Math.max(workerStalledUntilMs, committersStalledUntilMs)
+                && tasks().stream().allMatch(Task::isStarted);
+    }
+
+    // ---- observations
+
+    boolean isProcessOf(SimulatedClient other) {
+        return isUp() && client == other;
+    }
+
+    /** Returns the tasks that the process has, including closed ones that it has not given up yet. */
+    public Collection<Task> tasks() {
+        return isUp() ? member.worker().tasks() : List.of();
+    }
+
+    SteppedMember member() {
+        return member;
+    }
+
+    public Map<MetricName, ? extends Metric> metrics() {
+        return isUp() ? member.metrics().metrics() : Map.of();
+    }
+
+    @Override
+    public String toString() {
+        return disk();
+    }
+}

@@ -1,0 +1,204 @@
+package io.streamwright.runtime;
+
+import com.google.common.collect.Iterables;
+import io.streamwright.StreamsConfig;
+import io.streamwright.Topology;
+import io.streamwright.assign.InternalTopicSettings;
+import io.streamwright.assign.LayoutResolver;
+import io.streamwright.assign.Subscription;
+import io.streamwright.assign.TaskSpec;
+import io.streamwright.log.GroupMembership;
+import io.streamwright.log.LogClient;
+import io.streamwright.loop.Clock;
+import io.streamwright.loop.Jitter;
+import io.streamwright.metrics.AppMetrics;
+import io.streamwright.runtime.group.LayoutTracker;
+import io.streamwright.runtime.group.RebalanceParticipant;
+import io.streamwright.runtime.query.LocalTasks;
+import io.streamwright.runtime.reading.Supervisor;
+import io.streamwright.runtime.standby.StandbySupport;
+import io.streamwright.runtime.standby.Standbys;
+import io.streamwright.runtime.status.ErrorTimeline;
+import io.streamwright.runtime.status.RestoreReports;
+import io.streamwright.runtime.status.StatusBoard;
+import io.streamwright.runtime.topics.TopicSetup;
+import io.streamwright.task.StandbyTask;
+import io.streamwright.task.TaskDefinition;
+import io.streamwright.topology.Blueprint;
+import io.streamwright.transaction.ErrorListener;
+import io.streamwright.transaction.ErrorRules;
+import io.streamwright.transaction.committer.SteppedLoops;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.Executor;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * The parts of a {@link RunningApp} that process records and take part in rebalances, without threads: one worker, the
+ * committers and the group member. It runs no standby tasks and no global stores.
+ */
+final class SteppedMember implements AutoCloseable {
+    private final AppServices services;
+    private final LayoutTracker layout;
+    private final TaskDefinitions definitions;
+    private final GroupMembership membership;
+    private final SteppedLoops committers = new SteppedLoops();
+    private final Worker worker;
+
+    /**
+     * Creates the internal topics and begins to join the group.
+     *
+     * @param background runs the requests for the progress of upstream tasks
+     */
+    SteppedMember(Application app, Run run, LogClient log, Executor background) {
+        StreamsConfig config = app.config();
+        services = app.services(run);
+        String id = services.settings().applicationId();
+        layout = new LayoutTracker(
+                new Subscription(app.blueprint(), id),
+                log.topics(),
+                topics -> LayoutResolver.resolve(app.blueprint(), id, topics, InternalTopicSettings.of(config)),
+                services.localTasks()::allTasks);
+        var topics = new TopicSetup(log, false, 1);
+        topics.createMissing(layout.current().internalTopics());
+        definitions = new TaskDefinitions(services, log);
+        var member = new LocalMember(services, config, log, layout, definitions, () -> {});
+        RebalanceParticipant participant = member.createParticipant();
+        membership = log.join(member.options(), participant);
+        var engine = new Engine(
+                services,
+                definitions,
+                log,
+                topics,
+                layout::current,
+                membership,
+                new TaskWriters(
+                        services,
+                        config,
+                        definitions,
+                        log,
+                        membership,
+                        layout.current().tasks(),
+                        committers),
+                services.settings().task().time(),
+                background,
+                new Cleanup());
+        var noStandbys = new Standbys(
+                "standby", log, new StandbySupport(null, null, null, null, null, null, null, services.supervisor()));
+        var workers = new WorkerPool(engine, layout, noStandbys, member.directories(), membership);
+        worker = Iterables.getOnlyElement(workers.takeWaiting());
+        worker.start();
+        participant.begin(workers);
+    }
+
+    Collection<TaskSpec> allTasks() {
+        return layout.tasks().values();
+    }
+
+    Set<TopicPartition> changelogsOf(TaskSpec task) {
+        return definitions.stores(task).stream()
+                .flatMap(store -> store.changelog().stream())
+                .collect(Collectors.toSet());
+    }
+
+    GroupMembership membership() {
+        return membership;
+    }
+
+    Worker worker() {
+        return worker;
+    }
+
+    AppMetrics metrics() {
+        return services.metrics();
+    }
+
+    boolean stepCommitters() {
+        return committers.step(services.clock().monotonicMs());
+    }
+
+    /** Releases the stores without committing or leaving the group. */
+    @Override
+    public void close() {
+        try (committers) {
+            worker.close();
+        }
+    }
+
+    /** What tells one run of an instance from the others. */
+    record Run(UUID id, Path directory, ErrorListener errors) {}
+
+    /** What all runs of all instances share. */
+    record Application(Blueprint blueprint, StreamsConfig config, Clock clock) {
+        static Application of(Topology topology, StreamsConfig config, Clock clock) {
+            return new Application(topology.blueprint(config), topology.settings(config), clock);
+        }
+
+        /** Returns services that draw no random numbers. */
+        private AppServices services(Run run) {
+            RuntimeSettings given = RuntimeSettings.of(config, new ErrorTimeline(clock));
+            ErrorRules errors = given.workers().errors();
+            var settings = new RuntimeSettings(
+                    given.applicationId(),
+                    new InstanceIdentity(run.id(), "client"),
+                    given.logAddress(),
+                    given.configs(),
+                    run.directory(),
+                    new WorkerSettings(
+                            "app",
+                            1,
+                            given.workers().pollMs(),
+                            given.workers().purgeIntervalMs(),
+                            new ErrorRules(
+                                    errors.classifier(),
+                                    errors.handler(),
+                                    errors.taskTimeoutMs(),
+                                    errors.requestTimeoutMs(),
+                                    errors.retryBackoffMs(),
+                                    Jitter.NONE,
+                                    run.errors())),
+                    given.offsetReset(),
+                    given.keySerde(),
+                    given.valueSerde(),
+                    given.extraRetentionMs(),
+                    given.task());
+            return new AppServices(
+                    blueprint,
+                    settings,
+                    clock,
+                    new NeverStops(),
+                    new AppMetrics(settings.applicationId(), config.metricConfig(), List.of(), false),
+                    new StatusBoard(clock),
+                    new LocalTasks(),
+                    new RestoreReports(clock));
+        }
+
+        /** Opens empty stores for a task, apart from all instances. */
+        StandbyTask openCopy(TaskSpec task, Path directory, LogClient log) {
+            return new TaskDefinitions(services(new Run(new UUID(0, 0), directory, ErrorListener.NONE)), log)
+                    .openStandby(task, TaskDefinition.GlobalStores.NONE);
+        }
+    }
+
+    /** Fails the test if the instance would stop. */
+    private static final class NeverStops implements Supervisor {
+        @Override
+        public boolean shouldRetry(RuntimeException failure) {
+            throw new Violation("no instance stops for a fault that is not its own", failure.toString(), failure);
+        }
+
+        @Override
+        public void shutDown(RuntimeException failure) {
+            shouldRetry(failure);
+        }
+
+        @Override
+        public boolean tryAddThread(String name) {
+            return false;
+        }
+    }
+}

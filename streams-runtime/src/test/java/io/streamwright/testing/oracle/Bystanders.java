@@ -1,0 +1,117 @@
+package io.streamwright.testing.oracle;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.primitives.Longs;
+import io.streamwright.log.KeyPartitioner;
+import io.streamwright.log.LogRecord;
+import io.streamwright.processor.TaskId;
+import io.streamwright.runtime.SimulatedApp;
+import io.streamwright.runtime.Violation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Tasks that count steady input during an outage, each in partitions of its own. The generated tasks all need the same
+ * output, and may have no input at that time.
+ */
+final class Bystanders {
+    static final String OUTPUT = "bystanders-out";
+
+    private static final String INPUT = "bystanders";
+    private static final int PARTITIONS = 2;
+    private static final long INTERVAL_MS = 500;
+    private static final List<String> KEYS = IntStream.range(0, PARTITIONS)
+            .mapToObj(partition -> Workload.KEYS.stream()
+                    .filter(key -> KeyPartitioner.partition(key.getBytes(UTF_8), PARTITIONS) == partition)
+                    .findFirst()
+                    .orElseThrow())
+            .toList();
+
+    private final SimulatedApp app;
+    private final Exposure exposure;
+    private final List<Long> writtenAtMs = new ArrayList<>();
+
+    private long untilMs = -1;
+
+    Bystanders(SimulatedApp app, Exposure exposure) {
+        this.app = app;
+        this.exposure = exposure;
+        app.createTopic(INPUT, PARTITIONS);
+        app.createTopic(OUTPUT, PARTITIONS);
+    }
+
+    static void addTo(Draft draft) {
+        draft.note("count of " + INPUT);
+        draft.builder().<String, Long>stream(INPUT)
+                .groupByKey()
+                .count()
+                .toStream()
+                .to(OUTPUT);
+    }
+
+    /** Writes input for at least this long, and checks that the results become visible in time. */
+    void keepBusy(long durationMs) {
+        boolean isBusy = untilMs >= 0;
+        untilMs = Math.max(untilMs, app.elapsedMs() + durationMs);
+        if (!isBusy) {
+            write();
+        }
+    }
+
+    private void write() {
+        checkProgress();
+        writtenAtMs.add(app.elapsedMs());
+        app.write(KEYS.stream()
+                .map(key -> new ProducerRecord<>(INPUT, null, 1L, key, 1L))
+                .toList());
+        if (app.elapsedMs() < untilMs) {
+            app.at(app.elapsedMs() + INTERVAL_MS, this::write);
+        } else {
+            untilMs = -1;
+        }
+    }
+
+    private void checkProgress() {
+        long limitMs = app.elapsedMs() - IsolationAudit.MAX_WAIT_MS;
+        long due = writtenAtMs.stream().filter(timeMs -> timeMs < limitMs).count();
+        for (int partition = 0; partition < PARTITIONS; partition++) {
+            if (visibleCount(partition) < due && exposure.undisturbedSinceMs(taskOf(partition)) < limitMs) {
+                throw new Violation(IsolationAudit.PROGRESS, describe(partition, due));
+            }
+        }
+    }
+
+    private TaskId taskOf(int partition) {
+        return app.tasks().stream()
+                .filter(task -> task.inputs().containsKey(new TopicPartition(INPUT, partition)))
+                .findFirst()
+                .orElseThrow()
+                .id();
+    }
+
+    void checkEnd() {
+        for (int partition = 0; partition < PARTITIONS; partition++) {
+            if (visibleCount(partition) != writtenAtMs.size()) {
+                throw new Violation(Trial.BATCH_RESULTS, describe(partition, writtenAtMs.size()));
+            }
+        }
+    }
+
+    private long visibleCount(int partition) {
+        List<LogRecord> counts = app.cluster()
+                .partition(new TopicPartition(OUTPUT, partition))
+                .read(0, Integer.MAX_VALUE)
+                .records();
+        return counts.isEmpty()
+                ? 0
+                : Longs.fromByteArray(counts.get(counts.size() - 1).value());
+    }
+
+    private String describe(int partition, long expected) {
+        return OUTPUT + "-" + partition + " shows a count of " + visibleCount(partition) + ", not " + expected;
+    }
+}

@@ -1,0 +1,96 @@
+package io.streamwright.testing.oracle;
+
+import com.google.common.collect.Maps;
+import io.streamwright.log.CommitResult;
+import io.streamwright.log.GroupCommitSupport;
+import io.streamwright.log.GroupCommitSupport.Writer;
+import io.streamwright.log.GroupMembership;
+import io.streamwright.log.LogClient;
+import io.streamwright.log.LogTopics;
+import io.streamwright.log.simulated.Proxies;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+
+/** An error of the engine that the simulation must find. Each is planted between an instance and its cluster. */
+enum Defect {
+    /** A transaction with several tasks lacks the offsets of those for partition 1. */
+    OFFSETS_LEFT_OUT,
+    /** An instance does not notice that it was expelled, and sends a waiting commit under its new membership. */
+    COMMIT_SENT_AFTER_ITS_TASK_MOVED,
+    /** A commit is reported to its tasks as soon as it is requested. */
+    STORE_COMMITTED_BEFORE_ITS_TRANSACTION,
+    /** Every transactional id is taken as settled. */
+    ID_REUSED_OVER_A_SKIPPED_MARKER,
+    /** A task that opens gets its offsets without the times that it has committed. */
+    WATERMARK_GOES_BACK;
+
+    LogClient plantIn(LogClient log) {
+        return switch (this) {
+            case OFFSETS_LEFT_OUT -> withWriters(log, Defect::leavingOutOffsets);
+            case COMMIT_SENT_AFTER_ITS_TASK_MOVED ->
+                Proxies.mapping(LogClient.class, log, "join", Defect::neverExpelled);
+            case STORE_COMMITTED_BEFORE_ITS_TRANSACTION ->
+                withWriters(log, writer -> reportingEarly(writer, log.topics()));
+            case ID_REUSED_OVER_A_SKIPPED_MARKER ->
+                withSupport(
+                        log, support -> Proxies.mapping(GroupCommitSupport.class, support, "settle", any -> Map.of()));
+            case WATERMARK_GOES_BACK -> Proxies.mapping(LogClient.class, log, "topics", Defect::forgettingTimes);
+        };
+    }
+
+    private static LogClient withSupport(LogClient log, UnaryOperator<GroupCommitSupport> change) {
+        return Proxies.mapping(
+                LogClient.class, log, "groupCommit", (Optional<GroupCommitSupport> support) -> support.map(change));
+    }
+
+    private static LogClient withWriters(LogClient log, UnaryOperator<Writer> change) {
+        return withSupport(
+                log, support -> Proxies.mapping(GroupCommitSupport.class, support, "openSharedWriter", change));
+    }
+
+    private static Writer leavingOutOffsets(Writer writer) {
+        return Proxies.around(Writer.class, writer, (method, arguments, call) -> {
+            if (method.equals("addOffsets")) {
+                Map<?, ?> others =
+                        Maps.filterKeys((Map<?, ?>) arguments[0], input -> ((TopicPartition) input).partition() != 1);
+                arguments[0] = others.isEmpty() ? arguments[0] : others;
+            }
+            return call.get();
+        });
+    }
+
+    private static GroupMembership neverExpelled(GroupMembership membership) {
+        return Proxies.mapping(GroupMembership.class, membership, "memberSince", any -> 0);
+    }
+
+    private static Writer reportingEarly(Writer writer, LogTopics topics) {
+        Set<TopicPartition> written = new HashSet<>();
+        return Proxies.around(Writer.class, writer, (method, arguments, call) -> {
+            Object result = call.get();
+            switch (method) {
+                case "begin" -> written.clear();
+                case "append" -> written.add((TopicPartition) arguments[0]);
+                case "commit" ->
+                    result = CompletableFuture.completedFuture(new CommitResult(topics.endOffsets(written)));
+                default -> {}
+            }
+            return result;
+        });
+    }
+
+    private static LogTopics forgettingTimes(LogTopics topics) {
+        return Proxies.mapping(
+                LogTopics.class,
+                topics,
+                "committedOffsets",
+                (Map<TopicPartition, OffsetAndMetadata> offsets) ->
+                        new HashMap<>(Maps.transformValues(offsets, offset -> new OffsetAndMetadata(offset.offset()))));
+    }
+}

@@ -1,0 +1,382 @@
+package io.streamwright.testing.oracle;
+
+import static io.streamwright.log.simulated.SimulatedCluster.SESSION_TIMEOUT_MS;
+
+import io.streamwright.StreamsConfig;
+import io.streamwright.assign.TaskSpec;
+import io.streamwright.log.simulated.Network.Fault;
+import io.streamwright.log.simulated.Network.Loss;
+import io.streamwright.log.simulated.Network.Request;
+import io.streamwright.log.simulated.Partition;
+import io.streamwright.log.simulated.Partition.Availability;
+import io.streamwright.log.simulated.SimulatedCluster;
+import io.streamwright.runtime.SimulatedApp;
+import io.streamwright.runtime.SimulatedInstance;
+import io.streamwright.task.Task;
+import java.util.List;
+import java.util.Locale;
+import java.util.Properties;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Draws the faults of a run, injects them, and tells the {@link Exposure} whom each concerns. Many wait for the next
+ * request of a transaction, because a random moment rarely has one.
+ */
+final class Disturbances {
+    private static final long TRANSACTION_TIMEOUT_MS = 10_000;
+    private static final long REQUEST_TIMEOUT_MS = 12_000;
+    private static final List<Request> OF_TRANSACTIONS = List.of(Request.PRODUCE, Request.OFFSETS, Request.COMMIT);
+
+    private final Choices choices;
+    private final long idleMs;
+    private final SimulatedApp app;
+    private final SimulatedCluster cluster;
+    private final Exposure exposure;
+    private final Bystanders bystanders;
+
+    private long outageUntilMs;
+
+    private enum Kind {
+        /** Only once, because a task gives up on a record whose transaction is aborted twice. */
+        ABORT(Feature.ABORTS, 1),
+        LOST_COMMIT_RESPONSE(Feature.FAILURES, 1),
+        LOST_MESSAGE(Feature.FAILURES, 2),
+        CRASH(Feature.FAILURES, 2),
+        ZOMBIE(Feature.ZOMBIES, 1),
+        REBALANCE(Feature.REBALANCES, 3),
+        RESTART(Feature.REBALANCES, 1),
+        OUTAGE(Feature.OUTAGES, 2),
+        SLOW_COMMIT(Feature.SLOW_TASKS, 2),
+        SLOW_FETCH(Feature.SLOW_TASKS, 1),
+        SLOW_REQUEST(Feature.SLOW_REQUESTS, 2),
+        SLOW_RESPONSE(Feature.SLOW_REQUESTS, 1),
+        FAILING_REQUESTS(Feature.FAILING_REQUESTS, 1),
+        PAUSE(Feature.PAUSES, 2),
+        DELETED_TOPIC(Feature.DELETED_TOPIC, 1);
+
+        private final Feature feature;
+        private final int times;
+
+        Kind(Feature feature, int times) {
+            this.feature = feature;
+            this.times = times;
+        }
+    }
+
+    /** Adds the instances. The application must have the {@link #settings}. */
+    Disturbances(Choices choices, SimulatedApp app, Exposure exposure, Bystanders bystanders, long idleMs) {
+        this.choices = choices;
+        this.app = app;
+        this.cluster = app.cluster();
+        this.exposure = exposure;
+        this.bystanders = bystanders;
+        this.idleMs = idleMs;
+        if (choices.has(Feature.SEVERAL_INSTANCES)) {
+            for (int more = choices.dice("instances").between(1, 2); more > 0; more--) {
+                app.addInstance();
+            }
+        }
+        if (choices.dice("acls").oneIn(3)) {
+            cluster.forbidWritingMarkers();
+        }
+    }
+
+    static Properties settings(Choices choices) {
+        var settings = new Properties();
+        settings.put("producer.transaction.timeout.ms", String.valueOf(TRANSACTION_TIMEOUT_MS));
+        settings.put(StreamsConfig.REQUEST_TIMEOUT_MS_CONFIG, String.valueOf(REQUEST_TIMEOUT_MS));
+        if (choices.has(Feature.TASK_SCOPE)) {
+            settings.put(StreamsConfig.TRANSACTION_SCOPE_CONFIG, StreamsConfig.TRANSACTION_SCOPE_TASK);
+        }
+        if (choices.has(Feature.PURGES)) {
+            settings.put(StreamsConfig.REPARTITION_PURGE_INTERVAL_MS_CONFIG, "200");
+        }
+        if (choices.has(Feature.REBALANCES)) {
+            settings.put(StreamsConfig.TASK_ASSIGNOR_CLASS_CONFIG, ShufflingAssignor.class.getName());
+        }
+        settings.put(ShufflingAssignor.COUNTER, new AtomicInteger());
+        return settings;
+    }
+
+    /** Spreads the faults over the time of the input. */
+    void schedule(long endMs) {
+        for (Kind kind : Kind.values()) {
+            for (int index = 0; index < kind.times && choices.has(kind.feature); index++) {
+                String step = kind.name().toLowerCase(Locale.ROOT) + index;
+                Dice dice = choices.dice(step);
+                if (choices.takes(step)) {
+                    app.at(endMs * dice.between(0, 99) / 100, () -> disturb(kind, dice));
+                }
+            }
+        }
+    }
+
+    private void disturb(Kind kind, Dice dice) {
+        long durationMs = idleMs + dice.between(100, 1_000);
+        SimulatedInstance some = dice.pick(app.instances());
+        switch (kind) {
+            case ABORT -> abort(dice);
+            case LOST_COMMIT_RESPONSE -> {
+                long silenceMs = dice.oneIn(2) ? REQUEST_TIMEOUT_MS + 500 : 0;
+                inject(Request.COMMIT, new Fault(Loss.RESPONSE, 0, silenceMs));
+            }
+            case LOST_MESSAGE ->
+                inject(
+                        dice.pick(List.of(Request.values())),
+                        new Fault(dice.pick(List.of(Loss.REQUEST, Loss.RESPONSE)), 0, 0));
+            case CRASH -> strike(dice, instance -> crash(instance, dice));
+            case ZOMBIE -> strike(dice, instance -> freeze(instance, dice));
+            case REBALANCE -> strike(dice, this::rebalance);
+            case RESTART -> strike(dice, instance -> restart(instance, dice));
+            case OUTAGE -> scheduleOutage(dice);
+            case SLOW_COMMIT -> inject(dice.pick(OF_TRANSACTIONS), new Fault(Loss.NOTHING, durationMs, 0));
+            case SLOW_FETCH -> holdFetches(dice.between(0, 2), durationMs);
+            case SLOW_REQUEST -> {
+                note("the next background request of " + some + " takes " + durationMs + " ms");
+                some.background().delayNext(durationMs, 0);
+            }
+            case SLOW_RESPONSE -> {
+                note("a background response to " + some + " takes " + durationMs + " ms");
+                for (int earlier = dice.between(0, 2); earlier > 0; earlier--) { // a reading has several requests
+                    some.background().delayNext(0, 0);
+                }
+                some.background().delayNext(0, durationMs);
+            }
+            case FAILING_REQUESTS -> {
+                note("background requests of " + some + " fail for " + durationMs + " ms");
+                some.background().fail(durationMs);
+            }
+            case PAUSE -> strike(dice, instance -> pause(instance, durationMs));
+            case DELETED_TOPIC -> deleteTopic(false);
+        }
+    }
+
+    // ---- moments
+
+    /** Strikes an instance that is up: now, or just when it has sent a request. */
+    private void strike(Dice dice, Consumer<SimulatedInstance> fault) {
+        if (dice.oneIn(3)) {
+            SimulatedInstance instance = dice.pick(app.instances());
+            if (instance.isUp()) {
+                fault.accept(instance);
+            }
+        } else {
+            onNext(dice.pick(OF_TRANSACTIONS), (instance, partitions) -> {
+                fault.accept(instance);
+                return new Fault(Loss.NOTHING, dice.pick(List.of(0, 0, 100, 500)), 0);
+            });
+        }
+    }
+
+    private void onNext(Request kind, BiFunction<SimulatedInstance, List<TopicPartition>, Fault> fault) {
+        cluster.network().onNext(kind, sent -> {
+            SimulatedInstance sender = app.instanceOf(sent.client()).orElseThrow();
+            note(sender + " sends " + kind);
+            Fault injected = fault.apply(sender, sent.partitions());
+            if (!injected.equals(Fault.NONE)) {
+                note("  with " + injected);
+            }
+            return injected;
+        });
+    }
+
+    // ---- transactions
+
+    private void inject(Request kind, Fault fault) {
+        onNext(kind, (instance, partitions) -> {
+            exposure.ofInstance(instance, fault.requestDelayMs() + fault.responseDelayMs());
+            return fault;
+        });
+    }
+
+    /** Rejects the transactions with one task, until it has failed alone. */
+    private void abort(Dice dice) {
+        var state = new Object() {
+            TaskSpec victim;
+            boolean hasFailed;
+        };
+        cluster.reject(dice.pick(List.of(Request.OFFSETS, Request.COMMIT)), transaction -> {
+            List<TaskSpec> tasks = app.tasksIn(transaction);
+            state.victim = state.victim == null ? dice.pick(tasks) : state.victim;
+            if (state.hasFailed || !tasks.contains(state.victim)) {
+                return false;
+            }
+            exposure.ofTask(state.victim.id(), 0);
+            state.hasFailed = tasks.size() == 1;
+            return true;
+        });
+    }
+
+    // ---- instances
+
+    private void crash(SimulatedInstance instance, Dice dice) {
+        if (hasDeletedTopic()) {
+            return;
+        }
+        long downMs = dice.pick(List.of(0L, 0L, 500L, SESSION_TIMEOUT_MS + 1_000));
+        boolean losesDisk = dice.oneIn(3);
+        note(instance + " crashes for " + downMs + " ms" + (losesDisk ? ", and loses its disk" : ""));
+        exposure.ofInstance(instance, losesDisk ? Math.max(downMs, SESSION_TIMEOUT_MS) : downMs);
+        instance.crash();
+        if (losesDisk) {
+            instance.loseDisk();
+        }
+        cluster.timeline().after(downMs, () -> start(instance));
+    }
+
+    private void start(SimulatedInstance instance) {
+        if (!instance.isUp()) {
+            note(instance + " starts");
+            instance.start();
+        }
+    }
+
+    private void restart(SimulatedInstance instance, Dice dice) {
+        if (!hasDeletedTopic()) {
+            note(instance + " is asked to close");
+            instance.requestClose();
+            startWhenClosed(instance, dice.pick(List.of(100, 1_000)));
+        }
+    }
+
+    private void startWhenClosed(SimulatedInstance instance, long intervalMs) {
+        exposure.ofDelay(intervalMs);
+        cluster.timeline().after(intervalMs, () -> {
+            if (instance.isClosing()) {
+                startWhenClosed(instance, intervalMs);
+            } else {
+                start(instance);
+            }
+        });
+    }
+
+    private void rebalance(SimulatedInstance instance) {
+        if (!hasDeletedTopic()) {
+            note(instance + " requests a rebalance");
+            ((AtomicInteger) app.setting(ShufflingAssignor.COUNTER)).incrementAndGet();
+            instance.requestRebalance();
+        }
+    }
+
+    /** Makes a zombie. Its committers may stop before its other threads, and all may continue at different times. */
+    private void freeze(SimulatedInstance instance, Dice dice) {
+        if (hasDeletedTopic()) {
+            return;
+        }
+        long durationMs = SESSION_TIMEOUT_MS + dice.pick(List.of(500, 2_000, 8_000));
+        long leadMs = dice.pick(List.of(0, 400));
+        long committersLagMs = dice.pick(List.of(0, 700));
+        long workerLagMs = dice.pick(List.of(0, 1_200));
+        note(instance + " stalls its committers for " + (leadMs + durationMs + committersLagMs) + " ms");
+        exposure.ofInstance(instance, leadMs + durationMs + Math.max(committersLagMs, workerLagMs));
+        instance.stallCommitters(leadMs + durationMs + committersLagMs);
+        Runnable stop = () -> {
+            if (instance.isUp()) {
+                note(instance + " stalls its worker for " + (durationMs + workerLagMs) + " ms");
+                instance.stallWorker(durationMs + workerLagMs);
+                pause(instance, durationMs);
+            }
+        };
+        if (leadMs == 0) {
+            stop.run();
+        } else {
+            cluster.timeline().after(leadMs, stop);
+        }
+    }
+
+    private void pause(SimulatedInstance instance, long durationMs) {
+        note(instance + " pauses for " + durationMs + " ms");
+        exposure.ofInstance(instance, durationMs);
+        instance.pause(durationMs);
+    }
+
+    // ---- partitions
+
+    /** Takes any partition, or one of a transaction that then commits, meets a rebalance or loses its producer. */
+    private void scheduleOutage(Dice dice) {
+        bystanders.keepBusy(1_000);
+        switch (dice.between(0, 3)) {
+            case 0 -> beginOutage(dice.pick(cluster.partitions()), dice);
+            case 1 -> onNext(Request.COMMIT, (instance, partitions) -> beginOutage(partitions, dice, Fault.NONE));
+            case 2 ->
+                onNext(Request.OFFSETS, (instance, partitions) -> {
+                    rebalance(instance);
+                    return beginOutage(partitions, dice, new Fault(Loss.NOTHING, 450, 0));
+                });
+            default ->
+                onNext(Request.COMMIT, (instance, partitions) -> {
+                    exposure.ofInstance(instance, 0);
+                    crash(instance, dice);
+                    return beginOutage(partitions, dice, new Fault(dice.pick(List.of(Loss.values())), 0, 0));
+                });
+        }
+    }
+
+    private Fault beginOutage(List<TopicPartition> candidates, Dice dice, Fault ofRequest) {
+        List<Partition> written = cluster.partitions().stream()
+                .filter(partition -> candidates.contains(partition.name()))
+                .toList();
+        beginOutage(dice.pick(written.isEmpty() ? cluster.partitions() : written), dice);
+        return ofRequest;
+    }
+
+    private void beginOutage(Partition partition, Dice dice) {
+        if (!partition.isWritable()) {
+            return;
+        }
+        Availability state = dice.pick(List.of(
+                Availability.TOO_FEW_REPLICAS,
+                Availability.NO_LEADER,
+                Availability.SKIPS_MARKERS,
+                Availability.SKIPS_MARKERS));
+        long durationMs = dice.pick(List.of(700L, 1_500L, 7_000L, TRANSACTION_TIMEOUT_MS + 3_000));
+        long repairMs = cluster.letsClientsWriteMarkers() ? 0 : 2_000;
+        note(partition + " is " + state + " for " + durationMs + " ms");
+        exposure.ofPartition(partition.name(), durationMs + repairMs);
+        if (app.elapsedMs() < outageUntilMs) { // a commit that is set apart again waits twice as long
+            exposure.ofDelay(TRANSACTION_TIMEOUT_MS);
+        }
+        outageUntilMs = Math.max(outageUntilMs, app.elapsedMs() + durationMs + repairMs);
+        bystanders.keepBusy(durationMs + repairMs);
+        partition.become(state);
+        cluster.timeline().after(durationMs, () -> partition.become(Availability.AVAILABLE));
+        if (repairMs > 0) {
+            cluster.timeline().after(durationMs + repairMs, cluster::writeSkippedMarkers);
+        }
+    }
+
+    private void holdFetches(int number, long durationMs) {
+        note("partitions " + number + " cannot be fetched for " + durationMs + " ms");
+        exposure.ofDelay(durationMs);
+        cluster.holdFetches(partition -> partition.partition() == number, durationMs);
+    }
+
+    /** Waits until no task is moving, since none of the topic's could open afterwards. No rebalance or start follows. */
+    private void deleteTopic(boolean wasStable) {
+        boolean isStable = app.instances().stream().allMatch(SimulatedInstance::isSteady)
+                && cluster.isGroupStable()
+                && app.instances().stream()
+                                .flatMap(instance -> instance.tasks().stream())
+                                .filter(Task::isRunning)
+                                .count()
+                        == app.tasks().size();
+        if (isStable && wasStable) {
+            note(RandomTopology.UNRELATED + " is deleted");
+            exposure.ofDeletedInput(RandomTopology.UNRELATED);
+            cluster.topics().delete(RandomTopology.UNRELATED);
+        } else {
+            cluster.timeline().after(250, () -> deleteTopic(isStable));
+        }
+    }
+
+    private boolean hasDeletedTopic() {
+        return cluster.topics().describe(RandomTopology.UNRELATED).isEmpty();
+    }
+
+    private void note(String event) {
+        cluster.timeline().note(event);
+    }
+}

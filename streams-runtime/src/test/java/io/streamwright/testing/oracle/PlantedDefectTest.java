@@ -1,0 +1,82 @@
+package io.streamwright.testing.oracle;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.streamwright.runtime.InMemoryTempDir;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The simulation finds errors that are planted in the engine. */
+@Tag("slow")
+final class PlantedDefectTest {
+    private static final Set<Feature> FEATURES =
+            Feature.parse("all,-FLOOD,-SAME_WITHOUT_PROCESSORS,-SAME_IN_DRIVER,-PLAIN_DRIVER");
+
+    /** A change of the engine's timing can make a seed miss its defect. The test then takes longer, and prints another. */
+    private static final int MAX_SEEDS = 100;
+
+    /**
+     * A defect, and how it is found.
+     *
+     * @param needs the features without which a seed is not tried
+     * @param seed the one that is known to find it
+     */
+    record Case(Defect defect, String property, String needs, long seed) {
+        @Override
+        public String toString() {
+            return defect.name();
+        }
+    }
+
+    static Stream<Case> cases() {
+        return Stream.of(
+                new Case(Defect.OFFSETS_LEFT_OUT, TransactionAudit.ATOMIC, "", 0),
+                new Case(
+                        Defect.COMMIT_SENT_AFTER_ITS_TASK_MOVED,
+                        TransactionAudit.OWNER,
+                        "SEVERAL_INSTANCES,ZOMBIES",
+                        49),
+                new Case(Defect.STORE_COMMITTED_BEFORE_ITS_TRANSACTION, StoreAudit.EQUAL, "", 3),
+                new Case(Defect.ID_REUSED_OVER_A_SKIPPED_MARKER, TransactionAudit.MARKERS, "OUTAGES", 3),
+                new Case(Defect.WATERMARK_GOES_BACK, TransactionAudit.WATERMARKS, "FAILURES", 2));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("cases")
+    void plantedDefect_violatesItsProperty(Case planted, @TempDir(factory = InMemoryTempDir.class) Path directory)
+            throws IOException {
+        List<Choices> candidates = LongStream.iterate(planted.seed, seed -> seed + 1)
+                .mapToObj(seed -> new Choices(seed, FEATURES, any -> true))
+                .filter(choices -> Feature.parse(planted.needs).stream().allMatch(choices::has))
+                .limit(MAX_SEEDS)
+                .toList();
+
+        Optional<Choices> finder = findFirst(candidates, planted, directory);
+
+        assertThat(finder).as("a seed that violates: " + planted.property).isPresent();
+        if (finder.get().seed() != planted.seed) {
+            System.out.println(planted + " is now found by seed " + finder.get().seed());
+        }
+    }
+
+    private static Optional<Choices> findFirst(List<Choices> candidates, Case planted, Path directory)
+            throws IOException {
+        for (Choices choices : candidates) {
+            if (Trial.run(choices, directory, planted.defect::plantIn)
+                    .filter(failure -> failure.property().equals(planted.property))
+                    .isPresent()) {
+                return Optional.of(choices);
+            }
+        }
+        return Optional.empty();
+    }
+}

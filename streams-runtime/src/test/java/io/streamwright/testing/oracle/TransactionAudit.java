@@ -1,0 +1,108 @@
+package io.streamwright.testing.oracle;
+
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+import io.streamwright.assign.TaskSpec;
+import io.streamwright.log.simulated.Partition;
+import io.streamwright.log.simulated.Transaction;
+import io.streamwright.runtime.SimulatedApp;
+import io.streamwright.runtime.SimulatedInstance;
+import io.streamwright.runtime.Violation;
+import io.streamwright.task.Task;
+import io.streamwright.task.input.CommittedTime;
+import io.streamwright.task.input.SavedTimes;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+
+/** Checks what the cluster sees of each transaction: it takes effect whole, and moves offsets and watermarks forward. */
+final class TransactionAudit {
+    static final String ATOMIC = "a task's offsets, store writes and output take effect together";
+    static final String MARKERS = "each record has the outcome of its transaction";
+    static final String OWNER = "a commit continues the last one of its task";
+    static final String OFFSETS = "committed offsets never go back";
+    static final String WATERMARKS = "committed watermarks never go back";
+
+    private final SimulatedApp app;
+    private final Map<TopicPartition, Long> offsets = new HashMap<>();
+    private final Map<String, Long> watermarks = new HashMap<>();
+
+    TransactionAudit(SimulatedApp app) {
+        this.app = app;
+        app.cluster().beforeEachCommit(this::check);
+        app.afterEachStep(this::checkMarkers);
+    }
+
+    private void check(Transaction transaction) {
+        List<TaskSpec> tasks = app.tasksIn(transaction);
+        Set<TopicPartition> changelogs =
+                tasks.stream().flatMap(task -> app.changelogsOf(task).stream()).collect(Collectors.toSet());
+        Set<String> sinks =
+                tasks.stream().flatMap(task -> app.sinksOf(task).stream()).collect(Collectors.toSet());
+        for (TopicPartition written : transaction.partitions()) {
+            if (!changelogs.contains(written)
+                    && !sinks.contains(written.topic())
+                    && !written.equals(app.cluster().offsetsPartition().name())) {
+                throw new Violation(ATOMIC, transaction + " writes " + written + " without the offsets of its writer");
+            }
+        }
+        app.instanceOf(transaction.client()).ifPresent(sender -> tasks.forEach(task -> checkStart(sender, task)));
+        Map<TopicPartition, OffsetAndMetadata> next = transaction.offsets();
+        next.forEach((input, offset) -> requireForward(OFFSETS, offsets, input, offset.offset()));
+        tasks.forEach(task -> checkWatermarks(task, next));
+    }
+
+    private void checkStart(SimulatedInstance sender, TaskSpec spec) {
+        Map<TopicPartition, Long> last = Maps.filterKeys(offsets, spec.inputs()::containsKey);
+        for (Task task : sender.tasks()) {
+            if (task.id().equals(spec.id())
+                    && task.isCommitting()
+                    && !task.committedOffsets().equals(last)) {
+                throw new Violation(
+                        OWNER,
+                        "task " + task.id() + " on " + sender + " began at " + task.committedOffsets() + ", not "
+                                + last);
+            }
+        }
+    }
+
+    /** Times that were packed to fit the metadata are rounded, and are left out. */
+    private void checkWatermarks(TaskSpec task, Map<TopicPartition, OffsetAndMetadata> next) {
+        SavedTimes saved = SavedTimes.union(Sets.intersection(task.inputs().keySet(), next.keySet()).stream()
+                .map(input -> CommittedTime.decode(next.get(input).metadata()).saved())
+                .toList());
+        for (String topic : app.sinksOf(task)) {
+            long timeMs = saved.get("output/" + topic + "/watermark", Long.MIN_VALUE);
+            if (timeMs != Long.MIN_VALUE) {
+                requireForward(WATERMARKS, watermarks, "task " + task.id() + " in " + topic, timeMs);
+            }
+        }
+    }
+
+    private static <K> void requireForward(String property, Map<K, Long> values, K key, long value) {
+        Long before = values.put(key, value);
+        if (before != null && value < before) {
+            throw new Violation(property, key + " goes from " + before + " to " + value);
+        }
+    }
+
+    private void checkMarkers() {
+        for (Partition partition : app.cluster().partitions()) {
+            partition.misjudged().ifPresent(record -> {
+                throw new Violation(MARKERS, record);
+            });
+        }
+    }
+
+    void checkEnd() {
+        for (Partition partition : app.cluster().partitions()) {
+            if (partition.stableOffset() < partition.endOffset()) {
+                throw new Violation(MARKERS, partition + " has no marker for offset " + partition.stableOffset());
+            }
+        }
+    }
+}

@@ -1,0 +1,73 @@
+package io.streamwright.transaction.committer;
+
+import io.streamwright.errors.ErrorClassifier;
+import io.streamwright.errors.TransactionErrorResponse;
+import io.streamwright.log.GroupParticipant;
+import io.streamwright.log.MemberOptions;
+import io.streamwright.log.WriterLoad;
+import io.streamwright.log.simulated.SimulatedClient;
+import io.streamwright.log.simulated.SimulatedCluster;
+import io.streamwright.loop.Clock;
+import io.streamwright.loop.Jitter;
+import io.streamwright.transaction.ErrorRules;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+
+/** The shared committers of a group member on a simulated cluster. The test stands in for the tasks. */
+final class SteppedCommitters {
+    static final long TRANSACTION_TIMEOUT_MS = 2_000;
+
+    private static final ErrorRules ERRORS = new ErrorRules(
+            ErrorClassifier.standard(), context -> TransactionErrorResponse.retry(), 20_000, 3_000, 10, Jitter.NONE);
+
+    final SimulatedClient client;
+    final Committers committers;
+
+    private final SteppedLoops loops = new SteppedLoops();
+    private final Clock clock;
+
+    SteppedCommitters(SimulatedCluster cluster, String instance, Path directory) {
+        client = cluster.connect(instance);
+        clock = cluster.timeline();
+        var settings = new CommitterSettings(
+                "app", Duration.ofMillis(TRANSACTION_TIMEOUT_MS), Duration.ofMillis(500), 1 << 20, directory, ERRORS);
+        var resources = new CommitterResources(
+                client, client.topics(), client.join(MemberOptions.of("app"), new WithoutTasks()), settings, clock);
+        committers = new SharedCommitters(resources, instance, WriterLoad.UNKNOWN, true, loops);
+    }
+
+    void step() {
+        if (client.isRunning()) {
+            loops.step(clock.monotonicMs());
+        }
+    }
+
+    private static final class WithoutTasks implements GroupParticipant {
+        @Override
+        public byte[] introduce() {
+            return new byte[0];
+        }
+
+        @Override
+        public Map<String, byte[]> lead(Map<String, byte[]> members) {
+            return members;
+        }
+
+        @Override
+        public void assigned(int generation, byte[] part) {}
+
+        @Override
+        public void lost() {}
+
+        @Override
+        public boolean refused(RuntimeException cause) {
+            throw cause;
+        }
+
+        @Override
+        public void failed(RuntimeException cause) {
+            throw cause;
+        }
+    }
+}
