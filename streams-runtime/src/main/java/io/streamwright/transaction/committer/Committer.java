@@ -60,6 +60,10 @@ import org.slf4j.LoggerFactory;
 final class Committer implements SteppedLoop {
     private static final Logger LOG = LoggerFactory.getLogger(Committer.class);
     private static final ErrorClassifier STANDARD = ErrorClassifier.standard();
+
+    /** Acknowledgements are counted and not timed, so a silence is noticed late by the time between two checks. */
+    private static final int CHECKS_PER_STALL_LIMIT = 8;
+
     private static final long SETTLE_PAUSE_MS = 20;
 
     private final int number;
@@ -204,6 +208,7 @@ final class Committer implements SteppedLoop {
         long nowMs = shared.nowMs();
         current.flushedMs = Math.min(current.flushedMs, nowMs);
         current.unacknowledged = writer().unacknowledged();
+        current.silentSinceMs = nowMs;
         await(next, writer().flush(), nextCheckMs(nowMs));
     }
 
@@ -236,14 +241,23 @@ final class Committer implements SteppedLoop {
     }
 
     private long nextCheckMs(long nowMs) {
-        return Math.min(nowMs + stallLimit.msAfter(attempt().group.stalls()), expiryMs());
+        return Math.min(nowMs + stallLimitMs() / CHECKS_PER_STALL_LIMIT + 1, expiryMs());
+    }
+
+    private long stallLimitMs() {
+        return stallLimit.msAfter(attempt().group.stalls());
     }
 
     private void checkProgress(long nowMs) {
         Attempt current = attempt();
         Map<TopicPartition, Long> unacknowledged = writer().unacknowledged();
+        if (!unacknowledged.equals(current.unacknowledged)) {
+            current.unacknowledged = unacknowledged;
+            current.silentSinceMs = nowMs;
+        }
         boolean hasExpired = nowMs >= expiryMs();
-        if (hasExpired || unacknowledged.equals(current.unacknowledged)) {
+        if (hasExpired || nowMs - current.silentSinceMs >= stallLimitMs()) {
+            current.silentSinceMs = nowMs;
             Set<TopicPartition> silent = unacknowledged.keySet();
             queue.stalled(current.group, silent);
             if (hasExpired) {
@@ -258,7 +272,6 @@ final class Committer implements SteppedLoop {
                 return;
             }
         }
-        current.unacknowledged = unacknowledged;
         dueMs = nextCheckMs(nowMs);
     }
 
@@ -560,6 +573,7 @@ final class Committer implements SteppedLoop {
         private final long begunMs;
         private long records;
         private long flushedMs = NEVER;
+        private long silentSinceMs;
         private Map<TopicPartition, Long> unacknowledged = Map.of();
         private long commitDeadlineMs = NEVER;
         private int commitFailures;

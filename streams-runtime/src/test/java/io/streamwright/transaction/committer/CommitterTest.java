@@ -123,6 +123,20 @@ class CommitterTest {
     }
 
     @Test
+    void partitionFallsSilentAfterOthersHaveResponded_theirCommitsWaitForOneStallLimit() {
+        SteppedCommitters instance = join(0);
+        run(instance);
+        set(SIDE, NO_LEADER);
+        long startMs = time.elapsedMs();
+
+        var unused = sealed(instance, 0, "in", List.of(SIDE)).commit();
+        runUntil(sealed(instance, 1).commit()::isDone, instance);
+
+        long stallLimitMs = TRANSACTION_TIMEOUT_MS / 3;
+        assertThat(time.elapsedMs() - startMs).isBetween(stallLimitMs, 2 * stallLimitMs - 1);
+    }
+
+    @Test
     void partitionUnavailableForAllCommits_theProducerIsKept() {
         SteppedCommitters instance = join(0);
         run(instance);
@@ -163,7 +177,7 @@ class CommitterTest {
     void somePartitionIsSlowInEveryTransaction_theGroupIsGivenUpOnce() {
         SteppedCommitters instance = join(0);
         run(instance);
-        cluster.throttle((isLastPartition, ageMs) -> !isLastPartition || ageMs >= TRANSACTION_TIMEOUT_MS * 3 / 4);
+        cluster.throttle((isLastPartition, ageMs) -> !isLastPartition || ageMs >= TRANSACTION_TIMEOUT_MS / 2);
 
         var all = CompletableFuture.allOf(IntStream.range(0, 8)
                 .mapToObj(task -> sealed(instance, task, "in", List.of(new TopicPartition("out", task))))
