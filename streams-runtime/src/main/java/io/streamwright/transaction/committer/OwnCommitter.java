@@ -116,13 +116,16 @@ final class OwnCommitter implements CommitRoute, SteppedLoop {
         /** The generation in which the id was last opened; empty before the first time. */
         private OptionalInt usedGeneration = OptionalInt.empty();
 
+        /** Whether a marker may be missing. Readers then wait for it, even if the task has nothing more to commit. */
+        private boolean isUnsettled;
+
         OwnId(WriterOptions options) {
             this.options = options;
         }
 
         @Override
         public boolean isNeeded() {
-            return openings.hasRequests() || queue.hasCommits();
+            return isUnsettled || openings.hasRequests() || queue.hasCommits();
         }
 
         @Override
@@ -137,8 +140,7 @@ final class OwnCommitter implements CommitRoute, SteppedLoop {
             if (membership.memberSince() != memberSince) {
                 throw shared.droppedOut(task);
             }
-            Map<String, Set<TopicPartition>> unsettled =
-                    shared.settle(Set.of(options.transactionalId()), options.load());
+            Map<String, Set<TopicPartition>> unsettled = settle();
             if (!unsettled.isEmpty()) {
                 throw ParkedIds.notSettled(unsettled);
             }
@@ -150,8 +152,24 @@ final class OwnCommitter implements CommitRoute, SteppedLoop {
 
         @Override
         public boolean isSettled() {
-            return shared.settle(Set.of(options.transactionalId()), options.load())
-                    .isEmpty();
+            return settle().isEmpty();
+        }
+
+        private Map<String, Set<TopicPartition>> settle() {
+            isUnsettled = true; // also if the call fails
+            Map<String, Set<TopicPartition>> unsettled =
+                    shared.settle(Set.of(options.transactionalId()), options.load());
+            isUnsettled = unsettled.values().stream()
+                    .anyMatch(open -> open.isEmpty() || !open.stream().allMatch(this::isChangelogOfAnotherTask));
+            return isUnsettled ? unsettled : Map.of();
+        }
+
+        /** The log knows only the topics of the task's changelogs, and so suspects all of their partitions. */
+        private boolean isChangelogOfAnotherTask(TopicPartition partition) {
+            WriterLoad load = options.load();
+            return partition.partition() != task.partition()
+                    && load.changelogs().contains(partition.topic())
+                    && !load.topics().contains(partition.topic());
         }
 
         @Override

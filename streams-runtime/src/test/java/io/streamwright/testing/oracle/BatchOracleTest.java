@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Generated topologies keep the engine's promises under generated faults. docs/contributing.md has the options. */
 @Tag("slow")
@@ -46,6 +47,14 @@ final class BatchOracleTest {
             Trial.Failure shown = shrinks ? Trial.shrink(failure.get(), directory) : failure.get();
             throw new AssertionError(shown.toString(), shown.cause());
         }
+    }
+
+    @ParameterizedTest(name = "seed={0}")
+    @ValueSource(longs = {113, 326})
+    void seedThatFoundAnError_passes(long seed, @TempDir(factory = InMemoryTempDir.class) Path directory)
+            throws IOException {
+        assertThat(Trial.run(new Choices(seed, Feature.withoutComparisons(), any -> true), directory))
+                .isEmpty();
     }
 
     @Test

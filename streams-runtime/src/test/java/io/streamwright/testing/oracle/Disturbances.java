@@ -27,7 +27,6 @@ import org.apache.kafka.common.TopicPartition;
  */
 final class Disturbances {
     private static final long TRANSACTION_TIMEOUT_MS = 10_000;
-    private static final long REQUEST_TIMEOUT_MS = 12_000;
     private static final List<Request> OF_TRANSACTIONS = List.of(Request.PRODUCE, Request.OFFSETS, Request.COMMIT);
 
     private final Choices choices;
@@ -87,7 +86,7 @@ final class Disturbances {
     static Properties settings(Choices choices) {
         var settings = new Properties();
         settings.put("producer.transaction.timeout.ms", String.valueOf(TRANSACTION_TIMEOUT_MS));
-        settings.put(StreamsConfig.REQUEST_TIMEOUT_MS_CONFIG, String.valueOf(REQUEST_TIMEOUT_MS));
+        settings.put(StreamsConfig.REQUEST_TIMEOUT_MS_CONFIG, String.valueOf(requestTimeoutMs(choices)));
         if (choices.has(Feature.TASK_SCOPE)) {
             settings.put(StreamsConfig.TRANSACTION_SCOPE_CONFIG, StreamsConfig.TRANSACTION_SCOPE_TASK);
         }
@@ -99,6 +98,11 @@ final class Disturbances {
         }
         settings.put(ShufflingAssignor.COUNTER, new AtomicInteger());
         return settings;
+    }
+
+    /** Returns a timeout that a lost response soon reaches, but the default if commits can wait through several outages. */
+    private static long requestTimeoutMs(Choices choices) {
+        return choices.has(Feature.OUTAGES) ? 40_000 : 12_000;
     }
 
     /** Spreads the faults over the time of the input. */
@@ -120,7 +124,7 @@ final class Disturbances {
         switch (kind) {
             case ABORT -> abort(dice);
             case LOST_COMMIT_RESPONSE -> {
-                long silenceMs = dice.oneIn(2) ? REQUEST_TIMEOUT_MS + 500 : 0;
+                long silenceMs = dice.oneIn(2) ? requestTimeoutMs(choices) + 500 : 0;
                 inject(Request.COMMIT, new Fault(Loss.RESPONSE, 0, silenceMs));
             }
             case LOST_MESSAGE ->

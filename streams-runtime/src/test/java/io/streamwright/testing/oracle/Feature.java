@@ -88,6 +88,11 @@ enum Feature {
         return EnumSet.range(SEVERAL_INSTANCES, PAUSES);
     }
 
+    /** Returns those of a cheap trial, which runs its topology once and has no flood. */
+    static Set<Feature> withoutComparisons() {
+        return parse("all,-FLOOD,-SAME_WITHOUT_PROCESSORS,-SAME_IN_DRIVER,-PLAIN_DRIVER");
+    }
+
     /** Parses a list such as {@code all,-FLOOD} or {@code PAUSES,SKEW}. */
     static Set<Feature> parse(String list) {
         Set<Feature> features = EnumSet.noneOf(Feature.class);

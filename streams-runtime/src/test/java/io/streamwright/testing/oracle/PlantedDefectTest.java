@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -18,9 +17,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** The simulation finds errors that are planted in the engine. */
 @Tag("slow")
 final class PlantedDefectTest {
-    private static final Set<Feature> FEATURES =
-            Feature.parse("all,-FLOOD,-SAME_WITHOUT_PROCESSORS,-SAME_IN_DRIVER,-PLAIN_DRIVER");
-
     /** A change of the engine's timing can make a seed miss its defect. The test then takes longer, and prints another. */
     private static final int MAX_SEEDS = 100;
 
@@ -55,7 +51,7 @@ final class PlantedDefectTest {
     void plantedDefect_violatesItsProperty(Case planted, @TempDir(factory = InMemoryTempDir.class) Path directory)
             throws IOException {
         List<Choices> candidates = LongStream.iterate(planted.seed, seed -> seed + 1)
-                .mapToObj(seed -> new Choices(seed, FEATURES, any -> true))
+                .mapToObj(seed -> new Choices(seed, Feature.withoutComparisons(), any -> true))
                 .filter(choices -> Feature.parse(planted.needs).stream().allMatch(choices::has))
                 .limit(MAX_SEEDS)
                 .toList();
