@@ -2,6 +2,7 @@ package io.streamwright.log.kafka;
 
 import static io.streamwright.log.kafka.KafkaFailures.await;
 
+import com.google.common.base.Suppliers;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.collect.Maps;
@@ -16,6 +17,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeProducersOptions;
@@ -23,9 +26,11 @@ import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.ProducerState;
+import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.InvalidTopicException;
@@ -45,8 +50,11 @@ final class OpenPartitions {
 
     private final Admin admin;
 
-    /** The topics whose producers this client may not describe. They are tried again now and then, because ACLs change. */
-    private final Cache<String, Boolean> unreadable =
+    /**
+     * Whether this client may describe the producers of a topic. Metadata tells that, whereas the admin client would log
+     * each refusal as an error. It is looked up again now and then, because ACLs change.
+     */
+    private final Cache<String, Boolean> readable =
             CacheBuilder.newBuilder().expireAfterWrite(Duration.ofMinutes(1)).build();
 
     /** The unreadable partitions that were unavailable, with the end offset that each had when it came back. */
@@ -58,8 +66,9 @@ final class OpenPartitions {
      */
     private final Set<TopicPartition> silent = ConcurrentHashMap.newKeySet();
 
-    // Volatile: looked up by any thread, with the same result. 0 if it may not be described, negative at first.
-    private volatile int offsetsPartitions = -1;
+    /** The partition count of the offsets topic; 0 while it does not exist or may not be described. */
+    private final IntSupplier offsetsPartitions = Suppliers.memoizeWithExpiration(
+            () -> existing(Set.of(OFFSETS_TOPIC)).size(), 1, TimeUnit.MINUTES)::get;
 
     OpenPartitions(Admin admin) {
         this.admin = admin;
@@ -80,23 +89,23 @@ final class OpenPartitions {
     }
 
     private Optional<TopicPartition> offsetsPartition(String group) {
-        if (offsetsPartitions < 0) {
-            offsetsPartitions = existing(Set.of(OFFSETS_TOPIC)).size();
-        }
+        int count = offsetsPartitions.getAsInt();
         int hash = (int) (Math.abs((long) group.hashCode()) & Integer.MAX_VALUE); // as the brokers compute it
-        return offsetsPartitions == 0
-                ? Optional.empty()
-                : Optional.of(new TopicPartition(OFFSETS_TOPIC, hash % offsetsPartitions));
+        return count == 0 ? Optional.empty() : Optional.of(new TopicPartition(OFFSETS_TOPIC, hash % count));
     }
 
-    /** Returns the partitions of the topics that exist and may be described, and notes which have a leader. */
+    /** Returns the partitions of the topics that exist and may be described, and notes their leaders and ACLs. */
     private Set<TopicPartition> existing(Set<String> topics) {
         Set<TopicPartition> found = new HashSet<>();
-        var described = admin.describeTopics(Set.copyOf(topics), new DescribeTopicsOptions().timeoutMs(TIMEOUT_MS));
+        var described = admin.describeTopics(
+                Set.copyOf(topics),
+                new DescribeTopicsOptions().includeAuthorizedOperations(true).timeoutMs(TIMEOUT_MS));
         for (String topic : topics) {
             try {
-                for (TopicPartitionInfo info :
-                        await(described.topicNameValues(), topic).partitions()) {
+                TopicDescription description = await(described.topicNameValues(), topic);
+                Set<AclOperation> allowed = description.authorizedOperations();
+                readable.put(topic, allowed == null || allowed.contains(AclOperation.READ));
+                for (TopicPartitionInfo info : description.partitions()) {
                     var partition = new TopicPartition(topic, info.partition());
                     found.add(partition);
                     if (info.leader() == null || info.leader().isEmpty()) {
@@ -114,7 +123,9 @@ final class OpenPartitions {
 
     /** Returns the producers with an open transaction, by partition. A partition that cannot tell now is left out. */
     Map<TopicPartition, List<ProducerState>> openTransactions(Set<TopicPartition> partitions) {
-        Set<TopicPartition> deleted = new HashSet<>(Sets.intersection(partitions, silent));
+        Set<TopicPartition> deleted = new HashSet<>(Sets.filter(
+                partitions,
+                partition -> silent.contains(partition) || readable.getIfPresent(partition.topic()) == null));
         if (!deleted.isEmpty()) {
             deleted.removeAll(
                     existing(deleted.stream().map(TopicPartition::topic).collect(Collectors.toSet())));
@@ -141,11 +152,13 @@ final class OpenPartitions {
                                             .isPresent())
                                     .toList());
                     suspects.remove(partition);
-                } catch (AuthorizationException | UnsupportedVersionException refused) {
-                    unreadable.put(partition.topic(), true);
-                } catch (ApiException unavailable) {
-                    LOG.debug("{} does not describe its producers", partition, unavailable);
-                    silent.add(partition);
+                } catch (ApiException failure) {
+                    LOG.debug("{} does not describe its producers", partition, failure);
+                    if (failure instanceof AuthorizationException || failure instanceof UnsupportedVersionException) {
+                        readable.put(partition.topic(), false);
+                    } else {
+                        silent.add(partition);
+                    }
                 }
             }
         }
@@ -153,7 +166,7 @@ final class OpenPartitions {
     }
 
     private boolean isUnreadable(TopicPartition partition) {
-        return unreadable.getIfPresent(partition.topic()) != null;
+        return Boolean.FALSE.equals(readable.getIfPresent(partition.topic()));
     }
 
     /**
