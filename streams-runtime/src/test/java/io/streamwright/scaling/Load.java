@@ -34,6 +34,10 @@ final class Load implements AutoCloseable {
         this.watch = new OutputWatch(log, application.output());
     }
 
+    LogClient log() {
+        return log;
+    }
+
     int tasks() {
         return tasks;
     }

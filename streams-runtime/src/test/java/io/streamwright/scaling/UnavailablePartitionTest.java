@@ -47,12 +47,15 @@ final class UnavailablePartitionTest {
     private static final Set<Integer> HEALTHY =
             Set.copyOf(IntStream.range(1, TASKS).boxed().toList());
 
+    /** A marker that waits for a lost replica holds up all others for its broker, for this long. The default is 30 s. */
+    private static final Map<String, String> BROKER_SETTINGS = Map.of("request.timeout.ms", "3000");
+
     @TempDir
     Path directory;
 
     private final FaultyLog faults = new FaultyLog();
     private final Fault openings = faults.at(LogCall.OPEN_WRITER).always().watch();
-    private final KafkaBroker first = KafkaBroker.start(Map.of());
+    private final KafkaBroker first = KafkaBroker.start(BROKER_SETTINGS);
     private final CountingApplication application = new CountingApplication(first.address(), "outage");
     private final Admin admin = Admin.create(Map.of("bootstrap.servers", first.address()));
     private final TopicPartition struck = new TopicPartition(application.output(), 0);
@@ -70,15 +73,17 @@ final class UnavailablePartitionTest {
         try (LogClient log = Logs.open(first.address(), Map.of())) {
             log.openWriter(new WriterOptions("any", LONG, LONG)).close();
         }
-        try (KafkaBroker second = first.startPeer(2, Map.of())) {
+        try (KafkaBroker second = first.startPeer(2, BROKER_SETTINGS)) {
             createReplicatedTopics();
             try (Load load = new Load(application, TASKS);
                     StreamsApp app = start()) {
                 load.awaitShares("only");
-                try (KafkaBroker third = first.startPeer(3, Map.of())) {
+                try (KafkaBroker third = first.startPeer(3, BROKER_SETTINGS)) {
                     moveStruckPartitionTo(2, 3);
                     outage("below min.insync.replicas", third, load);
 
+                    // Otherwise the controller would wait for the removed replicas as eligible leaders.
+                    load.log().topics().alterConfig(struck.topic(), Map.of("min.insync.replicas", "1"), Set.of());
                     moveStruckPartitionTo(3);
                     outage("without a leader", third, load);
 
