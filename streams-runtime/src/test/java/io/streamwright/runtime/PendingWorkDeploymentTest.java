@@ -193,6 +193,37 @@ final class PendingWorkDeploymentTest {
         assertThat(harness.read("out")).hasSize(2);
     }
 
+    @Test
+    void repartitionWithoutAStoreIsRemoved_isRefusedUntilTheLossIsAcceptedOnce() throws InterruptedException {
+        run(topology(KStream::repartition));
+        String topic = topicEndingIn("-repartition");
+        harness.write(topic, "bob", "jam");
+
+        assertRefused(topology(), "topic " + topic, "has unread records");
+
+        harness.runToEnd(topology(), StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG, topic);
+        harness.runToEnd(topology());
+    }
+
+    @Test
+    void branchesWithUnnamedDelaysSwapPlaces_isRefused_butANewOutputIsAccepted() throws InterruptedException {
+        List.of("reminders", "refunds", "notices").forEach(topic -> harness.createTopic(topic, 1));
+        run(topology(delayedTo("reminders"), delayedTo("refunds")));
+
+        assertRefused(
+                topology(delayedTo("refunds"), delayedTo("reminders")),
+                "the operator that writes [reminders] now has store");
+
+        harness.runToEnd(topology(delayedTo("notices"), delayedTo("refunds")));
+    }
+
+    private static Operators delayedTo(String topic) {
+        return stream -> {
+            DELAY.apply(stream).repartition().to(topic);
+            return stream;
+        };
+    }
+
     private String topicEndingIn(String suffix) {
         return harness.log().topics().names().stream()
                 .filter(name -> name.endsWith(suffix))

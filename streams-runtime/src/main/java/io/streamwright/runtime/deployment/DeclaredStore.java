@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /**
  * A store of the topology that is about to run, described for comparison with the stores of earlier runs.
@@ -29,9 +30,18 @@ import java.util.TreeMap;
  * @param topic the changelog or source topic from which the store is restored; empty if logging is disabled
  * @param inputs the partition count of each topic that the store's tasks read
  * @param sources the source topics whose records reach the store's tasks, directly or through repartition topics
+ * @param outputs the topics without generated names that the results of the store's operators reach
  */
 record DeclaredStore(
-        StoreSpec<?> spec, StoreContent content, String topic, Map<String, Integer> inputs, Set<String> sources) {
+        StoreSpec<?> spec,
+        StoreContent content,
+        String topic,
+        Map<String, Integer> inputs,
+        Set<String> sources,
+        Set<String> outputs) {
+    /** Matches the number in a generated name. */
+    static final Pattern GENERATED_NUMBER = Pattern.compile("(?<=[A-Z]-)\\d{10}");
+
     static final String KEY_VALUE_STORE = "key-value store";
     static final String SUPPRESSION_BUFFER = "suppression buffer";
     static final String JOIN_BUFFER = "join buffer";
@@ -42,6 +52,7 @@ record DeclaredStore(
      */
     static SortedMap<String, DeclaredStore> allOf(Blueprint topology, TaskLayout layout, String applicationId) {
         SortedMap<String, DeclaredStore> stores = new TreeMap<>();
+        var outputs = new StoreOutputs(topology, layout, applicationId);
         for (SubTopology part : topology.subTopologies()) {
             Map<String, Integer> inputs = layout.inputPartitions(other -> other.id() == part.id());
             Set<String> sources = sourcesOf(inputs.keySet(), layout, applicationId);
@@ -54,7 +65,10 @@ record DeclaredStore(
                 if (node.builder() instanceof SpecifiedStoreBuilder<?> builder
                         && !(topic.isEmpty()
                                 && builder.spec().location().equals(Optional.of(StoreLocation.IN_MEMORY)))) {
-                    stores.put(name, new DeclaredStore(builder.spec(), node.content(), topic, inputs, sources));
+                    stores.put(
+                            name,
+                            new DeclaredStore(
+                                    builder.spec(), node.content(), topic, inputs, sources, outputs.of(name)));
                 }
             }
         }
@@ -88,6 +102,7 @@ record DeclaredStore(
                 deploymentTopicId,
                 inputs,
                 sources,
+                outputs,
                 content.emitsOnClose(),
                 false);
     }

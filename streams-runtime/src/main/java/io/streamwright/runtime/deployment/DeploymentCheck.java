@@ -22,6 +22,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -152,8 +153,11 @@ public final class DeploymentCheck {
             }
         });
         checkPendingWork(Maps.filterValues(before, old -> !old.isOrphaned()), after, existing, report);
-        Maps.filterKeys(before, name -> !stores.containsKey(name)).forEach((name, old) -> {
-            report.orphaned("store " + name);
+        after.putAll(describeRepartitions());
+        Maps.difference(before, after).entriesOnlyOnLeft().forEach((name, old) -> {
+            if (old.isStore()) {
+                report.orphaned("store " + name);
+            }
             // While its changelog exists, a later store of this name would restore from it.
             if (old.hasOwnChangelog() && existing.contains(old.topic())) {
                 after.put(name, old.orphaned());
@@ -190,6 +194,19 @@ public final class DeploymentCheck {
                         ids.getOrDefault(store.topic(), ""), ids.getOrDefault(deploymentTopic.name(), ""))));
     }
 
+    /** Describes the repartition topics that are neither the input of a store nor a sink's, under names that no store can have. */
+    private Map<String, StoreRecord> describeRepartitions() {
+        Map<String, Integer> inputs = new TreeMap<>(layout.inputPartitions(any -> true));
+        stores.values()
+                .forEach(store -> inputs.keySet().removeAll(store.inputs().keySet()));
+        return layout.internalTopics().stream()
+                .filter(topic -> inputs.containsKey(topic.name())
+                        && SinkDefinition.readerOf(applicationId, topic.name()).isEmpty())
+                .collect(Collectors.toMap(
+                        topic -> "topic " + topic.name(),
+                        topic -> StoreRecord.ofRepartition(topic.name(), topic.partitions())));
+    }
+
     private void reportTopics(Set<String> existing, Map<String, StoreRecord> before, DeploymentReport report) {
         Set<String> unused = new TreeSet<>(Sets.filter(
                 existing,
@@ -224,8 +241,8 @@ public final class DeploymentCheck {
     }
 
     /**
-     * Returns whether the previous deployment read an unused repartition topic. Only the inputs of stores are recorded, so any
-     * other counts if the topology has a new one, which may be its replacement.
+     * Returns whether the previous deployment read an unused repartition topic. Earlier releases recorded only the inputs of
+     * stores, so any other counts if the topology has a new one, which may be its replacement.
      */
     private boolean wasReadUntilNow(String topic, Set<String> existing, Map<String, StoreRecord> before) {
         List<StoreRecord> readers = before.values().stream()

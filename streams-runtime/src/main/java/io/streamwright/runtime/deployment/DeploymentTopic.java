@@ -34,7 +34,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The compacted topic in which an application describes its stores, so that later starts can detect incompatible
- * topology changes. It holds one {@link StoreRecord} per store name. Thread-safe.
+ * topology changes. It holds one {@link StoreRecord} per store name, and one per repartition topic whose reader has no
+ * store. Thread-safe.
  */
 public final class DeploymentTopic {
     private static final Logger LOG = LoggerFactory.getLogger(DeploymentTopic.class);

@@ -11,11 +11,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that a changed topology abandons no pending work. Its input is committed, so its results would never come.
@@ -23,8 +23,6 @@ import org.apache.kafka.common.TopicPartition;
  * <p>Only the deployment that makes a change is checked, since an earlier one may have accepted a loss.
  */
 record PendingWorkCheck(LogClient log, String applicationId) {
-    private static final Pattern GENERATED_NUMBER = Pattern.compile("(?<=[A-Z]-)\\d{10}");
-
     /** They take about 30 MB of heap. */
     private static final int MAX_FOLLOWED_KEYS = 500_000;
 
@@ -54,11 +52,20 @@ record PendingWorkCheck(LogClient log, String applicationId) {
         }
         Set<String> peersBefore = peersOf(name, old, before);
         Set<String> peersNow = peersOf(name, old, now);
-        return peersBefore.equals(peersNow)
-                ? Optional.empty()
-                : Optional.of(
-                        "its generated name may have passed to another operator: " + peersBefore + " became " + peersNow
-                                + ". Give the former operators their old names and new operators names of their own");
+        Optional<String> evidence = peersBefore.equals(peersNow)
+                ? peersNow.stream()
+                        .filter(peer -> !writesLike(old, next)
+                                && !writesLike(old, before.get(peer))
+                                && writesLike(old, now.get(peer)))
+                        .findFirst()
+                        .map(peer -> "the operator that writes " + old.outputs() + " now has store " + peer)
+                : Optional.of(peersBefore + " became " + peersNow);
+        return evidence.map(change -> "its generated name may have passed to another operator: " + change
+                + ". Give the former operators their old names and new operators names of their own");
+    }
+
+    private static boolean writesLike(StoreRecord store, @Nullable StoreRecord other) {
+        return other != null && store.outputs().equals(other.outputs());
     }
 
     /** Returns the stores on the same sources whose names differ from a store's only in a generated number, and that store. */
@@ -74,7 +81,7 @@ record PendingWorkCheck(LogClient log, String applicationId) {
     }
 
     private static String withoutNumber(String name) {
-        return GENERATED_NUMBER.matcher(name).replaceAll("#");
+        return DeclaredStore.GENERATED_NUMBER.matcher(name).replaceAll("#");
     }
 
     private Optional<PendingWork> workIn(String name, StoreRecord store) {

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -19,8 +18,6 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 final class StoreCompatibility {
-    private static final Pattern GENERATED_NAME = Pattern.compile("[A-Z]-\\d{10}");
-
     private final LogTopics topics;
     private final String applicationId;
     private final Set<String> existingTopics;
@@ -86,7 +83,10 @@ final class StoreCompatibility {
         // If the old sources are no longer read, the input topic was replaced on purpose.
         boolean hasMoved = Collections.disjoint(before.sources(), now.sources())
                 && !Collections.disjoint(before.sources(), inputs.keySet());
-        return hasMoved && GENERATED_NAME.matcher(store.spec().name()).find()
+        return hasMoved
+                        && DeclaredStore.GENERATED_NUMBER
+                                .matcher(store.spec().name())
+                                .find()
                 ? Optional.of("its generated name belonged to an operator on " + before.sources()
                         + " and now belongs to one on " + now.sources()
                         + ". Give each store its old name with Materialized.as")

@@ -22,6 +22,7 @@ import java.util.Set;
  *     another cluster, where {@code topicId} does not apply
  * @param inputs the partition count of each topic that the store's tasks read
  * @param sources the source topics whose records reach the store's tasks, directly or through repartition topics
+ * @param outputs the topics without generated names that its operators' results reach; empty in the records of earlier releases
  * @param emitsOnClose whether its windows are emitted only when they close; false in the records of earlier releases
  * @param isOrphaned whether the application has since run without the store
  */
@@ -32,13 +33,24 @@ record StoreRecord(
         String writtenTo,
         Map<String, Integer> inputs,
         Set<String> sources,
+        Set<String> outputs,
         boolean emitsOnClose,
         boolean isOrphaned) {
+    private static final String REPARTITION = "repartition topic";
     private static final Splitter LIST = Splitter.on(',').omitEmptyStrings();
 
     StoreRecord {
         inputs = ImmutableSortedMap.copyOf(inputs);
         sources = ImmutableSortedSet.copyOf(sources);
+        outputs = ImmutableSortedSet.copyOf(outputs);
+    }
+
+    /**
+     * Describes a repartition topic whose reader has no store. Earlier releases take it for a store without a changelog, and
+     * remove its record.
+     */
+    static StoreRecord ofRepartition(String topic, int partitions) {
+        return new StoreRecord(REPARTITION, "", "", "", Map.of(topic, partitions), Set.of(), Set.of(), false, false);
     }
 
     /**
@@ -58,6 +70,7 @@ record StoreRecord(
                 Maps.transformValues(
                         LIST.withKeyValueSeparator(':').split(required(fields, "inputs")), Integer::valueOf),
                 Set.copyOf(LIST.splitToList(required(fields, "sources"))),
+                Set.copyOf(LIST.splitToList(fields.getOrDefault("outputs", ""))),
                 Boolean.parseBoolean(fields.get("emits.on.close")),
                 Boolean.parseBoolean(required(fields, "orphaned")));
     }
@@ -79,9 +92,14 @@ record StoreRecord(
                         "written.to=" + writtenTo,
                         "inputs=" + Joiner.on(',').withKeyValueSeparator(':').join(inputs),
                         "sources=" + String.join(",", sources),
+                        "outputs=" + String.join(",", outputs),
                         "emits.on.close=" + emitsOnClose,
                         "orphaned=" + isOrphaned)
                 .getBytes(StandardCharsets.UTF_8);
+    }
+
+    boolean isStore() {
+        return !shape.equals(REPARTITION);
     }
 
     boolean hasOwnChangelog() {
@@ -89,6 +107,6 @@ record StoreRecord(
     }
 
     StoreRecord orphaned() {
-        return new StoreRecord(shape, topic, topicId, writtenTo, inputs, sources, emitsOnClose, true);
+        return new StoreRecord(shape, topic, topicId, writtenTo, inputs, sources, outputs, emitsOnClose, true);
     }
 }
