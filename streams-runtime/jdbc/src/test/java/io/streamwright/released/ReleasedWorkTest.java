@@ -1,5 +1,6 @@
 package io.streamwright.released;
 
+import static io.streamwright.jdbc.Columns.column;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.StreamsBuilder;
@@ -74,16 +75,49 @@ class ReleasedWorkTest {
         Properties config = new Properties();
         config.putAll(
                 Map.of("application.id", "released-work", "bootstrap.servers", address, "dsl.combine.counts", "true"));
-        try (var app = new StreamsApp(topology(config, url), new StreamsConfig(config))) {
+        runToEnd(topology(config, url), config);
+
+        assertThat(results(address)).isEqualTo(batchResults());
+        assertThat(counts(address)).isEqualTo(batchCounts());
+        assertThat(query(url, "SELECT customer, orders FROM tally")).isEqualTo(batchCounts());
+    }
+
+    /** The archive has 300 orders. Both sinks had written the first 100, and then found their database locked. */
+    @Test
+    void unwrittenRecordsOfTwoSinksOfBdb322fd_areWrittenOnceAndBeforeNewOnes(@TempDir Path directory) throws Exception {
+        Release.unzip("state-bdb322fd-sinks.zip", directory);
+        String address = "embedded:" + directory.resolve("sinks/log");
+        String url = "jdbc:sqlite:" + directory.resolve("sinks/shop.db");
+        assertThat(query(url, "SELECT state, count(*) FROM history GROUP BY state"))
+                .isEqualTo(Map.of("new", 100L));
+        try (var orders = TopicWriter.open(address, "orders", STRING.serializer(), STRING.serializer())) {
+            for (int order = 150; order < 300; order++) {
+                orders.write("o" + order, "paid", FIRST_TIMESTAMP);
+            }
+        }
+        Database database = Database.of(url);
+        var builder = new StreamsBuilder();
+        KStream<String, String> orders = builder.stream("orders", Consumed.with(STRING, STRING));
+        orders.writeTo("orders", database.table("orders", column("id", String.class), column("state", String.class)));
+        orders.writeTo(
+                "history",
+                database.statement("INSERT INTO history VALUES (?)", (row, id, state) -> row.setString(1, state)));
+
+        runToEnd(builder.build(), Map.of("application.id", "released-sinks", "bootstrap.servers", address));
+
+        assertThat(query(url, "SELECT state, count(*) FROM orders GROUP BY state"))
+                .isEqualTo(Map.of("new", 150L, "paid", 150L));
+        assertThat(query(url, "SELECT state, count(*) FROM history GROUP BY state"))
+                .isEqualTo(Map.of("new", 300L, "paid", 150L));
+    }
+
+    private static void runToEnd(Topology topology, Map<?, ?> config) throws InterruptedException {
+        try (var app = new StreamsApp(topology, new StreamsConfig(config))) {
             app.start();
             assertThat(app.awaitCaughtUp(Duration.ofMinutes(2)))
                     .as(() -> "caught up: " + app.state() + " " + app.failure())
                     .isTrue();
         }
-
-        assertThat(results(address)).isEqualTo(batchResults());
-        assertThat(counts(address)).isEqualTo(batchCounts());
-        assertThat(tally(url)).isEqualTo(batchCounts());
     }
 
     /** The order of the operators must not change: generated store and topic names depend on it. */
@@ -134,16 +168,16 @@ class ReleasedWorkTest {
         return counts;
     }
 
-    private static Map<String, Long> tally(String url) throws SQLException {
-        Map<String, Long> tally = new HashMap<>();
+    private static Map<String, Long> query(String url, String sql) throws SQLException {
+        Map<String, Long> counts = new HashMap<>();
         try (Connection connection = DriverManager.getConnection(url);
                 Statement statement = connection.createStatement();
-                ResultSet rows = statement.executeQuery("SELECT customer, orders FROM tally")) {
+                ResultSet rows = statement.executeQuery(sql)) {
             while (rows.next()) {
-                tally.put(rows.getString(1), rows.getLong(2));
+                counts.put(rows.getString(1), rows.getLong(2));
             }
         }
-        return tally;
+        return counts;
     }
 
     private static List<String> batchResults() {
