@@ -96,6 +96,9 @@ interface Dialect {
     /** Returns facts from the catalog that change when a table's columns do, and if possible when it is recreated. */
     List<String> describe(Session session, TableName table) throws SQLException;
 
+    /** Gives a table something that {@link #describe} reports and a recreated table lacks, if the catalog has nothing of that kind. */
+    default void mark(Session session, TableName table) throws SQLException {}
+
     /** Returns an expression for a random integer. */
     String randomLong();
 

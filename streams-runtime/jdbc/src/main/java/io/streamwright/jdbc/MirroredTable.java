@@ -23,7 +23,7 @@ public final class MirroredTable<K, V> implements MirrorSink<K, V> {
         return with(new TableName(Optional.of(schema), table.name().table()), table.creates(), table.rounds());
     }
 
-    /** Returns a sink that creates the table if it is missing. An existing table is never altered. */
+    /** Returns a sink that creates the table if it is missing. The columns of an existing table are never altered. */
     public MirroredTable<K, V> createdIfMissing() {
         return with(table.name(), true, table.rounds());
     }

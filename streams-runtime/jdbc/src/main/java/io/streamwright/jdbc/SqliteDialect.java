@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The SQL of SQLite, which keeps times and decimals as text. */
 final class SqliteDialect implements Dialect {
+    private static final String MARK = "streamwright_mirror_";
+
     /** Has a fixed length, so that the text sorts by time. */
     private static final DateTimeFormatter INSTANT =
             new DateTimeFormatterBuilder().appendInstant(6).toFormatter(Locale.ROOT);
@@ -96,9 +98,22 @@ final class SqliteDialect implements Dialect {
     public List<String> describe(Session session, TableName table) throws SQLException {
         return session.query(
                 "SELECT sql FROM " + quote(table.schema().orElse("main")) + ".sqlite_master"
-                        + " WHERE tbl_name = ? COLLATE NOCASE AND (type = 'table' OR sql LIKE 'CREATE UNIQUE%') ORDER BY name",
+                        + " WHERE tbl_name = ? COLLATE NOCASE AND (type = 'table' OR sql LIKE 'CREATE UNIQUE%' OR name GLOB ?) ORDER BY name",
                 row -> row.getString(1),
-                table.table());
+                table.table(),
+                MARK + "*");
+    }
+
+    /** The mark is an index with a random name. It has no entries and names no column, so it restricts no change of the table. */
+    @Override
+    public void mark(Session session, TableName table) throws SQLException {
+        if (describe(session, table).stream().noneMatch(sql -> sql.contains(MARK))) {
+            String name = MARK
+                    + session.query("SELECT hex(randomblob(8))", row -> row.getString(1))
+                            .get(0);
+            session.update("CREATE INDEX " + new TableName(table.schema(), name).quoted(this) + " ON "
+                    + quote(table.table()) + " (0) WHERE 0");
+        }
     }
 
     @Override

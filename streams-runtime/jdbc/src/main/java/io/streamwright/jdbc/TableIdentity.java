@@ -44,6 +44,7 @@ record TableIdentity(TableName name, OptionalLong id, String stamp) {
     private static TableIdentity revise(Session session, TableName name) throws SQLException {
         session.update(Positions.claimSql(session.dialect()), key(name), PARTITION);
         TableIdentity last = lastCheck(session, name).orElseThrow().table();
+        session.dialect().mark(session, name);
         String stamp = stamp(session, name);
         OptionalLong id = !last.stamp.equals(stamp) && isEmpty(session, name)
                 ? OptionalLong.of(session.query("SELECT " + session.dialect().randomLong(), row -> row.getLong(1))

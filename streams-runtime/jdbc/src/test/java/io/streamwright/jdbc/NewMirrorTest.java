@@ -125,6 +125,21 @@ final class NewMirrorTest {
     }
 
     @Test
+    void tableIsRecreatedWithTheSameDefinition_getsAllRows() throws Exception {
+        String definition = "CREATE TABLE t (k TEXT PRIMARY KEY, v TEXT)";
+        Consumer<StreamsBuilder> topology =
+                builder -> builder.<String, String>table("in").writeTo("t", mirror("t"));
+        shop.execute(definition);
+        shop.run(topology);
+        shop.execute("DROP TABLE t; " + definition);
+        shop.write(0, "c=4");
+
+        shop.run(topology);
+
+        assertThat(rows("t")).containsExactly("a=3", "b=2", "c=4");
+    }
+
+    @Test
     void tableWithoutAStoreIsRecreated_getsItsRowsFromTheTopic_orIsRefusedAfterThePurge() throws Exception {
         Consumer<StreamsBuilder> topology =
                 builder -> builder.<String, String>table("in").writeTo("t", mirror("t"));
