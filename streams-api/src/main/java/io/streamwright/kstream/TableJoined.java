@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
  * The partitioners and name of a foreign-key join (KIP-775). The name prefixes those of the two internal topics, the
  * subscription store and all nodes. Immutable.
  *
- * <p>The partitioners must match those used to write the tables' topics. They receive a null value, and must return
- * exactly one partition, or empty to partition by the hash of the serialized key.
+ * <p>The partitioners must match those used to write the tables' topics. They receive a key that is never null and a
+ * null value, and must return exactly one partition, or empty to partition by the hash of the serialized key.
  *
  * @param <K> the keys of the left table
  * @param <KO> the keys of the right table: the foreign keys

@@ -36,7 +36,10 @@ public final class TopicPartitioners {
         return Optional.ofNullable(response.partition()).map(Set::of);
     }
 
-    /** Calls the user's partitioner, which must be thread-safe, with the key and a null value. */
+    /**
+     * Calls the user's partitioner, which must be thread-safe, with the key and a null value. A null key is no row's: a
+     * left join sends it for a row that is deleted or has no foreign key, and any partition can respond to that.
+     */
     private record ByKey<K extends @Nullable Object, V extends @Nullable Object>(StreamPartitioner<K, Void> given)
             implements StreamPartitioner<K, V> {
 
@@ -44,13 +47,17 @@ public final class TopicPartitioners {
         @Deprecated
         @SuppressWarnings("NullAway") // the partitioner's value type is Void
         public Optional<Set<Integer>> partitions(String topic, K key, V value, int numPartitions) {
-            return single(topic, key, given.partitions(topic, key, null, numPartitions));
+            return key == null
+                    ? Optional.empty()
+                    : single(topic, key, given.partitions(topic, key, null, numPartitions));
         }
 
         @Override
         @SuppressWarnings("NullAway") // as above
         public Optional<Set<Integer>> partitions(String topic, K key, V value, Headers headers, int numPartitions) {
-            return single(topic, key, given.partitions(topic, key, null, headers, numPartitions));
+            return key == null
+                    ? Optional.empty()
+                    : single(topic, key, given.partitions(topic, key, null, headers, numPartitions));
         }
 
         /** Rejects anything but a single partition, since a row lives in exactly one. */

@@ -334,6 +334,33 @@ final class ForeignKeyJoinTest {
         }
     }
 
+    @ParameterizedTest(name = "left={0}")
+    @ValueSource(booleans = {false, true})
+    void rowsWithoutForeignKeyOrDeleted_partitionerGetsNoNullKey(boolean isLeft) {
+        // given a partitioner that reads the key
+        StreamPartitioner<String, Void> byNumber =
+                (topic, key, value, count) -> Optional.of(Set.of(number(key) % count));
+        StreamsBuilder builder = new StreamsBuilder();
+        KTable<String, String> left = builder.table("left");
+        KTable<String, String> right = builder.table("right");
+        TableJoined<String, String> joined = TableJoined.with(byNumber, byNumber);
+        KTable<String, String> results = isLeft
+                ? left.leftJoin(right, ForeignKeyJoinTest::foreignKey, PLUS, joined)
+                : left.join(right, ForeignKeyJoinTest::foreignKey, PLUS, joined);
+        results.toStream().to("out");
+        try (TopologyTestDriver driver = driver(builder.build(), Map.of("left", 3, "right", 5), settings -> settings)) {
+            // when
+            pipeTo(driver, "right", 4, "f4", "r");
+            for (String value : new String[] {"f4:a", "-:b", "f4:c", null}) {
+                pipeTo(driver, "left", 2, "k2", value);
+            }
+            // then
+            assertThat(driver.createOutputTopic("out", new StringDeserializer(), new StringDeserializer())
+                            .readValuesToList())
+                    .containsExactly("f4:a+r", isLeft ? "-:b+null" : null, "f4:c+r", null);
+        }
+    }
+
     private static void pipeTo(TopologyTestDriver driver, String topic, Integer partition, String key, String value) {
         TestInputTopic<String, String> input =
                 driver.createInputTopic(topic, new StringSerializer(), new StringSerializer());
