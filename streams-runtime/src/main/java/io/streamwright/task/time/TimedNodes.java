@@ -3,6 +3,7 @@ package io.streamwright.task.time;
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
+import com.google.common.collect.Multimaps;
 import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Sets;
 import io.streamwright.state.KeyValueStoreSpec;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.apache.kafka.common.serialization.Serdes;
 
 /**
  * The nodes, stores and repartition topics of a sub-topology that depend on event time.
@@ -26,6 +28,7 @@ import java.util.Set;
  * @param sources by repartition topic, the source nodes whose records can reach it. Edges to earlier nodes are ignored, so
  *     that this relation has no cycle, although a foreign-key join makes sub-topologies feed each other.
  * @param sinks by repartition topic, the nodes that write it
+ * @param heldTopics the repartition topics behind a node that may hold results, calls or timers
  * @param stores for each store that expires or buffers entries by time, the nodes that use it, parents first
  * @param usesTime whether there is such a store, a stream that waits for a repartitioned table, a call, a timer or a
  *     user's processor
@@ -35,6 +38,7 @@ import java.util.Set;
 record TimedNodes(
         SetMultimap<String, String> sources,
         SetMultimap<String, String> sinks,
+        Set<String> heldTopics,
         List<List<String>> stores,
         boolean usesTime,
         List<String> sharedKeys,
@@ -77,7 +81,39 @@ record TimedNodes(
         boolean usesTime = !shared.isEmpty()
                 || subTopology.delaysRecords()
                 || subTopology.tableJoins().waitsForUpstream();
-        return new TimedNodes(sources, sinks, stores, usesTime, shared, new TimeTable(columns));
+        Set<String> held = heldNodes(subTopology, topology, Sets.difference(users, processors));
+        Set<String> heldTopics =
+                Set.copyOf(Multimaps.filterValues(sinks, held::contains).keySet());
+        return new TimedNodes(sources, sinks, heldTopics, stores, usesTime, shared, new TimeTable(columns));
+    }
+
+    /**
+     * Returns the nodes that may hold results, calls or timers, and those behind them. It predicts {@link
+     * NodeTime#decideWait} for other tasks, which cannot ask the running operators.
+     *
+     * @param timedOperators the DSL operators with a store that expires or buffers entries by time
+     */
+    private static Set<String> heldNodes(SubTopology subTopology, Blueprint topology, Set<String> timedOperators) {
+        Set<String> held = new HashSet<>(timedOperators);
+        topology.stores().values().stream()
+                .filter(TimedNodes::mayHaveTimers)
+                .forEach(store -> held.addAll(store.processors()));
+        for (TopologyNode node : subTopology.nodes()) {
+            if ((node instanceof ProcessorNode processor
+                            && processor.work().delay().isPresent())
+                    || node.parents().stream().anyMatch(held::contains)) {
+                held.add(node.name());
+            }
+        }
+        return held;
+    }
+
+    /** Only its serdes tell the builder of a {@link io.streamwright.state.TimerStore} from others. */
+    private static boolean mayHaveTimers(StoreNode store) {
+        return store.builder() instanceof SpecifiedStoreBuilder<?> builder
+                && builder.spec() instanceof KeyValueStoreSpec<?, ?> spec
+                && spec.keySerde() instanceof Serdes.BytesSerde
+                && spec.valueSerde() instanceof Serdes.ByteArraySerde;
     }
 
     static String shiftKey(String node) {

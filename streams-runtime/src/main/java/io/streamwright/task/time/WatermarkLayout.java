@@ -79,7 +79,7 @@ final class WatermarkLayout {
         inputs.forEach(input -> add(input.topic()));
         boolean isOrdered = all.size() == 1
                 && inputs.size() == 1
-                && !timed(all.get(0).task).usesTime()
+                && !timed(all.get(0).task).heldTopics().contains(topic)
                 && inputs.stream().noneMatch(input -> hasWatermark(input.topic()));
         boolean hasWatermark = !isOrdered || settings.advancesWhenIdle() || readBesideOthers.contains(topic);
         topics.put(topic, new Topic(partitionsByTopic.get(topic), all, inputs, isOrdered, hasWatermark));
