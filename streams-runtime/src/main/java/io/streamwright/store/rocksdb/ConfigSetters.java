@@ -73,11 +73,14 @@ final class ConfigSetters implements AutoCloseable {
         try (ColumnFamilyOptions defaults = RocksDbSettings.columnFamily(writeBufferBytes)) {
             options = new StoreOptions(database, defaults);
         }
-        // Options does not expose the table format of the options it was built from.
-        options.setTableFormatConfig(RocksDbSettings.tableFormat());
+
         changed.add(new Changed(store, setter, options));
         DatabaseSettings before = DatabaseSettings.in(options);
         setter.setConfig(store, options, configs);
+        if (!options.isOwningHandle()) {
+            throw new StreamsException(setter.getClass().getName() + " has closed the options of store " + store
+                    + ", which still needs them: close only the objects that the setter created");
+        }
         warn(store, setter, options.refused(), before.changedIn(DatabaseSettings.in(options)));
         return new ColumnFamilyOptions(options);
     }

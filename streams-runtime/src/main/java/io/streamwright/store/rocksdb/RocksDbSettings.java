@@ -51,7 +51,7 @@ final class RocksDbSettings {
     /** RocksDB starts this many threads for each column family that it opens, even an empty one; by default 16. */
     private static final int FILE_OPENING_THREADS = 2;
 
-    private static final Cache CACHE;
+    static final Cache CACHE;
     private static final WriteBufferManager WRITE_BUFFERS;
     private static final BloomFilter FILTER;
 
@@ -59,10 +59,14 @@ final class RocksDbSettings {
         RocksDbLibrary.load();
         CACHE = new LRUCache(SHARED_CACHE_BYTES);
         WRITE_BUFFERS = new WriteBufferManager(SHARED_WRITE_BUFFER_BYTES, CACHE, false);
-        FILTER = new BloomFilter(BLOOM_BITS_PER_KEY);
+        FILTER = newFilter();
     }
 
     private RocksDbSettings() {}
+
+    static BloomFilter newFilter() {
+        return new BloomFilter(BLOOM_BITS_PER_KEY);
+    }
 
     /** Returns the database options, under which all column families are flushed atomically. */
     static DBOptions database() {
@@ -87,17 +91,19 @@ final class RocksDbSettings {
                 .setMemtableWholeKeyFiltering(true)
                 .setMemtablePrefixBloomSizeRatio(WRITE_BUFFER_FILTER_RATIO)
                 .setCompressionType(CompressionType.LZ4_COMPRESSION)
-                .setTableFormatConfig(tableFormat());
+                .setTableFormatConfig(tableFormat(CACHE, FILTER));
     }
 
     /**
      * Returns the SST file options. Filters and indexes are partitioned: a whole filter of a file with millions of keys
      * exceeds a shard of the cache, and would be read again for every lookup.
      */
-    static BlockBasedTableConfig tableFormat() {
-        return new StoreTableConfig(CACHE)
-                .setBlockSize(BLOCK_BYTES)
-                .setFilterPolicy(FILTER)
+    static BlockBasedTableConfig tableFormat(Cache revealed, BloomFilter filter) {
+        var format = new StoreTableConfig();
+        format.setBlockCache(revealed);
+        format.useSharedCache(CACHE);
+        return format.setBlockSize(BLOCK_BYTES)
+                .setFilterPolicy(filter)
                 .setIndexType(IndexType.kTwoLevelIndexSearch)
                 .setPartitionFilters(true)
                 .setPinTopLevelIndexAndFilter(true)

@@ -5,30 +5,56 @@ import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.AbstractCompactionFilter;
 import org.rocksdb.AbstractCompactionFilterFactory;
 import org.rocksdb.AbstractComparator;
 import org.rocksdb.AbstractSlice;
 import org.rocksdb.BlockBasedTableConfig;
+import org.rocksdb.BloomFilter;
 import org.rocksdb.BuiltinComparator;
+import org.rocksdb.Cache;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompactionStyle;
 import org.rocksdb.DBOptions;
 import org.rocksdb.DbPath;
+import org.rocksdb.IndexType;
+import org.rocksdb.LRUCache;
+import org.rocksdb.MemTableConfig;
 import org.rocksdb.MergeOperator;
 import org.rocksdb.Options;
+import org.rocksdb.RateLimiter;
+import org.rocksdb.RocksObject;
+import org.rocksdb.SkipListMemTableConfig;
+import org.rocksdb.Statistics;
 import org.rocksdb.TableFormatConfig;
+import org.rocksdb.WriteBufferManager;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The options passed to a user's config setter. Ignores changes that would affect the store's content or key order.
  *
+ * <p>Setters close what they find here, so every native object that they can reach belongs to this store alone. Some also
+ * close their own shared objects with the first store that closes. A closed object is never passed to RocksDB, where it
+ * would crash the process.
+ *
  * <p>Owner: the worker that opens the store.
  */
 final class StoreOptions extends Options {
+    private static final Logger LOG = LoggerFactory.getLogger(StoreOptions.class);
+
+    /** The size of a store's own cache in Kafka Streams. This one stays empty unless the setter installs it. */
+    private static final long SPARE_CACHE_BYTES = 50L << 20;
+
+    private final Cache spareCache = new LRUCache(SPARE_CACHE_BYTES);
+    private final BloomFilter filter = RocksDbSettings.newFilter();
     private final Set<String> refused = new LinkedHashSet<>();
 
     StoreOptions(DBOptions database, ColumnFamilyOptions family) {
         super(database, family);
+        // Options does not expose the table format of the options it was built from.
+        setTableFormatConfig(RocksDbSettings.tableFormat(spareCache, filter));
     }
 
     /**
@@ -117,8 +143,66 @@ final class StoreOptions extends Options {
 
     @Override
     public Options setTableFormatConfig(TableFormatConfig config) {
-        return config instanceof BlockBasedTableConfig
-                ? super.setTableFormatConfig(config)
-                : refuse("tableFormatConfig=" + config.getClass().getSimpleName());
+        if (!(config instanceof BlockBasedTableConfig table)) {
+            return refuse("tableFormatConfig=" + config.getClass().getSimpleName());
+        }
+        if (table instanceof StoreTableConfig own && isClosed(own.blockCache())) {
+            own.useSharedCache(RocksDbSettings.CACHE);
+        }
+        if (isClosed(table.filterPolicy())) {
+            table.setFilterPolicy(null);
+        }
+        if (table.noBlockCache()) {
+            table.setCacheIndexAndFilterBlocks(false)
+                    .setPinL0FilterAndIndexBlocksInCache(false); // defaults that need a cache
+        }
+        if (table.indexType() == IndexType.kHashSearch) {
+            refuse("indexType=kHashSearch"); // needs a prefix extractor
+            table.setIndexType(IndexType.kTwoLevelIndexSearch);
+        }
+        return super.setTableFormatConfig(table);
+    }
+
+    @Override
+    public Options setMemTableConfig(MemTableConfig config) {
+        // The others need a prefix extractor, or a database without concurrent writes.
+        return config instanceof SkipListMemTableConfig ? super.setMemTableConfig(config) : refuse("memTableConfig");
+    }
+
+    @Override
+    public Options setWriteBufferManager(WriteBufferManager manager) {
+        return isClosed(manager) ? this : super.setWriteBufferManager(manager);
+    }
+
+    @Override
+    public Options setStatistics(Statistics statistics) {
+        return isClosed(statistics) ? this : super.setStatistics(statistics);
+    }
+
+    @Override
+    public Options setRowCache(Cache cache) {
+        return isClosed(cache) ? this : super.setRowCache(cache);
+    }
+
+    @Override
+    public Options setRateLimiter(RateLimiter limiter) {
+        return isClosed(limiter) ? this : super.setRateLimiter(limiter);
+    }
+
+    private static boolean isClosed(@Nullable RocksObject object) {
+        if (object == null || object.isOwningHandle()) {
+            return false;
+        }
+        LOG.warn(
+                "a closed {} of rocksdb.config.setter is ignored: do not close objects that other stores use",
+                object.getClass().getSimpleName());
+        return true;
+    }
+
+    @Override
+    public void close() {
+        super.close();
+        filter.close();
+        spareCache.close();
     }
 }

@@ -9,24 +9,24 @@ import org.rocksdb.Cache;
  * setters cast the table format of Kafka Streams. Not thread-safe.
  */
 public class StoreTableConfig extends BlockBasedTableConfig {
-    private @Nullable Cache chosen;
+    private @Nullable Cache revealed;
 
     /** Creates a table format with RocksDB's defaults. */
     public StoreTableConfig() {}
 
-    /** Creates a table format with a cache that {@link #blockCache} does not reveal. */
-    public StoreTableConfig(Cache shared) {
-        super.setBlockCache(shared);
-    }
-
     @Override
     public BlockBasedTableConfig setBlockCache(Cache cache) {
-        chosen = cache;
+        revealed = cache;
         return super.setBlockCache(cache);
     }
 
-    /** Returns the cache that the setter chose, or null. Never the shared cache, because setters close the result. */
+    /** Uses a cache without revealing it, because setters close the result of {@link #blockCache}. */
+    public void useSharedCache(Cache shared) {
+        super.setBlockCache(shared);
+    }
+
+    /** Returns the argument of the last {@link #setBlockCache}, or null. */
     public @Nullable Cache blockCache() {
-        return chosen;
+        return revealed;
     }
 }
