@@ -42,10 +42,24 @@ record ClientSettings(Map<String, Object> settings) {
         boolean hasTimeout = settings.containsKey(ProducerConfig.TRANSACTION_TIMEOUT_CONFIG)
                 || settings.containsKey(StreamsConfig.PRODUCER_PREFIX + ProducerConfig.TRANSACTION_TIMEOUT_CONFIG);
         if (hasTimeout || (requestExactlyOnce(settings) && intervalMs > TRANSACTION_TIMEOUT_MS_DEFAULT)) {
-            return new CommitLimits(intervalMs, transactionTimeoutMs(), uncommittedMaxBytes);
+            return limits(intervalMs, transactionTimeoutMs(), uncommittedMaxBytes);
         }
         long cappedMs = Math.min(intervalMs, MAX_INTERVAL_WITHOUT_TIMEOUT_MS);
-        return new CommitLimits(cappedMs, Math.max(TRANSACTION_TIMEOUT_MS_DEFAULT, 2 * cappedMs), uncommittedMaxBytes);
+        return limits(cappedMs, Math.max(TRANSACTION_TIMEOUT_MS_DEFAULT, 2 * cappedMs), uncommittedMaxBytes);
+    }
+
+    private CommitLimits limits(long givenMs, long timeoutMs, long uncommittedMaxBytes) {
+        boolean isExactlyOnce = requestExactlyOnce(settings);
+        long intervalMs = isExactlyOnce ? givenMs : Math.min(givenMs, Dialect.CURRENT.maxAtLeastOnceIntervalMs());
+        try {
+            return new CommitLimits(intervalMs, timeoutMs, uncommittedMaxBytes);
+        } catch (ConfigException timeoutTooShort) {
+            if (isExactlyOnce && timeoutMs < intervalMs) {
+                throw timeoutTooShort;
+            }
+            Strictness.of(settings).reject(timeoutTooShort);
+            return new CommitLimits(timeoutMs / 2, timeoutMs, uncommittedMaxBytes);
+        }
     }
 
     private int transactionTimeoutMs() {

@@ -16,17 +16,37 @@ import java.util.function.Supplier;
  * <p>The replacement jars hold the same classes, relocated to the packages of Kafka Streams. Where released Streamwright
  * programs and Kafka Streams programs expect different behaviour, each gets its own: this class has Streamwright's, and its
  * subclass that of Kafka Streams. Stored formats, settings, metrics and wire formats never depend on the dialect.
+ * A check that Kafka Streams lacks needs no method here: see {@link Strictness}.
  */
 @SuppressWarnings("ClassInitializationDeadlock") // the subclass is private, and initialized only from here
 public class Dialect {
-    /** The dialect of this copy. */
+    private static final boolean IS_RELOCATED = Dialect.class.getName().startsWith("org.apache.kafka.");
+
+    /** The dialect of this copy. Tests choose that of the replacement jars with a system property. */
     public static final Dialect CURRENT =
-            Dialect.class.getName().startsWith("org.apache.kafka.") ? new OfKafkaStreams() : new Dialect();
+            IS_RELOCATED || "kafka-streams".equals(System.getProperty("streamwright.dialect"))
+                    ? new OfKafkaStreams()
+                    : new Dialect();
 
     private Dialect() {}
 
     /** Rejects a class path on which the order of two jars decides which library runs. */
     void checkClassPath() {}
+
+    /** Returns the default of {@code streamwright.strict}. */
+    boolean isStrict() {
+        return true;
+    }
+
+    /** Returns the longest commit interval of an application that has not asked for exactly-once. */
+    long maxAtLeastOnceIntervalMs() {
+        return Long.MAX_VALUE;
+    }
+
+    /** Returns whether all configured workers exist from the start, also those without a task. */
+    public boolean startsIdleWorkers() {
+        return false;
+    }
 
     /** Returns the artifact id of the inspector that fits this copy. */
     public String inspectorArtifact() {
@@ -93,7 +113,7 @@ public class Dialect {
         @Override
         void checkClassPath() {
             URL other = Dialect.class.getResource("/" + KAFKA_ENGINE);
-            if (other != null) {
+            if (IS_RELOCATED && other != null) {
                 throw new IllegalStateException("both streamwright-kafka-streams and Kafka Streams ("
                         + other.getPath().replace("!/" + KAFKA_ENGINE, "")
                         + ") are on the class path: exclude org.apache.kafka:kafka-streams and kafka-streams-test-utils"
@@ -104,6 +124,22 @@ public class Dialect {
         @Override
         public String inspectorArtifact() {
             return "streamwright-kafka-streams-inspector";
+        }
+
+        @Override
+        boolean isStrict() {
+            return false;
+        }
+
+        /** Such a program expects its output at once. This allows for four sub-topologies in a second. */
+        @Override
+        long maxAtLeastOnceIntervalMs() {
+            return 200;
+        }
+
+        @Override
+        public boolean startsIdleWorkers() {
+            return true;
         }
 
         @Override

@@ -234,6 +234,12 @@ public class StreamsConfig extends AbstractConfig {
             "ensure.explicit.internal.resource.naming";
 
     /**
+     * Whether checks that Kafka Streams lacks are errors rather than warnings. The default is the system property of
+     * this name, and without it false in the replacement jars and true elsewhere.
+     */
+    public static final String STRICT_CONFIG = "streamwright.strict";
+
+    /**
      * Stores with which the application may start although the topology has changed in a way that is incompatible with
      * their existing state. Their results may be incomplete. List of store names; default: none.
      */

@@ -161,6 +161,14 @@ final class StreamsConfigDef {
                     Rule.oneOf(StreamsConfig.EXACTLY_ONCE_V2, StreamsConfig.AT_LEAST_ONCE),
                     "Processing is exactly-once with either value; at_least_once logs a warning."),
             new Setting(
+                    StreamsConfig.STRICT_CONFIG,
+                    ConfigDef.Type.BOOLEAN,
+                    Presence.optional("Leave it out for the default."),
+                    MEDIUM,
+                    Rule.any("true, false"),
+                    "Whether checks that Kafka Streams lacks are errors rather than warnings. If unset, the system property of this name"
+                            + " applies, and without it false in the replacement jars and true elsewhere."),
+            new Setting(
                     StreamsConfig.TRANSACTION_SCOPE_CONFIG,
                     STRING,
                     Presence.defaultsTo(StreamsConfig.TRANSACTION_SCOPE_INSTANCE),

@@ -1,19 +1,23 @@
 package io.streamwright.assign;
 
+import io.streamwright.Strictness;
 import io.streamwright.errors.MisconfiguredInternalTopicException;
 import io.streamwright.errors.MissingSourceTopicException;
 import io.streamwright.errors.TopologyException;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.processor.TaskId;
 import io.streamwright.topology.Blueprint;
+import io.streamwright.topology.SinkNode;
 import io.streamwright.topology.SourceNode;
 import io.streamwright.topology.StoreNode;
 import io.streamwright.topology.SubTopology;
 import io.streamwright.topology.TopicRef;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeSet;
 import org.apache.kafka.common.TopicPartition;
 
@@ -49,11 +53,21 @@ public final class LayoutResolver {
      */
     public static TaskLayout resolve(
             Blueprint blueprint, String applicationId, TopicCatalog topics, InternalTopicSettings settings) {
-        return new LayoutResolver(blueprint, applicationId, topics, settings).resolve();
+        return resolve(blueprint, applicationId, topics, settings, Strictness.STRICT);
     }
 
-    private TaskLayout resolve() {
-        requireSources();
+    /** Unless strict, a source pattern may match no topic yet, provided that no internal topic takes its size from it. */
+    public static TaskLayout resolve(
+            Blueprint blueprint,
+            String applicationId,
+            TopicCatalog topics,
+            InternalTopicSettings settings,
+            Strictness strictness) {
+        return new LayoutResolver(blueprint, applicationId, topics, settings).resolve(strictness);
+    }
+
+    private TaskLayout resolve(Strictness strictness) {
+        requireSources(strictness);
         counts.resolve();
         Map<String, TopicSpec> internal = new LinkedHashMap<>();
         List<TaskSpec> tasks = new ArrayList<>();
@@ -73,15 +87,20 @@ public final class LayoutResolver {
         return layout;
     }
 
-    private void requireSources() {
+    private void requireSources(Strictness strictness) {
         TreeSet<String> missing = new TreeSet<>();
+        Set<String> optional = new HashSet<>();
         List<SubTopology> parts = new ArrayList<>(blueprint.subTopologies());
         parts.addAll(blueprint.globals());
         for (SubTopology part : parts) {
             for (SourceNode source : SourceTopics.sources(part)) {
                 List<TopicRef> read = SourceTopics.of(source, topics);
                 if (read.isEmpty()) {
-                    missing.add("(any topic matching " + source.pattern().orElseThrow() + ")");
+                    String unmatched = "(any topic matching " + source.pattern().orElseThrow() + ")";
+                    missing.add(unmatched);
+                    if (!sizesInternalTopics(part) || hasTopics(part)) {
+                        optional.add(unmatched);
+                    }
                 }
                 read.stream()
                         .filter(topic -> !topic.internal()
@@ -90,10 +109,26 @@ public final class LayoutResolver {
             }
         }
         if (!missing.isEmpty()) {
-            throw new MissingSourceTopicException(
-                    "application " + applicationId + " reads topics that do not exist: " + String.join(", ", missing)
-                            + "; correct the names in the topology or create them first, each with " + HOW_TO_CREATE);
+            (optional.equals(missing) ? strictness : Strictness.STRICT)
+                    .reject(new MissingSourceTopicException("application " + applicationId
+                            + " reads topics that do not exist: " + String.join(", ", missing)
+                            + "; correct the names in the topology or create them first, each with " + HOW_TO_CREATE));
         }
+    }
+
+    private boolean sizesInternalTopics(SubTopology part) {
+        return part.stores().stream()
+                        .map(blueprint.stores()::get)
+                        .anyMatch(store -> store.changelog().isPresent())
+                || part.nodes().stream()
+                        .anyMatch(node -> node instanceof SinkNode sink
+                                && sink.target() instanceof SinkNode.FixedTopic fixed
+                                && fixed.topic().internal());
+    }
+
+    private boolean hasTopics(SubTopology part) {
+        return SourceTopics.sources(part).stream()
+                .anyMatch(source -> !SourceTopics.of(source, topics).isEmpty());
     }
 
     private Map<TopicPartition, String> globalInputs() {

@@ -2,6 +2,7 @@ package io.streamwright.lock;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -9,6 +10,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.apache.kafka.common.errors.InterruptException;
 
 /**
  * An exclusive file lock, across processes and within this one. The operating system releases it when the process exits
@@ -67,6 +69,9 @@ public final class ProcessLock implements AutoCloseable {
             channel.truncate(0);
             channel.write(ByteBuffer.wrap(ownPid().getBytes(StandardCharsets.US_ASCII)), 0);
             return new Attempt(Optional.of(new ProcessLock(file, channel)), ownPid());
+        } catch (ClosedByInterruptException e) {
+            throw new InterruptException("the thread was interrupted while it locked " + file, (InterruptedException)
+                    new InterruptedException().initCause(e));
         } catch (IOException | RuntimeException e) {
             channel.close();
             throw e;

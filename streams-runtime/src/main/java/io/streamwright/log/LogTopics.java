@@ -1,6 +1,7 @@
 package io.streamwright.log;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -30,6 +31,12 @@ public interface LogTopics {
     default boolean areMadeByOthers() {
         return false;
     }
+
+    /**
+     * Asks for a missing topic as a producer does, which makes brokers with {@code auto.create.topics.enable} create it.
+     * Returns when the topic exists or the time is up. Other logs do nothing.
+     */
+    default void demand(String topic, Duration maxWait) {}
 
     /** Returns the names of all topics. */
     Set<String> names();

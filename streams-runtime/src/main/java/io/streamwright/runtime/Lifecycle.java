@@ -50,6 +50,9 @@ final class Lifecycle implements Supervisor {
     private @Nullable Throwable failure;
     private @Nullable Thread inListener;
 
+    /** The workers that were added, less those that were removed, before the application was assembled. */
+    private int extraWorkers;
+
     // Volatile: set and read by any thread. A request is stored before app is read, and run() stores app before it
     // reads the requests, so none is missed during startup.
     private volatile @Nullable RunningApp app;
@@ -128,12 +131,29 @@ final class Lifecycle implements Supervisor {
     }
 
     private void run(RunningApp assembled) {
-        app = assembled;
+        synchronized (this) {
+            assembled.addInitialWorkers(extraWorkers);
+            app = assembled;
+        }
         forwardGroupShutdown();
         assembled.start();
         if (!isActive()) {
             assembled.requestClose();
         }
+    }
+
+    /**
+     * Adds (1) or removes (-1) a worker of an application that is still being assembled.
+     *
+     * @return the worker's name; empty at any other time, and for the last worker
+     */
+    synchronized Optional<String> resizeWhileStarting(int change, WorkerSettings workers) {
+        int before = workers.count() + extraWorkers;
+        if (app != null || !isActive() || before + change < 1) {
+            return Optional.empty();
+        }
+        extraWorkers += change;
+        return Optional.of(workers.nameOf(Math.max(before, before + change)));
     }
 
     /** Returns the running application; empty until it is assembled, and once the shutdown has begun. */

@@ -90,7 +90,8 @@ final class RunningApp {
         var topics = new TopicSetup(
                 log,
                 config.getBoolean(StreamsConfig.EMBEDDED_AUTO_CREATE_TOPICS_CONFIG) && !isRemote,
-                config.getInt(StreamsConfig.EMBEDDED_DEFAULT_PARTITIONS_CONFIG));
+                config.getInt(StreamsConfig.EMBEDDED_DEFAULT_PARTITIONS_CONFIG),
+                settings.strictness());
         LayoutTracker layout = lookUpTopics(config);
         var deployment = new DeploymentCheck(
                 services.topology(), layout.current(), config, log.forBookkeeping(), services.clock());
@@ -275,7 +276,12 @@ final class RunningApp {
         return new LayoutTracker(
                 new Subscription(topology, applicationId),
                 log.topics(),
-                topics -> LayoutResolver.resolve(topology, applicationId, topics, InternalTopicSettings.of(config)),
+                topics -> LayoutResolver.resolve(
+                        topology,
+                        applicationId,
+                        topics,
+                        InternalTopicSettings.of(config),
+                        services.settings().strictness()),
                 services.localTasks()::allTasks);
     }
 
@@ -357,7 +363,11 @@ final class RunningApp {
         return rebalanceIfPresent(workers.add());
     }
 
-    Optional<Worker> removeWorker() {
+    void addInitialWorkers(int count) {
+        workers.resize(workers.targetWorkers() + count);
+    }
+
+    Optional<WorkerPool.Removal> removeWorker() {
         return rebalanceIfPresent(workers.remove());
     }
 

@@ -3,6 +3,7 @@ package io.streamwright.runtime;
 import io.streamwright.AutoOffsetReset;
 import io.streamwright.Dialect;
 import io.streamwright.StreamsConfig;
+import io.streamwright.Strictness;
 import io.streamwright.errors.TransactionErrorHandler;
 import io.streamwright.loop.Jitter;
 import io.streamwright.runtime.status.ErrorTimeline;
@@ -56,6 +57,10 @@ record RuntimeSettings(
     static boolean hasConsumerSetting(StreamsConfig config, String name) {
         return Stream.of("", StreamsConfig.CONSUMER_PREFIX, StreamsConfig.MAIN_CONSUMER_PREFIX)
                 .anyMatch(prefix -> config.originals().get(prefix + name) != null);
+    }
+
+    Strictness strictness() {
+        return Strictness.of(configs);
     }
 
     RuntimeSettings with(TransactionErrorHandler handler) {

@@ -12,8 +12,10 @@ import io.streamwright.log.LogClient;
 import io.streamwright.log.LogProvider;
 import io.streamwright.log.Logs;
 import io.streamwright.loop.Clock;
+import io.streamwright.loop.Interrupts;
 import io.streamwright.loop.ShutdownHook;
 import io.streamwright.metrics.AppMetrics;
+import io.streamwright.runtime.WorkerPool.Removal;
 import io.streamwright.runtime.disk.StateDirectory;
 import io.streamwright.runtime.query.KeyLookup;
 import io.streamwright.runtime.status.StatusBoard;
@@ -68,6 +70,9 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
     /** The settings that the application was created with. */
     protected final StreamsConfig applicationConfigs;
 
+    @SuppressWarnings("UnusedVariable") // the Spring Cloud Stream binder finds it by this name
+    private final StoreSources topologyMetadata;
+
     private final Topology topology;
     private final Blueprint blueprint;
     private final StreamsConfig config;
@@ -82,6 +87,9 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
     // Volatile: may be set and read by any thread.
     private volatile @Nullable TransactionErrorHandler transactionHandler;
     private volatile boolean remainsInGroup;
+
+    /** Installs the user's handler. Tests of spring-kafka find that as the second value that this lambda captures. */
+    private volatile @Nullable Runnable streamsUncaughtExceptionHandler;
 
     /**
      * Creates an application. No resources are opened until {@link #start}.
@@ -164,6 +172,7 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
         this.settings = RuntimeSettings.of(this.config, board.errors());
         this.clientId = settings.identity().clientId();
         this.applicationConfigs = config;
+        this.topologyMetadata = new StoreSources(blueprint, settings.applicationId());
         this.remainsInGroup = RuntimeSettings.hasConsumerSetting(config, "group.instance.id");
         this.lifecycle = new Lifecycle(settings.applicationId(), board, cleanup);
         TopologyCheck.check(blueprint, settings);
@@ -188,6 +197,10 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
      * @throws org.apache.kafka.common.errors.InvalidConfigurationException if the log cannot be opened
      */
     public synchronized void start() {
+        Interrupts.runDespite(this::startUp);
+    }
+
+    private void startUp() {
         if (Dialect.CURRENT.startsInBackground()) {
             ClassLoading.run(config.classLoader(), () -> lifecycle.startInBackground(this::assemble));
             awaitWorkers(blueprint.globals().isEmpty() ? START_WAIT : FOREVER);
@@ -210,11 +223,7 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
         try (hook) {
             start();
             lifecycle.awaitEnd(FOREVER);
-            boolean interrupted = Thread.interrupted(); // or close() would not wait
             close();
-            if (interrupted) {
-                Thread.currentThread().interrupt();
-            }
         } catch (RuntimeException | Error e) {
             if (!e.equals(lifecycle.failure())) {
                 throw e;
@@ -325,7 +334,8 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
      */
     public void setUncaughtExceptionHandler(StreamsUncaughtExceptionHandler newHandler) {
         requireNotStarted("an uncaught exception handler");
-        lifecycle.handler(newHandler);
+        streamsUncaughtExceptionHandler = () -> lifecycle.handler(newHandler);
+        streamsUncaughtExceptionHandler.run();
     }
 
     /**
@@ -363,7 +373,10 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
      * @return the thread's name, or empty if the application is not running
      */
     public Optional<String> addStreamThread() {
-        return ClassLoading.call(config.classLoader(), () -> running().flatMap(RunningApp::addWorker));
+        return lifecycle
+                .resizeWhileStarting(1, settings.workers())
+                .or(() ->
+                        ClassLoading.call(config.classLoader(), () -> running().flatMap(RunningApp::addWorker)));
     }
 
     /**
@@ -385,12 +398,17 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
      * @throws TimeoutException if the thread has not stopped in time
      */
     public Optional<String> removeStreamThread(Duration timeout) {
-        Optional<Worker> removed = running().flatMap(RunningApp::removeWorker);
-        if (removed.isPresent() && !lifecycle.isOwnThread() && !removed.get().awaitEnd(timeout)) {
+        Optional<Removal> removed = lifecycle
+                .resizeWhileStarting(-1, settings.workers())
+                .map(Removal::ofUnstarted)
+                .or(() -> running().flatMap(RunningApp::removeWorker));
+        if (removed.isPresent()
+                && !lifecycle.isOwnThread()
+                && !Interrupts.callDespite(() -> removed.get().endsWithin().test(timeout))) {
             throw new TimeoutException(
                     "worker " + removed.get().name() + " has not handed over its tasks within " + timeout);
         }
-        return removed.map(Worker::name);
+        return removed.map(Removal::name);
     }
 
     /** Returns a live, unmodifiable view of the application's metrics, including those of its Kafka clients. */
@@ -495,7 +513,7 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
             throw new IllegalArgumentException("timeout cannot be negative: " + timeout);
         }
         cleanup.addOrRun(inspector::close); // only now, so that it can show a failure
-        return lifecycle.close(timeout);
+        return Interrupts.callDespite(() -> lifecycle.close(timeout));
     }
 
     /**
@@ -534,7 +552,7 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
             throw new IllegalStateException(
                     "local state can only be deleted while the application does not run, but its state is " + state());
         }
-        new StateDirectory(settings.stateDirectory()).delete();
+        Interrupts.runDespite(new StateDirectory(settings.stateDirectory())::delete);
     }
 
     /** The life cycle states of an instance, as in {@code KafkaStreams.State}. */

@@ -2,6 +2,7 @@ package io.streamwright.runtime;
 
 import com.google.common.collect.Maps;
 import io.streamwright.AutoOffsetReset;
+import io.streamwright.Strictness;
 import io.streamwright.assign.TaskSpec;
 import io.streamwright.log.LogClient;
 import io.streamwright.loop.Clock;
@@ -16,12 +17,14 @@ import io.streamwright.task.graph.TaskEnvironment;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.SourceNode;
 import io.streamwright.topology.StoreNode;
+import io.streamwright.topology.TopicRef;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
 
 /** Derives the stores, inputs and environment of tasks from the topology. Needs no group membership. */
 final class TaskDefinitions {
@@ -118,8 +121,16 @@ final class TaskDefinitions {
                                 node instanceof SourceNode && node.name().equals(source))
                         .map(SourceNode.class::cast)
                         .findFirst()
-                        .map(node -> node.offsetReset() == null ? settings.offsetReset() : node.offsetReset())
+                        .map(this::offsetReset)
                         .ifPresent(reset -> resets.put(partition, reset)));
         return resets;
+    }
+
+    /** Returns null if deleted input stops the task. Records of internal topics are results that must not get lost. */
+    private @Nullable AutoOffsetReset offsetReset(SourceNode source) {
+        AutoOffsetReset given = source.offsetReset() == null ? settings.offsetReset() : source.offsetReset();
+        boolean needsPolicy = settings.strictness() == Strictness.STRICT
+                || source.topics().stream().anyMatch(TopicRef::internal);
+        return given != null || needsPolicy ? given : AutoOffsetReset.earliest();
     }
 }

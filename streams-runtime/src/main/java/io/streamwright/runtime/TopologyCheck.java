@@ -38,8 +38,8 @@ final class TopologyCheck {
     /**
      * Checks a topology against its configuration.
      *
-     * @throws TopologyException if the topology has no source, reads {@code late.records.topic}, or has nodes without
-     *     a serde, all of which the message names
+     * @throws TopologyException if the topology has no source, reads {@code late.records.topic}, or, if strict, has nodes
+     *     without a serde, all of which the message names
      */
     static void check(Blueprint blueprint, RuntimeSettings settings) {
         if (blueprint.subTopologies().isEmpty() && blueprint.globals().isEmpty()) {
@@ -85,10 +85,11 @@ final class TopologyCheck {
             }
         }
         if (!missing.isEmpty()) {
-            throw new TopologyException("serdes are missing: " + String.join("; ", missing)
-                    + ". Name them where the topology reads, writes, groups or stores (Consumed.with,"
-                    + " Produced.with, Grouped.with, Materialized.with, StreamJoined.with), or set"
-                    + " default.key.serde and default.value.serde");
+            settings.strictness()
+                    .reject(new TopologyException("serdes are missing: " + String.join("; ", missing)
+                            + ". Name them where the topology reads, writes, groups or stores (Consumed.with,"
+                            + " Produced.with, Grouped.with, Materialized.with, StreamJoined.with, Repartitioned.with), or set"
+                            + " default.key.serde and default.value.serde"));
         }
     }
 

@@ -2,6 +2,7 @@ package io.streamwright.runtime;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Lists;
+import io.streamwright.Dialect;
 import io.streamwright.assign.TaskSpec;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.loop.LoopThread;
@@ -12,6 +13,7 @@ import io.streamwright.runtime.group.TaskHolder;
 import io.streamwright.runtime.query.WorkerTasks;
 import io.streamwright.runtime.reading.Supervisor;
 import io.streamwright.runtime.standby.Standbys;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -23,7 +25,9 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,7 +50,7 @@ final class WorkerPool implements TaskHolder {
      */
     private static final long HAND_OVER_WAIT_MS = 1_000;
 
-    private final String namePrefix;
+    private final WorkerSettings settings;
     private final Engine engine;
     private final Supervisor supervisor;
     private final LayoutTracker layout;
@@ -86,18 +90,18 @@ final class WorkerPool implements TaskHolder {
             Standbys standbys,
             TaskDirectories directories,
             GroupMembership membership) {
-        WorkerSettings settings = engine.services().settings().workers();
+        this.settings = engine.services().settings().workers();
         this.engine = engine;
         this.supervisor = engine.services().supervisor();
-        this.namePrefix = settings.namePrefix();
+
         this.targetWorkers = settings.count();
         this.layout = layout;
         this.standbys = standbys;
         this.directories = directories;
         this.membership = membership;
-        if (!layout.tasks().isEmpty()) {
+        if (!layout.tasks().isEmpty() || !layout.patterns().isEmpty()) {
             supervisor.rebalanceUntilReady(Set.of(ASSIGNMENT));
-            var first = new Worker(freeName(), List.of(), engine);
+            var first = new Worker(freeName(0), List.of(), engine);
             supervisor.addInitialThread(first.name());
             admit(first);
         }
@@ -114,7 +118,15 @@ final class WorkerPool implements TaskHolder {
         }
     }
 
+    /** Sets the number of workers, before the first assignment. */
+    synchronized void resize(int count) {
+        targetWorkers = count;
+    }
+
     synchronized void start() {
+        if (Dialect.CURRENT.startsIdleWorkers() && !workers.isEmpty()) {
+            growFor(targetWorkers);
+        }
         started = true;
         takeWaiting().forEach(WorkerPool::run);
     }
@@ -217,7 +229,7 @@ final class WorkerPool implements TaskHolder {
      * the application is closing.
      */
     private Optional<Worker> join() {
-        String name = freeName();
+        String name = freeName(0);
         if (!supervisor.tryAddThread(name)) {
             return Optional.empty();
         }
@@ -299,10 +311,6 @@ final class WorkerPool implements TaskHolder {
         LoopThread.startLasting(worker.name(), worker::run);
     }
 
-    private String nameOf(int number) {
-        return namePrefix + "-worker-" + number;
-    }
-
     /**
      * Adds a worker, which gets tasks of the others until they are spread evenly.
      *
@@ -315,7 +323,7 @@ final class WorkerPool implements TaskHolder {
         }
         Worker added = joined.get();
         admit(added);
-        targetWorkers = Math.max(targetWorkers, workers.size());
+        targetWorkers++;
         Map<TaskId, Worker> moves = balance(added);
         move(moves);
         closeIfMissed(added);
@@ -323,14 +331,15 @@ final class WorkerPool implements TaskHolder {
         return Optional.of(added.name());
     }
 
-    private String freeName() {
+    private String freeName(int skipped) {
         Set<String> names = workers.stream().map(Worker::name).collect(Collectors.toSet());
         retired.forEach(worker -> names.add(worker.name()));
-        int number = 1;
-        while (names.contains(nameOf(number))) {
-            number++;
-        }
-        return nameOf(number);
+        return IntStream.iterate(1, number -> number + 1)
+                .mapToObj(settings::nameOf)
+                .filter(name -> !names.contains(name))
+                .skip(skipped)
+                .findFirst()
+                .orElseThrow();
     }
 
     private Map<TaskId, Worker> balance(Worker added) {
@@ -347,9 +356,15 @@ final class WorkerPool implements TaskHolder {
     /**
      * Removes the newest worker other than the calling thread, and moves its tasks to the others.
      *
-     * @return the worker, which stops after the handover; empty if it is the only one
+     * @return the removal, which is complete at once for a worker that has had no task and so no thread yet;
+     *     empty if it is the only one
      */
-    synchronized Optional<Worker> remove() {
+    synchronized Optional<Removal> remove() {
+        if (targetWorkers > Math.max(1, workers.size())) {
+            String name = freeName(targetWorkers - workers.size() - 1);
+            targetWorkers--;
+            return Optional.of(Removal.ofUnstarted(name));
+        }
         if (workers.size() < 2) {
             return Optional.empty();
         }
@@ -369,7 +384,8 @@ final class WorkerPool implements TaskHolder {
         move(moves);
         removed.requestRetirement();
         LOG.info("worker {} was removed and hands over tasks={}", removed.name(), moves.keySet());
-        return Optional.of(removed);
+        return Optional.of(
+                started ? new Removal(removed.name(), removed::awaitEnd) : Removal.ofUnstarted(removed.name()));
     }
 
     private void move(Map<TaskId, Worker> moves) {
@@ -443,5 +459,16 @@ final class WorkerPool implements TaskHolder {
 
     private Stream<Worker> all() {
         return Stream.concat(workers.stream(), retired.stream());
+    }
+
+    /**
+     * A worker that was removed.
+     *
+     * @param endsWithin waits for the worker to hand over its tasks, and returns whether it has
+     */
+    record Removal(String name, Predicate<Duration> endsWithin) {
+        static Removal ofUnstarted(String name) {
+            return new Removal(name, timeout -> true);
+        }
     }
 }

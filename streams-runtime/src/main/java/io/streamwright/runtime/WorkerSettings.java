@@ -19,4 +19,8 @@ record WorkerSettings(String namePrefix, int count, long pollMs, long purgeInter
     long retryBackoffMs() {
         return errors.retryBackoffMs();
     }
+
+    String nameOf(int worker) {
+        return namePrefix + "-worker-" + worker;
+    }
 }

@@ -211,6 +211,7 @@ final class RecordPipeline implements TransactionParticipant {
                 "active-buffer-count",
                 "The number of records fetched and not yet processed",
                 () -> queues.all().stream().mapToInt(InputQueue::size).sum());
+        task.total("lost-offsets", "input offsets that were deleted before they were read", inputs::lostOffsets);
         graph.publishMetrics(task, queues.all());
         TaskStores stores = context.stores();
         task.value("cache-size-bytes-total", "The estimated heap size of uncommitted writes", stores::uncommittedBytes);

@@ -4,6 +4,7 @@ import io.streamwright.StreamsConfig;
 import io.streamwright.StreamsMetrics;
 import io.streamwright.Topology;
 import io.streamwright.errors.StreamsException;
+import io.streamwright.loop.Interrupts;
 import io.streamwright.processor.StateStore;
 import io.streamwright.runtime.SteppedApp;
 import io.streamwright.task.Task;
@@ -88,7 +89,7 @@ final class DriverApp implements AutoCloseable {
             throw e;
         }
         try {
-            opened.startIfComplete();
+            Interrupts.runDespite(opened::startIfComplete);
         } catch (RuntimeException | Error e) {
             opened.closeAfter(e);
             throw e;

@@ -5,6 +5,7 @@ import io.streamwright.log.OffsetQuery;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TransactionListing;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +31,11 @@ final class FaultyTopics implements LogTopics {
     @Override
     public boolean areMadeByOthers() {
         return topics.areMadeByOthers();
+    }
+
+    @Override
+    public void demand(String topic, Duration maxWait) {
+        topics.demand(topic, maxWait);
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.streamwright.RawSettings;
 import io.streamwright.StreamsConfig;
 import io.streamwright.Topology;
 import io.streamwright.loop.Clock;
+import io.streamwright.loop.Interrupts;
 import io.streamwright.processor.StateStore;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.SessionStore;
@@ -495,7 +496,7 @@ public class TopologyTestDriver implements Closeable {
     @Override
     public void close() {
         try {
-            app.close();
+            Interrupts.runDespite(app::close);
         } finally {
             log.close();
         }

@@ -1,6 +1,7 @@
 package io.streamwright.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.streamwright.StreamsBuilder;
@@ -10,6 +11,7 @@ import io.streamwright.kstream.Grouped;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Produced;
 import io.streamwright.processor.api.ContextualProcessor;
+import io.streamwright.processor.api.Processor;
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.Record;
 import java.util.Properties;
@@ -54,6 +56,19 @@ final class SerdeMistakeTest {
                 .contains("cannot serialize the value of type java.lang.String for topic out with")
                 .contains("LongSerializer, which the topology specifies")
                 .contains("Produced.with");
+    }
+
+    @Test
+    void sinkBehindAProcessorWithoutSerdes_namesRepartitioned() {
+        builder.stream("in", Consumed.with(Serdes.String(), Serdes.String()))
+                .<String, String>process(() -> new Processor<>() {
+                    @Override
+                    public void process(Record<String, String> record) {}
+                })
+                .writeTo("rows", new InMemorySink<>());
+
+        assertThatThrownBy(() -> new TopologyTestDriver(builder.build(), settings()).close())
+                .hasMessageContaining("Repartitioned.with");
     }
 
     @Test

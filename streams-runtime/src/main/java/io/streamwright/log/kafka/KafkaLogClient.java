@@ -96,6 +96,7 @@ final class KafkaLogClient implements LogClient {
                 settings.replicationFactor(),
                 ends,
                 new ConcurrentHashMap<>(),
+                maxWait -> make("a producer", () -> clients.getProducer(settings.metadataProducer(maxWait))),
                 clock);
         this.memberships = new GroupMemberships(settings, clients, admin, clock);
 

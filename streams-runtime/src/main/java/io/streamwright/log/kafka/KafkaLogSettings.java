@@ -207,6 +207,15 @@ record KafkaLogSettings(String address, Map<String, ?> config) {
         return settings;
     }
 
+    /** Returns the settings of a producer that only asks for a topic's metadata. */
+    Map<String, Object> metadataProducer(Duration maxWait) {
+        Map<String, Object> settings = clients().producer(clientName() + "-metadata-producer");
+        settings.put(ProducerConfig.ENABLE_IDEMPOTENCE_CONFIG, false);
+        settings.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, Math.min(maxBlockMs(settings), maxWait.toMillis()));
+        settings.putIfAbsent(ProducerConfig.RETRY_BACKOFF_MS_CONFIG, RETRY_BACKOFF_MS);
+        return settings;
+    }
+
     /** Returns the producer settings as the application has configured them. */
     Map<String, Object> configuredProducer() {
         return clients().producer(clientName());

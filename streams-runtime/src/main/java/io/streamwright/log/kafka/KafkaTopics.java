@@ -30,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -48,6 +49,7 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.admin.TransactionDescription;
 import org.apache.kafka.clients.admin.TransactionState;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.Node;
@@ -62,6 +64,8 @@ import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.TransactionalIdNotFoundException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.errors.UnstableOffsetCommitException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Implements topic and offset operations with Kafka's admin client. Thread-safe.
@@ -71,6 +75,7 @@ import org.apache.kafka.common.errors.UnstableOffsetCommitException;
  * @param replicationFactor for new topics; empty for the broker's default
  * @param ends waits for this client's transactions to become visible
  * @param seenPartitionCounts the partition counts that topics had when they were last described; a concurrent map
+ * @param producers opens a producer without transactions, whose calls block for at most the given time
  */
 record KafkaTopics(
         Admin admin,
@@ -81,8 +86,10 @@ record KafkaTopics(
         Optional<Short> replicationFactor,
         TransactionEnds ends,
         Map<String, Integer> seenPartitionCounts,
+        Function<Duration, Producer<byte[], byte[]>> producers,
         Clock clock)
         implements LogTopics {
+    private static final Logger LOG = LoggerFactory.getLogger(KafkaTopics.class);
     private static final Duration CREATION_LIMIT = Duration.ofSeconds(30);
     private static final Duration CONFIG_PROPAGATION_LIMIT = Duration.ofSeconds(3);
     private static final long CREATION_POLL_MS = 5;
@@ -93,6 +100,18 @@ record KafkaTopics(
     @Override
     public boolean areMadeByOthers() {
         return true;
+    }
+
+    @Override
+    public void demand(String topic, Duration maxWait) {
+        try (Producer<byte[], byte[]> producer = producers.apply(maxWait)) {
+            producer.partitionsFor(topic);
+            newTopics.created(topic);
+        } catch (TimeoutException e) {
+            LOG.warn("topic {} was neither created on demand nor by anyone else: {}", topic, e.getMessage());
+        } catch (TopicAuthorizationException refused) {
+            throw acls.explainTopic(refused, AclOperation.CREATE, Set.of(topic));
+        }
     }
 
     @Override

@@ -2,12 +2,14 @@ package io.streamwright.runtime.topics;
 
 import com.google.common.collect.Sets;
 import io.streamwright.StreamsConfig;
+import io.streamwright.Strictness;
 import io.streamwright.assign.TopicCatalog;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.client.BoundedLookup;
 import io.streamwright.loop.Clock;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +37,19 @@ public final class TopicSetup implements TopicCatalog {
     private static final Map<String, String> ONLY_COMPACTED =
             Map.of(TopicConfig.CLEANUP_POLICY_CONFIG, TopicConfig.CLEANUP_POLICY_COMPACT);
 
+    /** How long a missing output topic may take to appear: the default {@code max.block.ms} of a producer. */
+    private static final Duration DEMAND_LIMIT = Duration.ofMinutes(1);
+
+    /** How long a worker waits for that, before the task rewinds and lets the others run. */
+    private static final long DEMAND_WAIT_MS = 3_000;
+
     private final LogTopics topics;
+    private final Strictness strictness;
+    private final BoundedLookup<String, Boolean> demands;
+
+    /** The topics that did not appear on demand. Further records for them are refused without that wait. */
+    private final Set<String> demandedInVain = ConcurrentHashMap.newKeySet();
+
     private final BoundedLookup<String, Integer> unknownOutputs;
     private final boolean autoCreate;
     private final int defaultPartitions;
@@ -43,6 +57,13 @@ public final class TopicSetup implements TopicCatalog {
     private final Map<String, AtomicInteger> outputPartitions = new ConcurrentHashMap<>();
 
     public TopicSetup(LogClient log, boolean autoCreate, int defaultPartitions) {
+        this(log, autoCreate, defaultPartitions, Strictness.STRICT);
+    }
+
+    /** Unless strict, the first record for a missing output topic asks the brokers for it, as a producer does. */
+    public TopicSetup(LogClient log, boolean autoCreate, int defaultPartitions, Strictness strictness) {
+        this.strictness = strictness;
+        this.demands = new BoundedLookup<>(log.blockingCalls(), Clock.system(), this::demand);
         this.topics = log.topics();
         this.unknownOutputs = new BoundedLookup<>(log.blockingCalls(), Clock.system(), this::lookUpOrCreate);
         this.autoCreate = autoCreate;
@@ -84,9 +105,13 @@ public final class TopicSetup implements TopicCatalog {
      */
     public void lookUpOutputs(Set<String> outputs) {
         Set<String> external = Sets.difference(outputs, internalPartitions.keySet());
-        if (topics.areMadeByOthers() && !external.isEmpty()) {
+        if (!external.isEmpty()) {
             try {
-                topics.partitionCounts(external).forEach(this::update);
+                if (topics.areMadeByOthers()) {
+                    topics.partitionCounts(external).forEach(this::update);
+                } else if (autoCreate && strictness == Strictness.LENIENT) {
+                    external.forEach(this::lookUpOrCreate); // only strict tasks look them up before their first record
+                }
             } catch (KafkaException e) {
                 LOG.debug("output topics {} are looked up when they are first written", external, e);
             }
@@ -114,7 +139,25 @@ public final class TopicSetup implements TopicCatalog {
             return expected::intValue; // no task reads a partition that was added to a repartition topic
         }
         AtomicInteger known = mayUseKnown ? outputPartitions.get(topic) : null;
-        return (known != null ? known : update(topic, unknownOutputs.get(topic)))::get;
+        return (known != null ? known : update(topic, lookUpOrDemand(topic)))::get;
+    }
+
+    private int lookUpOrDemand(String topic) {
+        try {
+            return unknownOutputs.get(topic);
+        } catch (UnknownTopicOrPartitionException missing) {
+            if (demandedInVain.contains(topic)) {
+                throw missing;
+            }
+            strictness.reject(missing);
+            demands.get(topic, DEMAND_WAIT_MS);
+            return unknownOutputs.get(topic, DEMAND_WAIT_MS);
+        }
+    }
+
+    private boolean demand(String topic) {
+        topics.demand(topic, DEMAND_LIMIT);
+        return partitionCount(topic).isEmpty() && demandedInVain.add(topic);
     }
 
     /** Looks up the partition counts of the output topics again, updating the views that tasks hold. */
@@ -125,6 +168,7 @@ public final class TopicSetup implements TopicCatalog {
     }
 
     private AtomicInteger update(String topic, int count) {
+        demandedInVain.remove(topic);
         AtomicInteger shared = outputPartitions.computeIfAbsent(topic, name -> new AtomicInteger(count));
         int before = shared.getAndSet(count);
         if (before != count) {

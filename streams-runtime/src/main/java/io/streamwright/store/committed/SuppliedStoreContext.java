@@ -2,6 +2,7 @@ package io.streamwright.store.committed;
 
 import io.streamwright.StreamsMetrics;
 import io.streamwright.processor.CommitCallback;
+import io.streamwright.processor.RecordContext;
 import io.streamwright.processor.StateRestoreCallback;
 import io.streamwright.processor.StateStore;
 import io.streamwright.processor.StateStoreContext;
@@ -16,7 +17,7 @@ import org.apache.kafka.common.serialization.Serde;
  * The context passed to a user-supplied bytes store. It accepts but ignores restore callbacks, since the store is
  * restored through {@code put}.
  */
-public class SuppliedStoreContext implements StateStoreContext {
+public class SuppliedStoreContext implements FullStoreContext {
 
     private final StateStoreContext task;
     private final File stateDir;
@@ -79,5 +80,32 @@ public class SuppliedStoreContext implements StateStoreContext {
     @Override
     public Map<String, Object> appConfigsWithPrefix(String prefix) {
         return task.appConfigsWithPrefix(prefix);
+    }
+
+    @Override
+    public RecordContext recordContext() {
+        return full().recordContext();
+    }
+
+    @Override
+    public void commit() {
+        full().commit();
+    }
+
+    @Override
+    public long currentSystemTimeMs() {
+        return full().currentSystemTimeMs();
+    }
+
+    @Override
+    public long currentStreamTimeMs() {
+        return full().currentStreamTimeMs();
+    }
+
+    private FullStoreContext full() {
+        if (task instanceof FullStoreContext full) {
+            return full;
+        }
+        throw new UnsupportedOperationException("this store belongs to no task: test it with TopologyTestDriver");
     }
 }

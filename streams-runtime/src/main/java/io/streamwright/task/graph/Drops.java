@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * <p>Confined to the task's thread.
  */
 public final class Drops implements TransactionalState {
-    private static final Logger LOG = LoggerFactory.getLogger(Drops.class);
+    static final Logger LOG = LoggerFactory.getLogger(Drops.class);
     private static final int FIRST_WARNINGS = 5;
     private static final long WARNING_INTERVAL_MS = 60_000;
     private static final String HEADER_PREFIX = "__streams.errors.";
@@ -73,20 +73,6 @@ public final class Drops implements TransactionalState {
         }
         count.nextWarningMs = nowMs + WARNING_INTERVAL_MS;
         return count.records;
-    }
-
-    /** Counts and logs the current record, which a source or sink drops. */
-    void report(String node, DropReason reason, String detail, TaskContext task) {
-        long count = count(node, reason);
-        if (count > 0) {
-            LOG.warn(
-                    "task={} record dropped: {}; {}; {} so far at this operator, not all of them logged; {}",
-                    task.environment().taskId(),
-                    detail,
-                    task.location(),
-                    count,
-                    reason.remedy());
-        }
     }
 
     /**

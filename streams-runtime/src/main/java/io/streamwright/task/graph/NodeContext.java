@@ -1,12 +1,11 @@
 package io.streamwright.task.graph;
 
 import io.streamwright.Dialect;
-import io.streamwright.StreamsMetrics;
 import io.streamwright.processor.Cancellable;
 import io.streamwright.processor.PunctuationType;
 import io.streamwright.processor.Punctuator;
 import io.streamwright.processor.StateStore;
-import io.streamwright.processor.TaskId;
+import io.streamwright.processor.To;
 import io.streamwright.processor.TransactionId;
 import io.streamwright.processor.api.FixedKeyProcessorContext;
 import io.streamwright.processor.api.FixedKeyRecord;
@@ -24,10 +23,8 @@ import io.streamwright.topology.DropReason;
 import io.streamwright.topology.OperatorClock;
 import io.streamwright.topology.OperatorNotes;
 import io.streamwright.topology.OriginContext;
-import java.io.File;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -44,13 +41,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Confined to the task's thread.
  */
-final class NodeContext
+public final class NodeContext extends TaskWideContext
         implements ProcessorContext<Object, Object>,
                 FixedKeyProcessorContext<@Nullable Object, Object>,
                 OriginContext,
                 CacheAccounting,
                 OperatorNotes {
-    private final TaskContext task;
+
     private final GraphNode node;
     private final RecordFaults faults;
     private final Set<String> stores;
@@ -67,7 +64,7 @@ final class NodeContext
 
     NodeContext(
             TaskContext task, GraphNode node, RecordFaults faults, Set<String> stores, Map<String, GraphNode> nodes) {
-        this.task = task;
+        super(task);
         this.node = node;
         this.faults = faults;
         this.stores = stores;
@@ -180,6 +177,12 @@ final class NodeContext
         forward(record.toRecord(), childName);
     }
 
+    @Override
+    public <K extends @Nullable Object, V extends @Nullable Object> void forward(K key, V value, To to) {
+        var destination = new Destination(to);
+        forward(new Record<>(key, value, destination.timestampOr(timestamp()), headers()), destination.child());
+    }
+
     @SuppressWarnings("unchecked") // the graph is untyped; types are checked when the topology is built
     private void forwardTo(GraphNode[] children, Record<?, ?> record) {
         forwarded++;
@@ -225,39 +228,34 @@ final class NodeContext
     }
 
     @Override
-    public String applicationId() {
-        return task.environment().applicationId();
-    }
-
-    @Override
-    public TaskId taskId() {
-        return task.environment().taskId();
-    }
-
-    @Override
     public TransactionId transactionId() {
         return task.transactionId();
     }
 
     @Override
     public Optional<RecordMetadata> recordMetadata() {
-        Optional<RecordMetadata> input = task.cursor().recordMetadata();
-        return input.isPresent() || node.time().isBuiltIn() ? input : Dialect.CURRENT.metadataWithoutRecord();
+        if (node.time().isBuiltIn()) {
+            return super.recordMetadata();
+        }
+        return super.recordMetadata().or(Dialect.CURRENT::metadataWithoutRecord).map(any -> recordContext());
     }
 
     @Override
     public Serde<?> keySerde() {
-        return task.environment().requiredKeySerde();
+        return configured(super.keySerde());
     }
 
     @Override
     public Serde<?> valueSerde() {
-        return task.environment().requiredValueSerde();
+        return configured(super.valueSerde());
     }
 
-    @Override
-    public StreamsMetrics metrics() {
-        return task.environment().metrics();
+    /** A user's processor may ask for a default serde in order to find out whether there is one. */
+    private Serde<?> configured(Serde<?> serde) {
+        if (serde instanceof MissingSerde missing && !node.time().isBuiltIn()) {
+            throw missing.failure();
+        }
+        return serde;
     }
 
     @Override
@@ -349,11 +347,6 @@ final class NodeContext
     }
 
     @Override
-    public File stateDir() {
-        return task.environment().stateDirectory();
-    }
-
-    @Override
     @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // the signature is Kafka Streams'
     public <S extends StateStore> S getStateStore(String name) {
         if (stores.contains(name)) {
@@ -425,26 +418,6 @@ final class NodeContext
     }
 
     @Override
-    public void commit() {
-        task.requestCommit();
-    }
-
-    @Override
-    public Map<String, Object> appConfigs() {
-        return new LinkedHashMap<>(task.environment().configs());
-    }
-
-    @Override
-    public Map<String, Object> appConfigsWithPrefix(String prefix) {
-        return task.environment().configsWithPrefix(prefix);
-    }
-
-    @Override
-    public long currentSystemTimeMs() {
-        return task.environment().clock().nowMs();
-    }
-
-    @Override
     public long currentStreamTimeMs() {
         requireTask("stream time");
         if (node.time().isBuiltIn()) {
@@ -459,5 +432,21 @@ final class NodeContext
     @Override
     public long inOrderTimeMs() {
         return task.time().inOrderTime();
+    }
+
+    /** Exposes the protected fields of {@link To}. */
+    private static final class Destination extends To {
+        Destination(To to) {
+            super(to);
+        }
+
+        @Nullable
+        String child() {
+            return childName;
+        }
+
+        long timestampOr(long currentMs) {
+            return timestamp == -1 ? currentMs : timestamp;
+        }
     }
 }

@@ -1,5 +1,6 @@
 package io.streamwright.task.graph;
 
+import io.streamwright.Strictness;
 import io.streamwright.errors.ProductionExceptionHandler.SerializationExceptionOrigin;
 import io.streamwright.errors.StreamsException;
 import io.streamwright.metrics.MetricGroup;
@@ -226,13 +227,14 @@ public final class ProcessorGraph {
         private Function<Record<@Nullable Object, @Nullable Object>, String> target(SinkNode node) {
             if (node.target() instanceof SinkNode.FixedTopic fixed) {
                 String topic = fixed.topic().resolve(task.environment().applicationId());
-                outputTopics.add(topic);
+                if (isInternal(node) || task.environment().strictness() == Strictness.STRICT) {
+                    outputTopics.add(topic); // otherwise the topic need not exist before its first record
+                }
                 return record -> topic;
             }
             TopicNameExtractor<Object, Object> extractor =
                     (TopicNameExtractor<Object, Object>) ((SinkNode.ChosenTopic) node.target()).extractor();
-            return record ->
-                    extractor.extract(record.key(), record.value(), new SentRecordContext(task.cursor(), record));
+            return record -> extractor.extract(record.key(), record.value(), new RecordSnapshot(task.cursor()));
         }
 
         private InputFormat input(String part, String node, @Nullable Deserializer<?> given) {

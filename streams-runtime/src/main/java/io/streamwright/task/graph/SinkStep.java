@@ -147,7 +147,7 @@ final class SinkStep extends GraphNode {
             return;
         }
         if (chosen.get().isEmpty()) {
-            task.drops().report(name(), DropReason.UNROUTED, "the partitioner chose no partition of " + topic, task);
+            task.reportDrop(name(), DropReason.UNROUTED, "the partitioner chose no partition of " + topic);
         }
         for (int partition : chosen.get()) {
             send(topic, partition, key, value, record);

@@ -99,7 +99,7 @@ final class SourceStep extends GraphNode implements InputSource {
                 return null;
             }
             if (timestamp < 0) {
-                task.drops().report(name(), DropReason.TIMESTAMP, "its extracted timestamp is " + timestamp, task);
+                task.reportDrop(name(), DropReason.TIMESTAMP, "its extracted timestamp is " + timestamp);
             }
         }
         task.cursor().moveTo(null);
@@ -137,7 +137,7 @@ final class SourceStep extends GraphNode implements InputSource {
     private void unreadable(TopicPartition partition, LogRecord record, InputFormat part, Exception error) {
         FaultContext failed = task.faultContext(this);
         faults.unreadable(
-                failed.with(new HandlerContext(task, failed)),
+                failed.with(new TaskWideContext(task)),
                 consumerRecord(partition, record, record.key(), record.value(), new RecordHeaders(record.headers())),
                 part.mismatch(size(part.isKey() ? record.key() : record.value())),
                 part.remedy(),

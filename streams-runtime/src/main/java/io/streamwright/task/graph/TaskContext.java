@@ -15,6 +15,7 @@ import io.streamwright.task.sink.TaskSink;
 import io.streamwright.task.time.FutureTimestamps;
 import io.streamwright.task.time.OperatorClocks;
 import io.streamwright.task.time.TimeSettings;
+import io.streamwright.topology.DropReason;
 import io.streamwright.topology.SourceNode;
 import io.streamwright.topology.SubTopology;
 import io.streamwright.topology.TopicRef;
@@ -86,7 +87,7 @@ public final class TaskContext implements TransactionalState {
                 environment.stateDirectory().toPath(),
                 stores,
                 cursor,
-                new StoreContext(environment, cursor),
+                new TaskWideContext(this),
                 memoryMaxBytes));
         rollback.register(this);
     }
@@ -137,7 +138,7 @@ public final class TaskContext implements TransactionalState {
 
     /** Returns the task's read-only view of a global store; empty if there is none of that name. */
     Optional<StateStore> globalStore(String name) {
-        return readGlobals.computeIfAbsent(name, any -> globals.apply(name, new StoreContext(environment, cursor)));
+        return readGlobals.computeIfAbsent(name, any -> globals.apply(name, new TaskWideContext(this)));
     }
 
     void countCachedUpdate() {
@@ -191,6 +192,20 @@ public final class TaskContext implements TransactionalState {
     /** Returns whether the open transaction has output or store writes. */
     public boolean hasWrites() {
         return hasOutput || stores.uncommittedBytes() > 0;
+    }
+
+    /** Counts and logs the current record, which a source or sink drops. */
+    void reportDrop(String node, DropReason reason, String detail) {
+        long count = drops.count(node, reason);
+        if (count > 0) {
+            Drops.LOG.warn(
+                    "task={} record dropped: {}; {}; {} so far at this operator, not all of them logged; {}",
+                    environment.taskId(),
+                    detail,
+                    location(),
+                    count,
+                    reason.remedy());
+        }
     }
 
     public Drops drops() {

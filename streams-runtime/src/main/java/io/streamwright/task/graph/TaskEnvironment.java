@@ -1,13 +1,13 @@
 package io.streamwright.task.graph;
 
 import io.streamwright.StreamsMetrics;
+import io.streamwright.Strictness;
 import io.streamwright.loop.Clock;
 import io.streamwright.processor.TaskId;
 import java.io.File;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.serialization.Serde;
 import org.jspecify.annotations.Nullable;
 
@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param configs the configuration as the user supplied it
  * @param stateDirectory the directory of the task's stores
- * @param keySerde the default key serde; null if none is configured
- * @param valueSerde the default value serde; null if none is configured
+ * @param keySerde the default key serde; without one, null if strict, and otherwise a {@link MissingSerde}
+ * @param valueSerde the default value serde; without one, null if strict, and otherwise a {@link MissingSerde}
  * @param clock the time source for commits and punctuations
  */
 public record TaskEnvironment(
@@ -34,6 +34,14 @@ public record TaskEnvironment(
 
     public TaskEnvironment {
         configs = Collections.unmodifiableMap(new LinkedHashMap<>(configs));
+        if (Strictness.of(configs) == Strictness.LENIENT) {
+            keySerde = keySerde != null ? keySerde : new MissingSerde(taskId, "key");
+            valueSerde = valueSerde != null ? valueSerde : new MissingSerde(taskId, "value");
+        }
+    }
+
+    public Strictness strictness() {
+        return Strictness.of(configs);
     }
 
     /** Returns monotonic time in milliseconds, for measuring durations. */
@@ -51,8 +59,7 @@ public record TaskEnvironment(
 
     private Serde<?> required(@Nullable Serde<?> serde, String part) {
         if (serde == null) {
-            throw new ConfigException("task " + taskId + " needs a default " + part + " serde: set default." + part
-                    + ".serde, or name a serde where the topology leaves it open");
+            throw new MissingSerde(taskId, part).failure();
         }
         return serde;
     }

@@ -119,7 +119,7 @@ final class WorkHost implements SinkDelivery.Services, StoredTimers.Times {
         TopicPartition source = requireNonNull(record.partition());
         FaultContext at = task.faultContext(node);
         faults.unreadable(
-                at.with(new HandlerContext(task, at)),
+                at.with(new TaskWideContext(task)),
                 new ConsumerRecord<>(source.topic(), source.partition(), record.offset(), record.key(), record.value()),
                 "the sink's serdes cannot read a record that they have written",
                 "Correct them, or give writeTo other serdes with Repartitioned.with",

@@ -37,6 +37,11 @@ public final class TaskInputs {
 
     private final Set<TopicPartition> lagging = new HashSet<>();
 
+    /** The offset up to which each partition's gaps are counted, since a rewind meets them again. */
+    private final Map<TopicPartition, Long> countedOffsets = new HashMap<>();
+
+    private long lostOffsets;
+
     public TaskInputs(
             TaskId task, InputQueues queues, StartOffsets startOffsets, TaskInput input, int maxBufferedRecords) {
         this.task = task;
@@ -180,7 +185,14 @@ public final class TaskInputs {
                 partition,
                 offset,
                 Math.max(0, next - offset));
+        lostOffsets += Math.max(0, next - Math.max(offset, countedOffsets.getOrDefault(partition, 0L)));
+        countedOffsets.put(partition, next);
         seek(queue, next, queue.partitionTime());
+    }
+
+    /** Returns how many offsets the task has skipped because the log no longer had them. */
+    public long lostOffsets() {
+        return lostOffsets;
     }
 
     private record Gap(long offset, boolean isConfirmed) {}

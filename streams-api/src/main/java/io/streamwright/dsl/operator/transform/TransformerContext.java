@@ -24,11 +24,11 @@ import org.apache.kafka.common.serialization.Serde;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The context given to a value transformer, which does not allow forwarding.
+ * The context given to a value transformer, which does not allow forwarding. Public, because programs call it by reflection.
  *
  * <p>Confined to the task's thread.
  */
-final class TransformerContext implements ProcessorContext {
+public final class TransformerContext implements ProcessorContext {
     private final ProcessingContext processor;
     private CurrentRecord currentRecord = CurrentRecord.withoutRecord(0);
 

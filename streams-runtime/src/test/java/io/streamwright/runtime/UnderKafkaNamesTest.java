@@ -1,0 +1,283 @@
+package io.streamwright.runtime;
+
+import static io.streamwright.runtime.AppHarness.LONG;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.streamwright.StoreQueryParameters;
+import io.streamwright.StreamsBuilder;
+import io.streamwright.StreamsConfig;
+import io.streamwright.Strictness;
+import io.streamwright.errors.LogAndContinueExceptionHandler;
+import io.streamwright.errors.StreamsUncaughtExceptionHandler;
+import io.streamwright.errors.TopologyException;
+import io.streamwright.kstream.Consumed;
+import io.streamwright.kstream.JoinWindows;
+import io.streamwright.kstream.KStream;
+import io.streamwright.kstream.Materialized;
+import io.streamwright.kstream.Produced;
+import io.streamwright.kstream.TimeWindows;
+import io.streamwright.log.Logs;
+import io.streamwright.log.kafka.KafkaBroker;
+import io.streamwright.runtime.StreamsApp.State;
+import io.streamwright.state.QueryableStoreTypes;
+import io.streamwright.state.RocksDBConfigSetter;
+import io.streamwright.testing.KafkaNames;
+import io.streamwright.testing.LongRuns;
+import io.streamwright.testing.Warnings;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.serialization.Serdes;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.rocksdb.BlockBasedTableConfig;
+import org.rocksdb.Cache;
+import org.rocksdb.LRUCache;
+import org.rocksdb.Options;
+import org.rocksdb.WriteBufferManager;
+
+/** Applications that Kafka Streams runs, and that a strict application refuses. */
+@KafkaNames.Replacement
+final class UnderKafkaNamesTest {
+    private final StreamsBuilder builder = new StreamsBuilder();
+
+    @Test
+    void nodesWithoutSerdes_warnAndFailOnlyAtTheirFirstRecord(@TempDir Path directory) throws InterruptedException {
+        KStream<String, String> untyped = builder.stream("untyped");
+        untyped.groupBy((key, value) -> value)
+                .windowedBy(TimeWindows.ofSizeWithNoGrace(LONG))
+                .count()
+                .toStream()
+                .to("counts");
+        untyped.leftJoin(
+                untyped.mapValues(value -> value),
+                (left, right) -> left,
+                JoinWindows.ofTimeDifferenceWithNoGrace(LONG));
+        builder.stream("in", Consumed.with(Serdes.String(), Serdes.String()))
+                .to("out", Produced.with(Serdes.String(), Serdes.String()));
+        try (var harness = withInput(directory)) {
+            harness.createTopic("untyped", 1);
+            Properties settings = harness.settings(
+                    "deserialization.exception.handler", LogAndContinueExceptionHandler.class.getName());
+            settings.remove("default.key.serde");
+            settings.remove("default.value.serde");
+            assertThat(Warnings.of(
+                            Strictness.class,
+                            () -> harness.app(builder.build(), settings).close()))
+                    .singleElement()
+                    .asString()
+                    .contains("serdes are missing");
+
+            try (StreamsApp app = harness.app(builder.build(), settings)) {
+                app.start();
+                assertThat(app.awaitCaughtUp(LONG)).isTrue();
+                assertThat(harness.read("out")).containsExactly("a=1@0");
+
+                harness.write("untyped", "k", "v");
+                assertThat(AppHarness.awaitFailure(app))
+                        .hasMessageContaining("set default.key.serde")
+                        .hasRootCauseInstanceOf(ConfigException.class);
+            }
+
+            settings.put(StreamsConfig.STRICT_CONFIG, "true");
+            assertThatThrownBy(() -> harness.app(builder.build(), settings)).isInstanceOf(TopologyException.class);
+        }
+    }
+
+    @Test
+    void missingOutputTopicWithoutRecords_runsUnlessStrict(@TempDir Path directory) throws InterruptedException {
+        builder.stream("in").filter((key, value) -> false).to("missing");
+        try (var harness = withInput(directory)) {
+            harness.runToEnd(builder.build(), "embedded.auto.create.topics", "false");
+
+            assertThatThrownBy(() -> harness.runToEnd(
+                            builder.build(),
+                            "embedded.auto.create.topics",
+                            "false",
+                            StreamsConfig.STRICT_CONFIG,
+                            "true"))
+                    .hasMessageContaining("output topic missing does not exist");
+        }
+    }
+
+    @Test
+    @Tag("broker")
+    @LongRuns.Only
+    void brokerCreatesTopicsOnDemand_writtenTopicsAreCreated(@TempDir Path directory) throws InterruptedException {
+        KStream<String, String> in = builder.stream(Pattern.compile("in"));
+        in.to("out");
+        in.to((key, value, context) -> "for-" + key);
+        in.filter((key, value) -> false).to("unused");
+        try (var broker = KafkaBroker.start(Map.of("auto.create.topics.enable", "true", "num.partitions", "3"));
+                var harness = new AppHarness(directory, Logs.installed(), broker.address());
+                StreamsApp app = harness.app(builder.build(), harness.settings("metadata.max.age.ms", "500"))) {
+            app.start();
+            await().atMost(LONG.multipliedBy(2)).until(app::state, State.RUNNING::equals);
+            harness.createTopic("in", 1);
+            harness.write("in", "a", "1");
+
+            await().atMost(LONG).until(() -> harness.log().topics().names().contains("for-a"));
+            assertThat(app.awaitCaughtUp(LONG)).isTrue();
+
+            assertThat(harness.log().topics().partitionCounts(Set.of("out", "for-a", "unused")))
+                    .isEqualTo(Map.of("out", 3, "for-a", 3));
+            assertThat(harness.read("out")).containsExactly("a=1@0").isEqualTo(harness.read("for-a"));
+        }
+    }
+
+    @Test
+    void patternMatchesNoTopicYet_readsTheFirstOne(@TempDir Path directory) {
+        builder.stream(Pattern.compile("later-.*")).to("out");
+        try (var harness = withInput(directory);
+                StreamsApp app = harness.app(builder.build(), harness.settings())) {
+            app.start();
+            await().atMost(LONG).until(app::state, State.RUNNING::equals);
+
+            harness.createTopic("later-1", 2);
+            harness.write("later-1", "b", "2");
+
+            await().atMost(LONG).until(() -> harness.read("out"), List.of("b=2@0")::equals);
+        }
+    }
+
+    @Test
+    void inputDeletedBeyondTheCommittedOffset_continuesAndCountsUnlessStrict(@TempDir Path directory)
+            throws InterruptedException {
+        builder.stream("in").to("out");
+        try (var harness = withInput(directory)) {
+            harness.runToEnd(builder.build());
+            harness.write("in", "b", "2", "c", "3", "d", "4");
+            harness.log().topics().deleteRecordsBefore(Map.of(new TopicPartition("in", 0), 4L));
+            try (StreamsApp strict =
+                    harness.app(builder.build(), harness.settings(StreamsConfig.STRICT_CONFIG, "true"))) {
+                strict.start();
+                assertThat(AppHarness.awaitFailure(strict)).hasMessageContaining("the records between are lost");
+            }
+
+            try (StreamsApp app = harness.app(builder.build(), harness.settings())) {
+                app.start();
+
+                await().atMost(LONG).until(() -> harness.read("out"), List.of("a=1@0", "d=4@2")::equals);
+                assertThat(app.metrics().values())
+                        .filteredOn(metric -> metric.metricName().name().equals("lost-offsets-total"))
+                        .map(metric -> ((Number) metric.metricValue()).longValue())
+                        .containsExactly(2L);
+            }
+        }
+    }
+
+    @Test
+    void atLeastOnceWithALongCommitInterval_outputAndQueriesDoNotWaitForIt(@TempDir Path directory) {
+        builder.table("in", Materialized.as("rows")).toStream().to("out");
+        try (var harness = withInput(directory);
+                StreamsApp app = harness.app(builder.build(), harness.settings("commit.interval.ms", "600000"))) {
+            app.start();
+
+            await().atMost(LONG).until(() -> harness.read("out"), List.of("a=1@0")::equals);
+            await().atMost(LONG)
+                    .until(
+                            () -> app.store(StoreQueryParameters.fromNameAndType(
+                                            "rows", QueryableStoreTypes.keyValueStore()))
+                                    .get("a"),
+                            "1"::equals);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "at_least_once, 30000, 10000, 200",
+        "at_least_once, 50, 10000, 50",
+        "exactly_once_v2, 5000, 10000, 5000",
+        "exactly_once_v2, 5000, 5000, 2500"
+    })
+    void commitInterval_dependsOnTheGuarantee(String guarantee, long intervalMs, int timeoutMs, long expectedMs) {
+        var config = new StreamsConfig(Map.of(
+                "application.id",
+                "app",
+                "bootstrap.servers",
+                "memory:log",
+                "processing.guarantee",
+                guarantee,
+                "commit.interval.ms",
+                intervalMs,
+                "transaction.timeout.ms",
+                timeoutMs));
+
+        assertThat(config.commitLimits().commitIntervalMs()).isEqualTo(expectedMs);
+    }
+
+    @Test
+    void fieldsThatSpringReadsByReflection_exist(@TempDir Path directory) {
+        builder.table("in", Materialized.as("rows"));
+        StreamsUncaughtExceptionHandler handler = failure -> null;
+        try (var harness = withInput(directory);
+                StreamsApp app = harness.app(builder.build(), harness.settings())) {
+            app.setUncaughtExceptionHandler(handler);
+
+            assertThat(app).extracting("streamsUncaughtExceptionHandler.arg$2").isSameAs(handler);
+            assertThat(app).extracting("topologyMetadata").isInstanceOfSatisfying(StoreSources.class, sources -> {
+                assertThat(sources.sourceTopicsForStore("rows")).containsExactly("in");
+                assertThat(sources.sourceTopicsForStore("other")).isEmpty();
+            });
+        }
+    }
+
+    @Test
+    void moreThreadsThanTasks_allExistAndCanBeRemoved(@TempDir Path directory) throws InterruptedException {
+        builder.stream("in").to("out");
+        try (var harness = withInput(directory);
+                StreamsApp app = harness.app(builder.build(), harness.settings("num.stream.threads", "4"))) {
+            app.start();
+
+            assertThat(app.removeStreamThread()).isPresent();
+
+            assertThat(app.awaitCaughtUp(LONG)).isTrue();
+            assertThat(app.metadataForLocalThreads()).hasSize(3);
+        }
+    }
+
+    @Test
+    void configSetterUsesObjectsThatItHasClosed_theyAreIgnored(@TempDir Path directory) throws InterruptedException {
+        builder.table("in", Materialized.as("rows")).toStream().to("out");
+        try (var harness = withInput(directory)) {
+            harness.runToEnd(builder.build(), "rocksdb.config.setter", ClosedObjects.class.getName());
+
+            assertThat(harness.read("out")).containsExactly("a=1@0");
+        }
+    }
+
+    public static final class ClosedObjects implements RocksDBConfigSetter {
+        @Override
+        public void setConfig(String store, Options options, Map<String, Object> configs) {
+            var table = (BlockBasedTableConfig) options.tableFormatConfig();
+            Cache cache = new LRUCache(1 << 20);
+            var buffers = new WriteBufferManager(1 << 20, cache);
+            buffers.close();
+            cache.close();
+            table.filterPolicy().close();
+            options.setWriteBufferManager(buffers).setRowCache(cache).setTableFormatConfig(table.setBlockCache(cache));
+        }
+
+        @Override
+        public void close(String store, Options options) {
+            options.close();
+        }
+    }
+
+    private static AppHarness withInput(Path directory) {
+        var harness = new AppHarness(directory);
+        harness.createTopic("in", 1);
+        harness.write("in", "a", "1");
+        return harness;
+    }
+}
