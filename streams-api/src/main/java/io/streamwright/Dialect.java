@@ -48,6 +48,16 @@ public class Dialect {
         return false;
     }
 
+    /** Returns whether a query waits for the commit of earlier writes to the entries that it reads. */
+    public boolean queriesAwaitWrites() {
+        return false;
+    }
+
+    /** Returns whether exceptions of user code have the wrappers that Kafka Streams gives them, and no others. */
+    public boolean wrapsLikeKafkaStreams() {
+        return false;
+    }
+
     /** Returns the artifact id of the inspector that fits this copy. */
     public String inspectorArtifact() {
         return "streams-inspector";
@@ -139,6 +149,16 @@ public class Dialect {
 
         @Override
         public boolean startsIdleWorkers() {
+            return true;
+        }
+
+        @Override
+        public boolean queriesAwaitWrites() {
+            return true;
+        }
+
+        @Override
+        public boolean wrapsLikeKafkaStreams() {
             return true;
         }
 

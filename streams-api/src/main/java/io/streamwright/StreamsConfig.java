@@ -908,10 +908,11 @@ public class StreamsConfig extends AbstractConfig {
      */
     public void checkApplicationId() {
         if (!Rule.TOPIC_CHARACTERS.matcher(applicationId()).matches()) {
-            throw new ConfigException(
-                    APPLICATION_ID_CONFIG,
-                    applicationId(),
-                    "it prefixes topic names, so use a-z, A-Z, 0-9, '.', '_' and '-'");
+            Strictness.of(originals())
+                    .reject(new ConfigException(
+                            APPLICATION_ID_CONFIG,
+                            applicationId(),
+                            "it prefixes topic names, so use a-z, A-Z, 0-9, '.', '_' and '-'"));
         }
     }
 

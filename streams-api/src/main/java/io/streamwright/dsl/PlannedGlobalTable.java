@@ -2,6 +2,7 @@ package io.streamwright.dsl;
 
 import static java.util.Objects.requireNonNull;
 
+import io.streamwright.Strictness;
 import io.streamwright.kstream.GlobalKTable;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +20,10 @@ record PlannedGlobalTable<K extends @Nullable Object, V extends @Nullable Object
                 && planned.recorder == recorder) {
             return planned.queryableStoreName;
         }
-        throw new IllegalArgumentException("only a global table of the same StreamsBuilder can be joined, not " + table
-                + ": it belongs to another topology");
+        Strictness.byDefault()
+                .reject(new IllegalArgumentException(
+                        "only a global table of the same StreamsBuilder can be joined, not " + table
+                                + ": it belongs to another topology"));
+        return requireNonNull(table.queryableStoreName(), "the global table has no store");
     }
 }

@@ -2,6 +2,7 @@ package io.streamwright.kstream;
 
 import static java.util.Objects.requireNonNull;
 
+import io.streamwright.Strictness;
 import java.util.Map;
 
 /**
@@ -20,8 +21,11 @@ public record BufferLimits(
     /** Checks the limits and copies the settings. */
     public BufferLimits {
         if (maxRecords < 0 || maxBytes < 0) {
-            throw new IllegalArgumentException("buffer limits cannot be negative: maxRecords=" + maxRecords
-                    + " maxBytes=" + maxBytes + "; use unbounded() for no limit");
+            Strictness.byDefault()
+                    .reject(new IllegalArgumentException("buffer limits cannot be negative: maxRecords=" + maxRecords
+                            + " maxBytes=" + maxBytes + "; use unbounded() for no limit"));
+            maxRecords = Math.max(0, maxRecords);
+            maxBytes = Math.max(0, maxBytes);
         }
         logConfig = Map.copyOf(logConfig);
     }

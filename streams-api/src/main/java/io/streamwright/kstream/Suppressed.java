@@ -2,6 +2,7 @@ package io.streamwright.kstream;
 
 import static java.util.Objects.requireNonNull;
 
+import io.streamwright.Strictness;
 import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -39,9 +40,12 @@ public sealed interface Suppressed<K extends @Nullable Object> extends NamedOper
      */
     static <K extends @Nullable Object> Suppressed<K> untilTimeLimit(
             Duration timeToWaitForMoreEvents, BufferConfig<?> bufferConfig) {
+        if (bufferConfig == null) {
+            Strictness.byDefault().reject(new NullPointerException("bufferConfig cannot be null"));
+        }
         return SuppressedUntil.timeLimit(
                 requireNonNull(timeToWaitForMoreEvents, "timeToWaitForMoreEvents cannot be null"),
-                BufferLimits.of(requireNonNull(bufferConfig, "bufferConfig cannot be null")));
+                bufferConfig == null ? BufferLimits.NONE : BufferLimits.of(bufferConfig));
     }
 
     /** Names the operator. Its store gets the same name with the suffix {@code -store}. */

@@ -1,5 +1,6 @@
 package io.streamwright.kstream;
 
+import io.streamwright.Strictness;
 import java.time.Duration;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
@@ -22,8 +23,10 @@ public record SuppressedUntil<K extends @Nullable Object>(
     static <K extends @Nullable Object> Suppressed<K> timeLimit(Duration timeToWait, BufferLimits limits) {
         long waitMs = Periods.ms(timeToWait, "timeToWaitForMoreEvents");
         if (waitMs < 0) {
-            throw new IllegalArgumentException("updates cannot be held back for a negative time: " + timeToWait
-                    + "; Duration.ZERO emits them at once");
+            Strictness.byDefault()
+                    .reject(new IllegalArgumentException("updates cannot be held back for a negative time: "
+                            + timeToWait + "; Duration.ZERO emits them at once"));
+            waitMs = 0;
         }
         return new SuppressedUntil<>(null, OptionalLong.of(waitMs), limits);
     }

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Options that could change a store's contents or key order are also ignored with a warning: comparators, merge
  * operators, compaction filters, TTL, FIFO compaction, in-place updates, prefix extractors, table formats that are not
- * block-based, and paths outside the task's directory.
+ * block-based, hash indexes, memtables other than skip lists, and paths outside the task's directory.
  *
  * <p>A new instance is created whenever a store is opened. It is called by the worker that opens or closes the store.
  */

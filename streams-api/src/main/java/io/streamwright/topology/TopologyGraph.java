@@ -2,6 +2,7 @@ package io.streamwright.topology;
 
 import static java.util.Objects.requireNonNull;
 
+import io.streamwright.Strictness;
 import io.streamwright.TopologyDescription;
 import io.streamwright.errors.TopologyException;
 import io.streamwright.processor.ConnectedStoreProvider;
@@ -126,10 +127,12 @@ public final class TopologyGraph {
         if (other.pattern()
                 .filter(regex -> regex.matcher(topic.name()).matches())
                 .isPresent()) {
-            throw new TopologyException("topic " + topic.name() + " of source " + reader.name() + " matches pattern "
-                    + other.pattern().get() + " of source " + other.name()
-                    + ": a topic has one source, so narrow the pattern or drop the topic"
-                    + conflictWith(callSites.getOrDefault(reader.name(), callSites.get(other.name()))));
+            Strictness strictness = isGlobal(reader.name()) ? Strictness.byDefault() : Strictness.STRICT;
+            strictness.reject(
+                    new TopologyException("topic " + topic.name() + " of source " + reader.name() + " matches pattern "
+                            + other.pattern().get() + " of source " + other.name()
+                            + ": a topic has one source, so narrow the pattern or drop the topic"
+                            + conflictWith(callSites.getOrDefault(reader.name(), callSites.get(other.name())))));
         }
     }
 
@@ -564,7 +567,7 @@ public final class TopologyGraph {
 
     private void checkName(String kind, String name) {
         if (requireNonNull(name, kind + " name cannot be null").isBlank()) {
-            throw new TopologyException("a " + kind + " has an empty name: name the " + kind);
+            Strictness.byDefault().reject(new TopologyException("a " + kind + " has an empty name: name the " + kind));
         }
         if (nodes.containsKey(name)) {
             throw new TopologyException(kind + " " + name + " has the name of a node that was already added:"
@@ -574,7 +577,9 @@ public final class TopologyGraph {
 
     private static void checkTopic(String kind, String node, String topic) {
         if (requireNonNull(topic, "topic name cannot be null").isBlank()) {
-            throw new TopologyException(kind + " " + node + " has a topic with an empty name: name the topic");
+            Strictness.byDefault()
+                    .reject(new TopologyException(
+                            kind + " " + node + " has a topic with an empty name: name the topic"));
         }
     }
 

@@ -1,6 +1,5 @@
 package io.streamwright.dsl.operator;
 
-import io.streamwright.errors.StreamsException;
 import io.streamwright.kstream.Window;
 import io.streamwright.kstream.Windowed;
 import io.streamwright.processor.api.ProcessorContext;
@@ -88,26 +87,26 @@ final class PendingUpdates<K, V> {
     /**
      * Forwards all cached updates downstream. Updates that are added during this call stay cached until the next one.
      *
-     * @throws StreamsException if a row cannot be deserialized. The other rows are forwarded first, because a handler
+     * @throws RuntimeException if a row cannot be deserialized. The other rows are forwarded first, because a handler
      *     may let the transaction commit
      */
     void emit() {
         if (unforwarded == 0) {
             return;
         }
-        List<StreamsException> unreadable = new ArrayList<>();
+        List<RuntimeException> unreadable = new ArrayList<>();
         try {
             byKey.forEach(pending -> forward(pending, unreadable));
         } finally {
             dropForwarded();
         }
         if (!unreadable.isEmpty()) {
-            unreadable.stream().skip(1).forEach(unreadable.get(0)::addSuppressed);
+            unreadable.stream().distinct().skip(1).forEach(unreadable.get(0)::addSuppressed);
             throw unreadable.get(0);
         }
     }
 
-    private void forward(Pending<K, V> pending, List<StreamsException> unreadable) {
+    private void forward(Pending<K, V> pending, List<RuntimeException> unreadable) {
         // Marked first: a join that receives the update must look up the new row.
         pending.forwarded = true;
         unforwarded--;
@@ -118,7 +117,7 @@ final class PendingUpdates<K, V> {
         try {
             Change<V> change = new Change<>(pending.after.value(), sendsOldValues ? pending.before.value() : null);
             update = new Record<>(pending.readKey(), change, pending.timestamp, pending.headers);
-        } catch (StreamsException e) {
+        } catch (RuntimeException e) {
             unreadable.add(e);
             return;
         }

@@ -1,5 +1,6 @@
 package io.streamwright.dsl.settings;
 
+import io.streamwright.Strictness;
 import io.streamwright.kstream.Joined;
 import java.time.Duration;
 import java.util.OptionalLong;
@@ -27,7 +28,7 @@ public final class JoinedSettings<
         }
         String join = "join " + (name == null ? "without a name" : name) + " has a grace period of " + gracePeriod;
         if (gracePeriod.isNegative()) {
-            throw new IllegalArgumentException(join + ", which cannot be negative");
+            Strictness.byDefault().reject(new IllegalArgumentException(join + ", which cannot be negative"));
         }
         if (historyRetentionMs.isEmpty()) {
             throw new IllegalArgumentException(
@@ -39,7 +40,7 @@ public final class JoinedSettings<
                     join + ": the table keeps versions for " + historyRetentionMs.getAsLong()
                             + " ms, and History retention must be at least grace period; give the store more, or the join less");
         }
-        return OptionalLong.of(gracePeriod.toMillis());
+        return OptionalLong.of(Math.max(0, gracePeriod.toMillis()));
     }
 
     /** Returns the user-provided name, or null. */

@@ -1,5 +1,6 @@
 package io.streamwright.dsl.settings;
 
+import io.streamwright.Strictness;
 import io.streamwright.errors.TopologyException;
 import io.streamwright.kstream.Repartitioned;
 import io.streamwright.processor.StreamPartitioner;
@@ -36,8 +37,10 @@ public final class RepartitionedSettings<K extends @Nullable Object, V extends @
             return OptionalInt.empty();
         }
         if (numberOfPartitions < 1) {
-            throw new TopologyException("a repartition topic cannot have " + numberOfPartitions
-                    + " partitions: give at least one, or omit the number");
+            Strictness.byDefault()
+                    .reject(new TopologyException("a repartition topic cannot have " + numberOfPartitions
+                            + " partitions: give at least one, or omit the number"));
+            return OptionalInt.empty();
         }
         return OptionalInt.of(numberOfPartitions);
     }

@@ -1,5 +1,6 @@
 package io.streamwright.processor.api;
 
+import io.streamwright.Strictness;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,12 +28,15 @@ public abstract class ContextualFixedKeyProcessor<
      *
      * @throws IllegalStateException before {@link #init}
      */
+    @SuppressWarnings("NullAway") // null before init() in Kafka Streams
     protected final FixedKeyProcessorContext<KIn, VOut> context() {
         FixedKeyProcessorContext<KIn, VOut> initialized = context;
         if (initialized == null) {
-            throw new IllegalStateException(
-                    getClass().getName()
-                            + " has no context before init(): use it there or later, and call super.init(context) if you override it");
+            Strictness.byDefault()
+                    .reject(
+                            new IllegalStateException(
+                                    getClass().getName()
+                                            + " has no context before init(): use it there or later, and call super.init(context) if you override it"));
         }
         return initialized;
     }
