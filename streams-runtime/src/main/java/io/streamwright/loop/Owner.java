@@ -1,6 +1,7 @@
 package io.streamwright.loop;
 
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,6 +10,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe. The first thread to check becomes the owner, until it releases ownership.
  */
 public final class Owner {
+    private static final ThreadLocal<Boolean> WAIVED = ThreadLocal.withInitial(() -> false);
+
     private final String what;
     private final boolean isChecked;
     private final AtomicReference<@Nullable Thread> thread = new AtomicReference<>();
@@ -19,7 +22,7 @@ public final class Owner {
      * @param what names the object in error messages
      */
     public Owner(String what) {
-        this(what, true);
+        this(what, !isWaived());
     }
 
     private Owner(String what, boolean isChecked) {
@@ -35,6 +38,22 @@ public final class Owner {
      */
     public static Owner ofWhoeverHolds(String what) {
         return new Owner(what, false);
+    }
+
+    /** Runs a call. If {@code waives} is set, the objects that it creates accept every thread, as with {@link #ofWhoeverHolds}. */
+    public static <T> T waiving(boolean waives, Supplier<T> call) {
+        boolean before = WAIVED.get();
+        WAIVED.set(waives);
+        try {
+            return call.get();
+        } finally {
+            WAIVED.set(before);
+        }
+    }
+
+    /** Returns whether an object that is created now accepts every thread. */
+    public static boolean isWaived() {
+        return WAIVED.get();
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.streamwright.runtime;
 
 import com.google.common.base.Throwables;
+import io.streamwright.Dialect;
 import io.streamwright.errors.StreamsException;
 import io.streamwright.errors.StreamsUncaughtExceptionHandler;
 import io.streamwright.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
@@ -9,6 +10,7 @@ import io.streamwright.runtime.StreamsApp.State;
 import io.streamwright.runtime.StreamsApp.StateListener;
 import io.streamwright.runtime.reading.Supervisor;
 import io.streamwright.runtime.status.StatusBoard;
+import io.streamwright.task.TaskFailure;
 import io.streamwright.transaction.TransactionFailedException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -248,7 +250,8 @@ final class Lifecycle implements Supervisor {
         }
         inHandler.add(Thread.currentThread());
         try {
-            return current.handle(cause);
+            boolean lacksWrapper = Dialect.CURRENT.wrapsLikeKafkaStreams() && !(cause instanceof StreamsException);
+            return current.handle(lacksWrapper ? new StreamsException(cause) : TaskFailure.forUser(cause));
         } catch (Throwable e) {
             if (e != cause) {
                 cause.addSuppressed(e);

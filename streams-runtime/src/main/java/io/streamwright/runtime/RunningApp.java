@@ -2,6 +2,7 @@ package io.streamwright.runtime;
 
 import io.streamwright.Dialect;
 import io.streamwright.StreamsConfig;
+import io.streamwright.Strictness;
 import io.streamwright.ThreadMetadata;
 import io.streamwright.assign.InternalTopicSettings;
 import io.streamwright.assign.LayoutResolver;
@@ -11,6 +12,8 @@ import io.streamwright.assign.TaskSpec;
 import io.streamwright.errors.MissingSourceTopicException;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogClient;
+import io.streamwright.log.client.BoundedLookup;
+import io.streamwright.log.client.PartitionLookups;
 import io.streamwright.loop.BlockingCalls;
 import io.streamwright.loop.LastSteps;
 import io.streamwright.loop.Pause;
@@ -42,8 +45,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,6 +60,7 @@ final class RunningApp {
     private static final Duration GROUP_SHUTDOWN_TIMEOUT = Duration.ofSeconds(10);
 
     private static final long MISSING_TOPIC_BACKOFF_MS = 1_000;
+    private static final long CLOSE_CHECK_MS = 10;
 
     private final AppServices services;
     private final LogClient log;
@@ -92,6 +98,9 @@ final class RunningApp {
                 config.getBoolean(StreamsConfig.EMBEDDED_AUTO_CREATE_TOPICS_CONFIG) && !isRemote,
                 config.getInt(StreamsConfig.EMBEDDED_DEFAULT_PARTITIONS_CONFIG),
                 settings.strictness());
+        if (isRemote && settings.strictness() == Strictness.LENIENT) {
+            awaitBrokers();
+        }
         LayoutTracker layout = lookUpTopics(config);
         var deployment = new DeploymentCheck(
                 services.topology(), layout.current(), config, log.forBookkeeping(), services.clock());
@@ -252,6 +261,32 @@ final class RunningApp {
         }
     }
 
+    /** Waits for the first response without a time limit, as Kafka Streams does. {@code close()} ends the wait at once. */
+    private void awaitBrokers() {
+        while (true) {
+            try {
+                call("reach the brokers", this::listTopicsUnlessClosed);
+                return;
+            } catch (TimeoutException silence) {
+                if (!services.supervisor().isActive()) {
+                    throw silence;
+                }
+                services.settings().strictness().reject(silence);
+            }
+        }
+    }
+
+    private Set<String> listTopicsUnlessClosed() {
+        CompletableFuture<Set<String>> response = BoundedLookup.send(log.blockingCalls(), log.topics()::names);
+        while (!response.isDone()) {
+            if (!services.supervisor().isActive()) {
+                throw new TimeoutException("the application was closed before a broker responded");
+            }
+            Pause.forMs(CLOSE_CHECK_MS);
+        }
+        return PartitionLookups.resultOf(response);
+    }
+
     /** In the replacement jar, {@code REPLACE_THREAD} makes the start wait for missing source topics. */
     private LayoutTracker lookUpTopics(StreamsConfig config) {
         while (true) {
@@ -282,7 +317,8 @@ final class RunningApp {
                         topics,
                         InternalTopicSettings.of(config),
                         services.settings().strictness()),
-                services.localTasks()::allTasks);
+                services.localTasks()::allTasks,
+                services.settings().strictness());
     }
 
     private void leaveGroup(boolean keepsMembership) {

@@ -9,6 +9,7 @@ import io.streamwright.loop.Jitter;
 import io.streamwright.runtime.status.ErrorTimeline;
 import io.streamwright.task.TaskSettings;
 import io.streamwright.task.fault.RecordHandlers;
+import io.streamwright.task.graph.MissingSerde;
 import io.streamwright.task.time.TimeSettings;
 import io.streamwright.transaction.ErrorListener;
 import io.streamwright.transaction.ErrorRules;
@@ -16,6 +17,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.serialization.Serde;
 import org.jspecify.annotations.Nullable;
 
@@ -78,6 +80,16 @@ record RuntimeSettings(
                 task);
     }
 
+    /** Kafka Streams creates a default serde only for a node that needs it. */
+    private static @Nullable Serde<?> serdeOrStandIn(StreamsConfig config, Supplier<@Nullable Serde<?>> configured) {
+        try {
+            return configured.get();
+        } catch (KafkaException failure) {
+            Strictness.of(config.originals()).reject(failure);
+            return new MissingSerde(failure);
+        }
+    }
+
     static RuntimeSettings of(StreamsConfig config, ErrorTimeline errors) {
         String applicationId = config.getString(StreamsConfig.APPLICATION_ID_CONFIG);
         String clientId = config.getString(StreamsConfig.CLIENT_ID_CONFIG);
@@ -95,8 +107,8 @@ record RuntimeSettings(
                         config.getLong(StreamsConfig.REPARTITION_PURGE_INTERVAL_MS_CONFIG),
                         errorRules(config, errors)),
                 hasConsumerSetting(config, "auto.offset.reset") ? config.defaultOffsetReset() : null,
-                config::defaultKeySerde,
-                config::defaultValueSerde,
+                () -> serdeOrStandIn(config, config::defaultKeySerde),
+                () -> serdeOrStandIn(config, config::defaultValueSerde),
                 config.getLong(StreamsConfig.WINDOW_STORE_CHANGE_LOG_ADDITIONAL_RETENTION_MS_CONFIG),
                 new TaskSettings(
                         config.commitLimits().commitIntervalMs(),

@@ -2,12 +2,16 @@ package io.streamwright.runtime;
 
 import io.streamwright.StreamsConfig;
 import io.streamwright.StreamsMetrics;
+import io.streamwright.Strictness;
 import io.streamwright.Topology;
 import io.streamwright.assign.InternalTopicSettings;
 import io.streamwright.assign.LayoutResolver;
 import io.streamwright.assign.TaskLayout;
+import io.streamwright.errors.DeserializationExceptionHandler;
+import io.streamwright.errors.ErrorHandlerContext;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogClient;
+import io.streamwright.log.embedded.simulation.cluster.Response;
 import io.streamwright.loop.Clock;
 import io.streamwright.loop.Jitter;
 import io.streamwright.loop.LastSteps;
@@ -22,7 +26,10 @@ import io.streamwright.runtime.status.RestoreReports;
 import io.streamwright.runtime.status.StatusBoard;
 import io.streamwright.runtime.topics.TopicSetup;
 import io.streamwright.task.Task;
+import io.streamwright.task.TaskSettings;
+import io.streamwright.task.fault.RecordHandlers;
 import io.streamwright.task.graph.SharedWork;
+import io.streamwright.task.graph.TaskEnvironment;
 import io.streamwright.task.time.TimeSettings;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.transaction.ErrorRules;
@@ -35,6 +42,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -112,7 +120,18 @@ public final class SteppedApp {
                 given.keySerde(),
                 given.valueSerde(),
                 given.extraRetentionMs(),
-                given.task());
+                given.strictness() == Strictness.STRICT ? given.task() : skippingUnreadableGlobals(given.task()));
+    }
+
+    /** Kafka's test driver skips the records of global topics that it cannot deserialize, whatever the handler is. */
+    private static TaskSettings skippingUnreadableGlobals(TaskSettings task) {
+        RecordHandlers given = task.handlers();
+        return task.with(new RecordHandlers(
+                new GlobalsSkipped(given.deserialization()),
+                given.processing(),
+                given.production(),
+                given.classifier(),
+                given.listener()));
     }
 
     /**
@@ -333,6 +352,16 @@ public final class SteppedApp {
             } else if (first != cause) {
                 first.addSuppressed(cause);
             }
+        }
+    }
+
+    // Not a lambda: the replacement jars have no abstract handleError.
+    private record GlobalsSkipped(DeserializationExceptionHandler ofTasks) implements DeserializationExceptionHandler {
+        @Override
+        public Response handleError(ErrorHandlerContext at, ConsumerRecord<byte[], byte[]> record, Exception error) {
+            return at.taskId().equals(TaskEnvironment.GLOBAL)
+                    ? Response.resume()
+                    : ofTasks.handleError(at, record, error);
         }
     }
 }

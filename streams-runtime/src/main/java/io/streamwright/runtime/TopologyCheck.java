@@ -6,6 +6,7 @@ import com.google.common.graph.GraphBuilder;
 import com.google.common.graph.MutableGraph;
 import com.google.common.graph.Traverser;
 import io.streamwright.StreamsConfig;
+import io.streamwright.Strictness;
 import io.streamwright.Topology;
 import io.streamwright.errors.TopologyException;
 import io.streamwright.state.SpecifiedStoreBuilder;
@@ -55,6 +56,7 @@ final class TopologyCheck {
         }
         Serde<?> keySerde = settings.keySerde().get();
         Serde<?> valueSerde = settings.valueSerde().get();
+
         List<String> missing = new ArrayList<>();
         List<SubTopology> parts = new ArrayList<>(blueprint.subTopologies());
         parts.addAll(blueprint.globals());
@@ -141,7 +143,11 @@ final class TopologyCheck {
      */
     static void checkNames(Topology topology, StreamsConfig config) {
         if (config.getBoolean(StreamsConfig.ENSURE_EXPLICIT_INTERNAL_RESOURCE_NAMING_CONFIG)) {
-            topology.graph().requireGivenNames();
+            try {
+                topology.graph().requireGivenNames();
+            } catch (TopologyException generated) {
+                Strictness.of(config.originals()).reject(generated); // Kafka Streams checks only with a TopologyConfig
+            }
         }
     }
 

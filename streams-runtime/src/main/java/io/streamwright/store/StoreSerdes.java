@@ -1,5 +1,7 @@
 package io.streamwright.store;
 
+import com.google.common.base.Throwables;
+import io.streamwright.Dialect;
 import io.streamwright.errors.StreamsException;
 import io.streamwright.log.LogRecord;
 import io.streamwright.processor.StateStoreContext;
@@ -229,6 +231,9 @@ public final class StoreSerdes<K, V> {
                         ? serde.serializer().serialize(topic, data)
                         : serde.serializer().serialize(topic, headers, data);
             } catch (Exception e) { // includes undeclared checked exceptions
+                if (Dialect.CURRENT.wrapsLikeKafkaStreams() && !(e instanceof ClassCastException)) {
+                    Throwables.throwIfUnchecked(e); // operators expect no checked ones
+                }
                 throw new StreamsException(
                         "store " + store + " cannot serialize a " + what + " of type "
                                 + data.getClass().getName() + " with "
@@ -244,6 +249,9 @@ public final class StoreSerdes<K, V> {
                         ? serde.deserializer().deserialize(topic, bytes)
                         : serde.deserializer().deserialize(topic, headers, bytes);
             } catch (Exception e) { // includes undeclared checked exceptions
+                if (Dialect.CURRENT.wrapsLikeKafkaStreams()) {
+                    Throwables.throwIfUnchecked(e); // operators expect no checked ones
+                }
                 throw new StreamsException(
                         "store " + store + " cannot read a " + what + " of " + bytes.length + " bytes with "
                                 + nameOf(serde.deserializer()) + ", " + origin() + ": " + e.getMessage(),

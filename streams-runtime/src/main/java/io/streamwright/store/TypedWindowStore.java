@@ -1,5 +1,6 @@
 package io.streamwright.store;
 
+import io.streamwright.Strictness;
 import io.streamwright.kstream.TimeWindow;
 import io.streamwright.kstream.Window;
 import io.streamwright.kstream.Windowed;
@@ -93,8 +94,11 @@ abstract class TypedWindowStore<K, V, S> extends TypedWindows<K, V> implements W
     private void putRow(Row<K, V> row, long windowStartTimestamp) {
         Binding<K, V> binding = binding();
         if (windowStartTimestamp < 0) {
-            throw new IllegalArgumentException(
-                    "store " + name() + ": a window cannot start before the epoch: " + windowStartTimestamp);
+            Strictness.byDefault()
+                    .reject(new IllegalArgumentException(
+                            "store " + name() + ": a window cannot start before the epoch: " + windowStartTimestamp
+                                    + ", so it is not stored"));
+            return;
         }
         WindowHeader header = header(binding);
         if (supplier.retainDuplicates() && !row.exists()) {

@@ -515,7 +515,8 @@ public final class Task {
             if (reportedBefore) {
                 LOG.debug("task {} has already reported a failure, and closing it failed too", id, e);
             } else {
-                report(new TaskFailure(id, context.location(), e));
+                // The exception only adds the processor's name to the user's.
+                report(new TaskFailure(id, context.location(), e).bareInKafkaStreams());
             }
         }
     }

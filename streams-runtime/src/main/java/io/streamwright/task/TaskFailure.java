@@ -1,11 +1,14 @@
 package io.streamwright.task;
 
+import io.streamwright.Dialect;
+import io.streamwright.errors.ProcessorStateException;
 import io.streamwright.errors.StreamsException;
 import io.streamwright.processor.TaskId;
 import io.streamwright.task.fault.RecordFault;
 import io.streamwright.transaction.TransactionFailedException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
 /** An error that stopped a task and rolled back its transaction. The message names the task, record and processor. */
@@ -13,16 +16,45 @@ public final class TaskFailure extends StreamsException {
     private static final long serialVersionUID = 1L;
 
     private final transient List<ProducerRecord<byte[], byte[]>> deadLetters; // not Serializable
+    private RecordFault.Wrapper wrapper;
 
     TaskFailure(TaskId task, String where, Throwable error) {
         super(message(task, where, error), cause(error));
         setTaskId(task);
+        wrapper = error instanceof RecordFault ofRecord ? ofRecord.wrapper() : RecordFault.Wrapper.STREAMS;
         if (error instanceof RecordFault fault) {
             deadLetters = fault.deadLetters();
             Arrays.stream(fault.getSuppressed()).forEach(this::addSuppressed);
         } else {
             deadLetters = List.of();
         }
+    }
+
+    /** Returns any failure as the uncaught exception handler and the test driver's caller get it. Never a checked one. */
+    public static Throwable forUser(RuntimeException failure) {
+        if (!Dialect.CURRENT.wrapsLikeKafkaStreams()) {
+            return failure;
+        }
+        Throwable shown = failure instanceof TaskFailure ofTask ? ofTask.asInKafkaStreams() : failure;
+        return shown instanceof StreamsException && shown.getCause() instanceof Error error ? error : shown;
+    }
+
+    TaskFailure bareInKafkaStreams() {
+        wrapper = RecordFault.Wrapper.NONE;
+        return this;
+    }
+
+    private Throwable asInKafkaStreams() {
+        Throwable cause = Objects.requireNonNull(getCause());
+        String message = String.valueOf(getMessage());
+        StreamsException shown = switch (wrapper) {
+            case STREAMS -> new StreamsException(message, cause);
+            case PROCESSOR_STATE -> new ProcessorStateException(message, cause);
+            case NONE -> cause instanceof StreamsException own ? own : new StreamsException(message, cause);
+        };
+        taskId().ifPresent(shown::setTaskId);
+        Arrays.stream(getSuppressed()).filter(other -> !other.equals(shown)).forEach(shown::addSuppressed);
+        return shown;
     }
 
     /** Unwraps a {@link RecordFault} to the original exception. */

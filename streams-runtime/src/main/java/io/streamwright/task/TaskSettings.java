@@ -42,4 +42,17 @@ public record TaskSettings(
                 handlers,
                 time);
     }
+
+    public TaskSettings with(RecordHandlers newHandlers) {
+        return new TaskSettings(
+                commitIntervalMs,
+                transactionTimeoutMs,
+                uncommittedMaxBytes,
+                maxIdleMs,
+                maxBufferedRecords,
+                stateMemoryMaxBytes,
+                defaultExtractor,
+                newHandlers,
+                time);
+    }
 }

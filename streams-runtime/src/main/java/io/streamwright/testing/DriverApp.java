@@ -1,10 +1,12 @@
 package io.streamwright.testing;
 
+import com.google.common.base.Throwables;
 import io.streamwright.StreamsConfig;
 import io.streamwright.StreamsMetrics;
 import io.streamwright.Topology;
 import io.streamwright.errors.StreamsException;
 import io.streamwright.loop.Interrupts;
+import io.streamwright.loop.Owner;
 import io.streamwright.processor.StateStore;
 import io.streamwright.runtime.SteppedApp;
 import io.streamwright.task.Task;
@@ -46,6 +48,10 @@ final class DriverApp implements AutoCloseable {
     private final SteppedApp app;
     private final boolean asInProduction;
     private final long idleMs;
+
+    /** Whether the test may change threads between its calls, as Kafka's driver allows. */
+    private final boolean acceptsAnyThread;
+
     private boolean manualCommits;
     private boolean crashed;
     private boolean injectsFaults;
@@ -64,6 +70,7 @@ final class DriverApp implements AutoCloseable {
             DriverClock clock,
             boolean asInProduction) {
         this.asInProduction = asInProduction;
+        this.acceptsAnyThread = adaptation.isLenient();
         this.idleMs = settings.getLong(StreamsConfig.WATERMARK_IDLE_MS_CONFIG);
         this.topics = topics;
         this.log = log;
@@ -120,19 +127,24 @@ final class DriverApp implements AutoCloseable {
     private void closeAfter(Throwable cause) {
         try {
             close();
-        } catch (RuntimeException e) {
-            cause.addSuppressed(e);
+        } catch (RuntimeException | Error e) {
+            if (e != cause) {
+                cause.addSuppressed(e);
+            }
         }
     }
 
     /** Starts the application, unless one of its source patterns matches no topic yet. */
     private void startIfComplete() {
         if (topics.isComplete(log.topics())) {
-            if (asInProduction) {
-                app.startAsInProduction();
-            } else {
-                app.start();
-            }
+            Owner.waiving(acceptsAnyThread, () -> {
+                if (asInProduction) {
+                    app.startAsInProduction();
+                } else {
+                    app.start();
+                }
+                return app;
+            });
             commitEvery(manualCommits ? NEVER_MS : 0);
             run();
         }
@@ -300,7 +312,7 @@ final class DriverApp implements AutoCloseable {
     private boolean run() {
         running = true;
         try {
-            return runUntilIdle();
+            return Owner.waiving(acceptsAnyThread, this::runUntilIdle);
         } finally {
             running = false;
         }
@@ -327,9 +339,15 @@ final class DriverApp implements AutoCloseable {
         app.takeFailure().ifPresent(failure -> {
             userCodeFailed =
                     failure instanceof TaskFailure && !(failure.getCause() instanceof TransactionFailedException);
-            throw failure;
+            throw forUser(failure);
         });
         return worked;
+    }
+
+    private static RuntimeException forUser(RuntimeException failure) {
+        Throwable shown = TaskFailure.forUser(failure);
+        Throwables.throwIfInstanceOf(shown, Error.class);
+        return (RuntimeException) shown;
     }
 
     @Override
@@ -339,6 +357,8 @@ final class DriverApp implements AutoCloseable {
             if (app.isRunning()) {
                 app.stop();
             }
+        } catch (RuntimeException e) {
+            throw forUser(e);
         } finally {
             app.cleanUp();
         }

@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.jspecify.annotations.Nullable;
@@ -42,11 +43,8 @@ final class DriverLog implements AutoCloseable {
      */
     private static final long NEVER_MS = Long.MAX_VALUE / 4;
 
-    private static final LogLimits LIMITS = new LogLimits(
-            new CoordinatorLimits(CoordinatorLimits.DEFAULT.maxTransactionTimeoutMs(), NEVER_MS),
-            LogLimits.DEFAULT.tailCacheBytes(),
-            LogLimits.DEFAULT.inFlightBytes(),
-            NEVER_MS);
+    private static final Map<String, String> ANY_RECORD =
+            Map.of(TopicConfig.MAX_MESSAGE_BYTES_CONFIG, String.valueOf(Integer.MAX_VALUE));
 
     private final EmbeddedLog log;
     private final LogClient client;
@@ -57,10 +55,19 @@ final class DriverLog implements AutoCloseable {
     private final InputOffsets offsets;
     private final DriverTopics known;
 
-    DriverLog(Clock clock, DriverTopics known) {
+    private final boolean isLenient;
+
+    DriverLog(Clock clock, DriverTopics known, boolean isLenient) {
+        var limits = new LogLimits(
+                new CoordinatorLimits(
+                        isLenient ? Integer.MAX_VALUE : CoordinatorLimits.DEFAULT.maxTransactionTimeoutMs(), NEVER_MS),
+                LogLimits.DEFAULT.tailCacheBytes(),
+                LogLimits.DEFAULT.inFlightBytes(),
+                NEVER_MS);
+        this.isLenient = isLenient;
         this.known = known;
         offsets = new InputOffsets(known::isRead);
-        log = EmbeddedLog.byHand(new MemoryLogStorage(NAME), EmbeddedLogSettings.DEFAULT.with(LIMITS), clock);
+        log = EmbeddedLog.byHand(new MemoryLogStorage(NAME), EmbeddedLogSettings.DEFAULT.with(limits), clock);
         client = log.client();
         reader = client.openReader(ReaderOptions.DEFAULT);
         writer = client.openWriter(new WriterOptions(NAME, TIMEOUT, TIMEOUT));
@@ -97,7 +104,9 @@ final class DriverLog implements AutoCloseable {
      * would reject, such as an application id with spaces.
      */
     private void create(TopicSpec topic) {
-        if (known.isKnown(topic.name())) {
+        if (isLenient) {
+            log.createUnchecked(new TopicSpec(topic.name(), topic.partitions(), ANY_RECORD));
+        } else if (known.isKnown(topic.name())) {
             log.createUnchecked(topic);
         } else {
             client.topics().create(topic);

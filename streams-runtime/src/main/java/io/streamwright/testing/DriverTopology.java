@@ -1,5 +1,6 @@
 package io.streamwright.testing;
 
+import io.streamwright.AutoOffsetReset;
 import io.streamwright.Topology;
 import io.streamwright.processor.StreamPartitioner;
 import io.streamwright.topology.Blueprint;
@@ -29,8 +30,10 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
  * @param declared the topics whose partition count the test gave
  * @param singlePartition whether {@code Repartitioned.numberOfPartitions} is ignored, and pattern sources start even if
  *     no topic matches
+ * @param isLenient whether the driver accepts what only a broker would refuse, as Kafka's does
  */
-record DriverTopology(Set<String> declared, boolean singlePartition) implements UnaryOperator<Blueprint> {
+record DriverTopology(Set<String> declared, boolean singlePartition, boolean isLenient)
+        implements UnaryOperator<Blueprint> {
 
     private static final String PLACEHOLDER = "__placeholder__";
 
@@ -43,7 +46,10 @@ record DriverTopology(Set<String> declared, boolean singlePartition) implements 
         List<SubTopology> parts = topology.subTopologies().stream()
                 .map(part -> new SubTopology(
                         part.id(),
-                        part.nodes().stream().map(this::adapt).toList(),
+                        part.nodes().stream()
+                                .map(this::adapt)
+                                .map(this::withStartOffset)
+                                .toList(),
                         part.stores(),
                         part.callSites(),
                         part.tableJoins()))
@@ -56,6 +62,20 @@ record DriverTopology(Set<String> declared, boolean singlePartition) implements 
                     .subTopologies();
         }
         return new Blueprint(parts, topology.globals(), topology.stores(), repartitions, topology.copartitioned());
+    }
+
+    /** A new driver has no committed offsets, which {@link AutoOffsetReset#none()} would refuse. */
+    private TopologyNode withStartOffset(TopologyNode node) {
+        return isLenient && node instanceof SourceNode source
+                ? new SourceNode(
+                        source.name(),
+                        source.topics(),
+                        source.pattern(),
+                        source.keyDeserializer(),
+                        source.valueDeserializer(),
+                        source.timestampExtractor(),
+                        AutoOffsetReset.earliest())
+                : node;
     }
 
     private TopologyNode adapt(TopologyNode node) {

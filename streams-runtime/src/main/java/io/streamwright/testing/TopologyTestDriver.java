@@ -2,9 +2,11 @@ package io.streamwright.testing;
 
 import io.streamwright.RawSettings;
 import io.streamwright.StreamsConfig;
+import io.streamwright.Strictness;
 import io.streamwright.Topology;
 import io.streamwright.loop.Clock;
 import io.streamwright.loop.Interrupts;
+import io.streamwright.loop.Owner;
 import io.streamwright.processor.StateStore;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.SessionStore;
@@ -114,13 +116,16 @@ public class TopologyTestDriver implements Closeable {
             Map<String, Integer> partitions,
             boolean singlePartition,
             boolean asInProduction) {
-        var adaptation = new DriverTopology(Set.copyOf(partitions.keySet()), singlePartition);
         StreamsConfig settings = new StreamsConfig(completed(config));
-        clock = new DriverClock(
+        boolean isLenient = Strictness.of(settings.originals()) == Strictness.LENIENT;
+        var adaptation = new DriverTopology(Set.copyOf(partitions.keySet()), singlePartition, isLenient);
+        var driverClock = new DriverClock(
                 initialWallClockTime == null ? Clock.system().nowMs() : initialWallClockTime.toEpochMilli());
-        topics = new DriverTopics(
+        var known = new DriverTopics(
                 adaptation.apply(topology.blueprint()), settings.getString(StreamsConfig.APPLICATION_ID_CONFIG));
-        log = new DriverLog(clock, topics);
+        clock = driverClock;
+        topics = known;
+        log = Owner.waiving(isLenient, () -> new DriverLog(driverClock, known, isLenient));
         try {
             partitions.forEach(log::create);
             topics.named().stream().filter(topic -> !log.hasTopic(topic)).forEach(topic -> log.create(topic, 1));

@@ -2,6 +2,7 @@ package io.streamwright.runtime;
 
 import com.google.common.collect.Iterables;
 import io.streamwright.StreamsConfig;
+import io.streamwright.Strictness;
 import io.streamwright.Topology;
 import io.streamwright.assign.InternalTopicSettings;
 import io.streamwright.assign.LayoutResolver;
@@ -64,7 +65,8 @@ final class SteppedMember implements AutoCloseable {
                 new Subscription(app.blueprint(), id),
                 log.topics(),
                 topics -> LayoutResolver.resolve(app.blueprint(), id, topics, InternalTopicSettings.of(config)),
-                services.localTasks()::allTasks);
+                services.localTasks()::allTasks,
+                Strictness.STRICT);
         var topics = new TopicSetup(log, false, 1);
         topics.createMissing(layout.current().internalTopics());
         definitions = new TaskDefinitions(services, log);

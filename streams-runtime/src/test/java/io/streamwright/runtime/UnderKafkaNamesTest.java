@@ -2,7 +2,9 @@ package io.streamwright.runtime;
 
 import static io.streamwright.runtime.AppHarness.LONG;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import io.streamwright.StoreQueryParameters;
@@ -10,27 +12,40 @@ import io.streamwright.StreamsBuilder;
 import io.streamwright.StreamsConfig;
 import io.streamwright.Strictness;
 import io.streamwright.errors.LogAndContinueExceptionHandler;
+import io.streamwright.errors.StreamsException;
 import io.streamwright.errors.StreamsUncaughtExceptionHandler;
+import io.streamwright.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
 import io.streamwright.errors.TopologyException;
 import io.streamwright.kstream.Consumed;
 import io.streamwright.kstream.JoinWindows;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Produced;
+import io.streamwright.kstream.Suppressed;
 import io.streamwright.kstream.TimeWindows;
 import io.streamwright.log.Logs;
 import io.streamwright.log.kafka.KafkaBroker;
+import io.streamwright.processor.TaskId;
+import io.streamwright.processor.api.ContextualFixedKeyProcessor;
+import io.streamwright.processor.api.FixedKeyRecord;
 import io.streamwright.runtime.StreamsApp.State;
 import io.streamwright.state.QueryableStoreTypes;
 import io.streamwright.state.RocksDBConfigSetter;
 import io.streamwright.testing.KafkaNames;
 import io.streamwright.testing.LongRuns;
 import io.streamwright.testing.Warnings;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigException;
@@ -271,6 +286,130 @@ final class UnderKafkaNamesTest {
         @Override
         public void close(String store, Options options) {
             options.close();
+        }
+    }
+
+    @Test
+    void everySettingThatKafkaStreamsAccepts_isAccepted() {
+        Set<String> names =
+                new TreeSet<>(org.apache.kafka.streams.StreamsConfig.configDef().names());
+        names.remove("application.id");
+        for (String name : names) {
+            for (Object value : Arrays.asList(-2, 0, "", "a b", null, Object.class)) {
+                Map<String, Object> settings =
+                        new HashMap<>(Map.of("application.id", "app", "bootstrap.servers", "localhost:1"));
+                settings.put(name, value);
+                if (catchThrowable(() -> new org.apache.kafka.streams.StreamsConfig(settings)) == null) {
+                    assertThatCode(() -> new StreamsConfig(settings)).doesNotThrowAnyException();
+                }
+            }
+        }
+    }
+
+    @Test
+    void strictBySystemProperty_callsWithoutSettingsThrow() {
+        System.setProperty(StreamsConfig.STRICT_CONFIG, "true");
+        try {
+            assertThatThrownBy(() -> Suppressed.BufferConfig.maxRecords(-1))
+                    .isInstanceOf(IllegalArgumentException.class);
+            assertThat(Strictness.of(Map.of(StreamsConfig.STRICT_CONFIG, false)))
+                    .isEqualTo(Strictness.LENIENT);
+        } finally {
+            System.clearProperty(StreamsConfig.STRICT_CONFIG);
+        }
+    }
+
+    @Test
+    void applicationIdThatNoTopicMayHave_runsWithoutInternalTopics(@TempDir Path directory)
+            throws InterruptedException {
+        builder.stream("in").to("out");
+        try (var harness = withInput(directory)) {
+            harness.runToEnd(builder.build(), "application.id", "my app");
+
+            assertThat(harness.read("out")).containsExactly("a=1@0");
+        }
+    }
+
+    @Test
+    void userCodeThrows_theHandlerGetsAPlainStreamsExceptionOrTheError(@TempDir Path directory) {
+        var exception = new IllegalStateException();
+        var error = new AssertionError();
+        List<Throwable> handled = new CopyOnWriteArrayList<>();
+        builder.stream("in").foreach((key, value) -> {
+            if (handled.isEmpty()) {
+                throw exception;
+            }
+            throw error;
+        });
+        try (var harness = withInput(directory);
+                StreamsApp app = harness.app(builder.build(), harness.settings())) {
+            app.setUncaughtExceptionHandler(failure -> {
+                handled.add(failure);
+                return handled.size() == 1
+                        ? StreamThreadExceptionResponse.REPLACE_THREAD
+                        : StreamThreadExceptionResponse.SHUTDOWN_CLIENT;
+            });
+            app.start();
+            await().atMost(LONG).until(app::state, State.ERROR::equals);
+        }
+
+        assertThat(handled.get(0))
+                .isExactlyInstanceOf(StreamsException.class)
+                .cause()
+                .isSameAs(exception);
+        assertThat(((StreamsException) handled.get(0)).taskId()).contains(new TaskId(0, 0));
+        assertThat(handled.get(1)).isSameAs(error);
+    }
+
+    @Test
+    void caughtFailureHasPassedAStatefulOperator_stillFailsTheTask(@TempDir Path directory) {
+        builder.<String, String>stream("in")
+                .processValues(() -> new ContextualFixedKeyProcessor<String, String, String>() {
+                    @Override
+                    public void process(FixedKeyRecord<String, String> record) {
+                        assertThatThrownBy(() -> context().forward(record)).isInstanceOf(StreamsException.class);
+                    }
+                })
+                .groupByKey()
+                .count()
+                .toStream()
+                .foreach((key, count) -> {
+                    throw new ArithmeticException();
+                });
+        try (var harness = withInput(directory);
+                StreamsApp app = harness.app(builder.build(), harness.settings("statestore.cache.max.bytes", "0"))) {
+            app.start();
+
+            assertThat(AppHarness.awaitFailure(app)).hasCauseInstanceOf(ArithmeticException.class);
+        }
+    }
+
+    @Test
+    void noBrokerResponds_waitsBeyondTheTimeoutsUntilClosed(@TempDir Path directory) throws IOException {
+        builder.stream("in").to("out");
+        try (var harness = withInput(directory);
+                var refusing = new Socket()) {
+            refusing.bind(new InetSocketAddress("localhost", 0));
+            StreamsApp app = harness.app(
+                    builder.build(),
+                    harness.settings(
+                            "bootstrap.servers",
+                            "localhost:" + refusing.getLocalPort(),
+                            "task.timeout.ms",
+                            "0",
+                            "default.api.timeout.ms",
+                            "100",
+                            "request.timeout.ms",
+                            "100"));
+
+            Warnings.infoOf(Strictness.class, log -> {
+                app.start();
+                await().atMost(LONG).until(() -> log.get().contains("=true: no broker responds"));
+            });
+
+            assertThat(app.state()).isEqualTo(State.REBALANCING);
+            assertThat(app.close(LONG)).isTrue();
+            assertThat(app.state()).isEqualTo(State.NOT_RUNNING);
         }
     }
 

@@ -8,6 +8,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.TimeoutException;
 
@@ -70,14 +71,15 @@ public final class BoundedLookup<K, V> {
     private synchronized Request<V> request(K key) {
         long nowMs = clock.monotonicMs();
         requests.values().removeIf(request -> request.result().isDone() && nowMs - request.sentMs() > KEEP_MS);
-        return requests.computeIfAbsent(key, any -> new Request<>(nowMs, send(key)));
+        return requests.computeIfAbsent(key, any -> new Request<>(nowMs, send(calls, () -> lookUp.apply(key))));
     }
 
-    private CompletableFuture<V> send(K key) {
+    /** Starts a lookup, for a caller that bounds its wait itself. */
+    public static <V> CompletableFuture<V> send(Executor calls, Supplier<V> lookUp) {
         CompletableFuture<V> result = new CompletableFuture<>();
         calls.execute(() -> {
             try {
-                result.complete(lookUp.apply(key));
+                result.complete(lookUp.get());
             } catch (RuntimeException | Error failure) {
                 result.completeExceptionally(failure);
             }

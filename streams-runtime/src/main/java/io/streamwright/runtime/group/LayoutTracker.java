@@ -2,6 +2,7 @@ package io.streamwright.runtime.group;
 
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
+import io.streamwright.Strictness;
 import io.streamwright.assign.MemberAssignment;
 import io.streamwright.assign.PartitionChanges;
 import io.streamwright.assign.Subscription;
@@ -41,6 +42,7 @@ public final class LayoutTracker {
 
     private final Subscription subscription;
     private final LogTopics topics;
+    private final Strictness strictness;
     private final Function<TopicCatalog, TaskLayout> resolver;
     private final Consumer<List<TaskSpec>> onChange;
     private final Set<String> reportedTopics = ConcurrentHashMap.newKeySet();
@@ -58,7 +60,9 @@ public final class LayoutTracker {
             Subscription subscription,
             LogTopics topics,
             Function<TopicCatalog, TaskLayout> resolver,
-            Consumer<List<TaskSpec>> onChange) {
+            Consumer<List<TaskSpec>> onChange,
+            Strictness strictness) {
+        this.strictness = strictness;
         this.subscription = subscription;
         this.topics = topics;
         this.resolver = resolver;
@@ -185,7 +189,7 @@ public final class LayoutTracker {
         if (metadata.equals(known.metadata())) {
             return known;
         }
-        PartitionChanges.requireSafe(known.layout(), metadata);
+        PartitionChanges.requireSafe(known.layout(), metadata, strictness);
         return new Snapshot(metadata, resolver.apply(metadata));
     }
 

@@ -1,5 +1,6 @@
 package io.streamwright.task.fault;
 
+import io.streamwright.errors.StreamsException;
 import io.streamwright.transaction.TransactionFailedException;
 import java.util.List;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -8,13 +9,15 @@ import org.apache.kafka.clients.producer.ProducerRecord;
  * A record error that fails the task and is not passed to further record exception handlers. The message gives the
  * reason, and {@link #where} the location.
  */
-public final class RecordFault extends RuntimeException {
+public final class RecordFault extends StreamsException {
     private static final long serialVersionUID = 1L;
 
     private final String where;
     private final transient List<ProducerRecord<byte[], byte[]>> deadLetters; // not Serializable
+    private Wrapper wrapper = Wrapper.STREAMS;
+    private boolean isCatchable;
 
-    RecordFault(String message, String where, Exception cause, List<ProducerRecord<byte[], byte[]>> deadLetters) {
+    RecordFault(String message, String where, Throwable cause, List<ProducerRecord<byte[], byte[]>> deadLetters) {
         super(message, cause);
         this.where = where;
         this.deadLetters = List.copyOf(deadLetters);
@@ -36,5 +39,31 @@ public final class RecordFault extends RuntimeException {
     /** Returns the dead letters to write in a separate transaction after the abort. */
     public List<ProducerRecord<byte[], byte[]>> deadLetters() {
         return deadLetters;
+    }
+
+    public Wrapper wrapper() {
+        return wrapper;
+    }
+
+    public RecordFault wrappedIn(Wrapper newWrapper) {
+        wrapper = newWrapper;
+        return this;
+    }
+
+    boolean isCatchable() {
+        return isCatchable;
+    }
+
+    /** Sets whether the task's state allows it to continue if a processor upstream catches this. */
+    public RecordFault catchable(boolean newCatchable) {
+        isCatchable = newCatchable;
+        return this;
+    }
+
+    /** The exception in which Kafka Streams reports the cause. */
+    public enum Wrapper {
+        STREAMS,
+        PROCESSOR_STATE,
+        NONE
     }
 }

@@ -3,6 +3,7 @@ package io.streamwright.task.fault;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.base.Verify;
+import io.streamwright.Dialect;
 import io.streamwright.errors.DeserializationExceptionHandler;
 import io.streamwright.errors.ErrorCategory;
 import io.streamwright.errors.ProcessingExceptionHandler;
@@ -44,7 +45,8 @@ import org.slf4j.LoggerFactory;
  * Passes a task's record errors to the exception handlers and applies their responses (KIP-161, KIP-1033, KIP-1034).
  *
  * <p>Either the record is dropped and its dead letters join the task's transaction, or the task fails. A failure
- * persists until the task is rolled back, even if a processor catches the exception: see {@link #check}. These errors
+ * persists until the task is rolled back, even if a processor catches the exception: see {@link #check} and {@link #release}.
+ * These errors
  * bypass the handlers:
  *
  * <ul>
@@ -143,12 +145,16 @@ public final class RecordFaults implements TransactionalState {
      */
     public void undated(FaultContext at, Record<?, ?> record, Exception error) {
         checkSerde(FaultKind.PROCESSING, at, error);
-        askProcessingHandler(
-                at,
-                record,
-                error,
-                "the timestamp extractor threw " + error + ". To skip such records, set "
-                        + FaultKind.PROCESSING.setting() + " to LogAndContinueProcessingExceptionHandler");
+        try {
+            askProcessingHandler(
+                    at,
+                    record,
+                    error,
+                    "the timestamp extractor threw " + error + ". To skip such records, set "
+                            + FaultKind.PROCESSING.setting() + " to LogAndContinueProcessingExceptionHandler");
+        } catch (RecordFault fault) {
+            throw error instanceof StreamsException ? fault.wrappedIn(RecordFault.Wrapper.NONE) : fault;
+        }
     }
 
     /**
@@ -160,6 +166,9 @@ public final class RecordFaults implements TransactionalState {
      * @throws LogCallFailedException if the log failed, or the error classifier reports a transaction error
      */
     public void unprocessed(FaultContext at, @Nullable Record<?, ?> record, Exception error) {
+        if (error instanceof RecordFault released) {
+            fatal = released; // no processor has caught it
+        }
         check();
         LogCallFailedException call = LogCallFailedException.in(error);
         if (call != null) {
@@ -200,7 +209,9 @@ public final class RecordFaults implements TransactionalState {
                 callHandler(FaultKind.PROCESSING, at, error, () -> handler.handleError(at, record, error));
         switch (response.result()) {
             case RESUME -> drop(FaultKind.PROCESSING, at, error, response.deadLetterQueueRecords());
-            case FAIL -> throw fail(FaultKind.PROCESSING, at, reason, error, response.deadLetterQueueRecords());
+            case FAIL ->
+                throw fail(FaultKind.PROCESSING, at, reason, error, response.deadLetterQueueRecords())
+                        .catchable(response.deadLetterQueueRecords().isEmpty());
         }
     }
 
@@ -236,6 +247,8 @@ public final class RecordFaults implements TransactionalState {
      * Handles a serialization error. Returns normally if the output record should be dropped.
      *
      * @param what describes the failed operation, for messages
+     * @param forwarded if not null, a failure counts as one of the processor that forwarded this record, as in Kafka
+     *     Streams, so that the processing exception handler has the last word
      * @throws RecordFault if the task must fail
      */
     public void unserializable(
@@ -243,18 +256,26 @@ public final class RecordFaults implements TransactionalState {
             ProducerRecord<?, ?> record,
             String what,
             Exception error,
-            SerializationExceptionOrigin origin) {
+            SerializationExceptionOrigin origin,
+            @Nullable Record<?, ?> forwarded) {
         checkSerde(FaultKind.PRODUCTION, at, error);
         String reason = what + " (" + error + ")";
-        if (error instanceof ClassCastException) {
-            throw fail(FaultKind.PRODUCTION, at, reason, error, List.of());
-        }
         ProductionExceptionHandler handler = handlers.production();
-        ProductionExceptionHandler.Response response = callHandler(
-                FaultKind.PRODUCTION, at, error, () -> handler.handleSerializationError(at, record, error, origin));
+        ProductionExceptionHandler.Response response = error instanceof ClassCastException
+                ? ProductionExceptionHandler.Response.fail()
+                : callHandler(
+                        FaultKind.PRODUCTION,
+                        at,
+                        error,
+                        () -> handler.handleSerializationError(at, record, error, origin));
         switch (response.result()) {
             case RESUME -> drop(FaultKind.PRODUCTION, at, error, response.deadLetterQueueRecords());
-            case FAIL, RETRY -> throw fail(FaultKind.PRODUCTION, at, reason, error, response.deadLetterQueueRecords());
+            case FAIL, RETRY -> {
+                if (forwarded == null || !response.deadLetterQueueRecords().isEmpty()) {
+                    throw fail(FaultKind.PRODUCTION, at, reason, error, response.deadLetterQueueRecords());
+                }
+                askProcessingHandler(at, forwarded, new StreamsException(reason, error), reason);
+            }
         }
     }
 
@@ -388,10 +409,16 @@ public final class RecordFaults implements TransactionalState {
 
     private RecordFault handlerThrew(
             FaultKind kind, String handler, FaultContext at, Exception error, Throwable failure) {
+        boolean blamesHandler = Dialect.CURRENT.wrapsLikeKafkaStreams();
         RecordFault fault = fail(
-                kind, at, error + ", and " + handler + " threw " + failure + " while handling it", error, List.of());
+                kind,
+                at,
+                error + ", and " + handler + " threw " + failure + " while handling it",
+                error,
+                blamesHandler ? failure : error,
+                List.of());
         if (failure != error) {
-            fault.addSuppressed(failure);
+            fault.addSuppressed(blamesHandler ? error : failure);
         }
         return fault;
     }
@@ -490,10 +517,20 @@ public final class RecordFaults implements TransactionalState {
             String reason,
             Exception error,
             List<ProducerRecord<byte[], byte[]>> deadLetters) {
+        return fail(kind, at, reason, error, error, deadLetters);
+    }
+
+    private RecordFault fail(
+            FaultKind kind,
+            FaultContext at,
+            String reason,
+            Exception error,
+            Throwable cause,
+            List<ProducerRecord<byte[], byte[]>> deadLetters) {
         counts = counts.plusFailed(kind);
         failuresInARow++;
         announce(kind, at, error, failuresInARow, Fate.FAILS_TASK);
-        RecordFault fault = new RecordFault(reason, at.describe(), error, withAttempt(deadLetters));
+        RecordFault fault = new RecordFault(reason, at.describe(), cause, withAttempt(deadLetters));
         fatal = fault;
         return fault;
     }
@@ -528,6 +565,18 @@ public final class RecordFaults implements TransactionalState {
         if (known != null) {
             throw known;
         }
+    }
+
+    /**
+     * Lets the task continue if a processor catches the fault that its {@code forward} is about to throw, which then has
+     * the effect of the response {@code RESUME}. Returns false if the fault does not allow that.
+     */
+    public boolean release(RecordFault fault) {
+        boolean isReleased = fault.equals(fatal) && fault.isCatchable();
+        if (isReleased) {
+            fatal = null;
+        }
+        return isReleased;
     }
 
     /** Returns whether a record has failed the task since the last commit. */

@@ -28,6 +28,7 @@ public abstract class GraphNode {
     private final BusyTimer busy = new BusyTimer();
     private final Samples ageMs = new Samples();
     private GraphNode[] children = new GraphNode[0];
+    private boolean isForwardedTo;
 
     GraphNode(String name, NodeTime time, Clock clock) {
         this.clock = clock;
@@ -54,6 +55,12 @@ public abstract class GraphNode {
 
     final void connect(List<GraphNode> children) {
         this.children = children.toArray(GraphNode[]::new);
+        children.forEach(child -> child.isForwardedTo |= !isSource());
+    }
+
+    /** Returns whether one of the parents is a processor. */
+    final boolean isForwardedTo() {
+        return isForwardedTo;
     }
 
     /** Adds this node's metrics. Only sources and nodes without children measure end-to-end latency (KIP-613). */

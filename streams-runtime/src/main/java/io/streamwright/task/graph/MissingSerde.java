@@ -1,19 +1,18 @@
 package io.streamwright.task.graph;
 
 import io.streamwright.errors.UnusableSerdeException;
-import io.streamwright.processor.TaskId;
-import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.serialization.Deserializer;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serializer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stands in for a default serde that is not configured, so that only a record that needs it fails.
+ * Stands in for a default serde that is not configured or cannot be created, so that only a record that needs it fails.
  *
- * @param part {@code key} or {@code value}
+ * @param failure says why there is no serde
  */
-record MissingSerde(TaskId task, String part) implements Serde<Object> {
+public record MissingSerde(KafkaException failure) implements Serde<Object> {
     @Override
     public Serializer<Object> serializer() {
         return (topic, data) -> requireNull(data);
@@ -26,17 +25,8 @@ record MissingSerde(TaskId task, String part) implements Serde<Object> {
 
     private byte @Nullable [] requireNull(@Nullable Object data) {
         if (data != null) {
-            throw new UnusableSerdeException(advice(), failure());
+            throw new UnusableSerdeException(String.valueOf(failure.getMessage()), failure);
         }
         return null;
-    }
-
-    ConfigException failure() {
-        return new ConfigException(advice());
-    }
-
-    private String advice() {
-        return "task " + task + " needs a default " + part + " serde: set default." + part
-                + ".serde, or name a serde where the topology leaves it open";
     }
 }

@@ -1,6 +1,8 @@
 package io.streamwright.task.graph;
 
 import io.streamwright.Dialect;
+import io.streamwright.Strictness;
+import io.streamwright.loop.Owner;
 import io.streamwright.processor.Cancellable;
 import io.streamwright.processor.PunctuationType;
 import io.streamwright.processor.Punctuator;
@@ -16,6 +18,7 @@ import io.streamwright.processor.api.Timer;
 import io.streamwright.processor.api.Timers;
 import io.streamwright.state.TimerStore;
 import io.streamwright.store.EmissionKeeper;
+import io.streamwright.task.fault.RecordFault;
 import io.streamwright.task.fault.RecordFaults;
 import io.streamwright.task.timer.StoredTimers;
 import io.streamwright.topology.CacheAccounting;
@@ -61,6 +64,9 @@ public final class NodeContext extends TaskWideContext
     private Consumer<int[]> cachePrefetch = hashes -> {};
 
     private @Nullable Thread thread;
+    private boolean acceptsAnyThread;
+    private boolean isClosing;
+    private boolean hasWarned;
 
     NodeContext(
             TaskContext task, GraphNode node, RecordFaults faults, Set<String> stores, Map<String, GraphNode> nodes) {
@@ -76,6 +82,7 @@ public final class NodeContext extends TaskWideContext
     /** Makes the calling thread the only one that may forward and schedule. */
     void bindToThread() {
         thread = Thread.currentThread();
+        acceptsAnyThread = Owner.isWaived();
     }
 
     TaskContext task() {
@@ -116,6 +123,18 @@ public final class NodeContext extends TaskWideContext
         host.close();
     }
 
+    /** Runs the processor's {@code close}. */
+    void close(Runnable processor) {
+        release();
+        isClosing = true;
+        hasWarned = false;
+        try {
+            processor.run();
+        } finally {
+            isClosing = false;
+        }
+    }
+
     @Override
     public WorkHost host() {
         return host;
@@ -133,13 +152,19 @@ public final class NodeContext extends TaskWideContext
 
     @Override
     public <K, V> void forward(Record<K, V> record) {
-        checkProcessing();
-        forwardTo(node.children(), record);
+        if (isProcessing()) {
+            forwardTo(node.children(), record);
+        } else {
+            forwardOutOfTurn(record, null);
+        }
     }
 
     @Override
     public <K, V> void forward(Record<K, V> record, @Nullable String childName) {
-        checkProcessing();
+        if (!isProcessing()) {
+            forwardOutOfTurn(record, childName);
+            return;
+        }
         if (childName == null) {
             forwardTo(node.children(), record);
             return;
@@ -156,7 +181,9 @@ public final class NodeContext extends TaskWideContext
 
     @Override
     public <K, V> void forward(Record<K, V> record, Optional<RecordMetadata> origin) {
-        checkProcessing();
+        if (!isProcessing()) {
+            throw outOfTurn();
+        }
         Cursor cursor = task.cursor();
         Cursor.Elsewhere before = cursor.elsewhere();
         cursor.elsewhere(new Cursor.Elsewhere(origin));
@@ -198,6 +225,13 @@ public final class NodeContext extends TaskWideContext
         try {
             GraphNode.deliver((Record<@Nullable Object, @Nullable Object>) record, children, cursor);
             call.runDeferred();
+        } catch (RecordFault fault) {
+            if (mayCatch(fault)) {
+                cursor.moveTo(node);
+                cursor.timestamp(timestamp);
+                cursor.record(before);
+            }
+            throw fault;
         } finally {
             node.busy().resume();
             call.end();
@@ -207,24 +241,60 @@ public final class NodeContext extends TaskWideContext
         cursor.record(before);
     }
 
+    /** Returns whether the task continues if this processor catches a failure of its descendants. */
+    private boolean mayCatch(RecordFault fault) {
+        if (!node.time().isBuiltIn()) {
+            return task.environment().strictness() == Strictness.LENIENT && faults.release(fault);
+        }
+        if (!stores.isEmpty()) {
+            fault.catchable(false); // the operator is left in the middle of an update
+        }
+        return false;
+    }
+
     /**
      * Throws {@code IllegalStateException} unless called on the task's thread. Call it before changing anything, so
      * that user code that catches the exception leaves the task intact.
      */
     private void checkThread() {
-        if (Thread.currentThread() != thread) {
+        if (Thread.currentThread() != thread && !acceptsAnyThread) {
             throw new IllegalStateException("processor " + node.name() + " used its context from thread "
                     + Thread.currentThread().getName() + ", which does not own the task;"
                     + " queue the result and forward it from process() or a punctuation");
         }
     }
 
-    private void checkProcessing() {
+    private boolean isProcessing() {
         checkThread();
-        if (task.cursor().node() != node) {
-            throw new IllegalStateException("processor " + node.name()
-                    + " may forward only while it processes a record, runs a punctuation or emits for a commit");
+        return task.cursor().node() == node && !isClosing;
+    }
+
+    /**
+     * In Kafka Streams a task's processors share one context, which acts for the one that is running. It also accepts
+     * records from a closing processor, but no transaction is left for those.
+     */
+    private void forwardOutOfTurn(Record<?, ?> record, @Nullable String childName) {
+        if (isClosing) {
+            tolerate(new IllegalStateException(outOfTurn().getMessage() + "; what it forwards in close() is lost"));
+        } else if (task.cursor().node() instanceof ProcessorStep running
+                && !running.time().isBuiltIn()) {
+            tolerate(outOfTurn());
+            running.context().forward(record, childName);
+        } else {
+            throw outOfTurn();
         }
+    }
+
+    private void tolerate(RuntimeException problem) {
+        if (!hasWarned) {
+            task.environment().strictness().reject(problem);
+            hasWarned = true;
+        }
+    }
+
+    private IllegalStateException outOfTurn() {
+        return new IllegalStateException("processor " + node.name()
+                + " may forward only while it processes a record, runs a punctuation or emits for a commit");
     }
 
     @Override

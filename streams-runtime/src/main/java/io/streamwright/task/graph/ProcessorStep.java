@@ -1,11 +1,14 @@
 package io.streamwright.task.graph;
 
+import io.streamwright.Dialect;
+import io.streamwright.errors.StreamsException;
 import io.streamwright.metrics.MetricGroup;
 import io.streamwright.processor.api.EmitOnCommit;
 import io.streamwright.processor.api.FixedKeyProcessor;
 import io.streamwright.processor.api.InternalFixedKeyRecordFactory;
 import io.streamwright.processor.api.Processor;
 import io.streamwright.processor.api.Record;
+import io.streamwright.task.fault.RecordFault;
 import io.streamwright.task.fault.RecordFaults;
 import io.streamwright.topology.DelaysRecords;
 import io.streamwright.topology.ProcessorNode;
@@ -53,6 +56,10 @@ final class ProcessorStep extends GraphNode {
         return decorated;
     }
 
+    NodeContext context() {
+        return context;
+    }
+
     Set<String> stores() {
         return definition.stores();
     }
@@ -79,7 +86,15 @@ final class ProcessorStep extends GraphNode {
                 : new FreeKeyRun(this.<Processor<?, ?, ?, ?>>newInstance(
                         ((ProcessorNode.FreeKey) definition.work()).supplier()));
         running = created;
-        created.init(context);
+        try {
+            created.init(context);
+        } catch (Throwable e) {
+            if (Dialect.CURRENT.wrapsLikeKafkaStreams()) {
+                running = null; // such a processor does not expect close(), whose failure would hide this one
+                context.release();
+            }
+            throw e;
+        }
         context.task().cursor().moveTo(null);
     }
 
@@ -101,7 +116,9 @@ final class ProcessorStep extends GraphNode {
             if (followsSource && FailedCasts.ofKeyOrValue(e, record)) {
                 faults.wrongSourceType(context.task().faultContext(this), record, e);
             }
-            faults.unprocessed(context.task().faultContext(this), record, e);
+            boolean isWrapped =
+                    e instanceof ClassCastException && !followsSource && Dialect.CURRENT.wrapsLikeKafkaStreams();
+            faults.unprocessed(context.task().faultContext(this), record, isWrapped ? new StreamsException(e) : e);
             // The exception may have come from a descendant, so move the cursor back to this node.
             context.task().cursor().moveTo(this);
             context.task().cursor().timestamp(record.timestamp());
@@ -128,6 +145,9 @@ final class ProcessorStep extends GraphNode {
         try {
             emission.run();
         } catch (Exception e) { // as above
+            if (e instanceof RecordFault downstream && context.hasCache()) {
+                downstream.wrappedIn(RecordFault.Wrapper.PROCESSOR_STATE);
+            }
             faults.unprocessed(context.task().faultContext(this), null, e);
         }
         context.task().cursor().moveTo(null);
@@ -151,8 +171,7 @@ final class ProcessorStep extends GraphNode {
         running = null;
         decorated.clear();
         if (closing != null) {
-            context.release();
-            closing.close();
+            context.close(closing::close);
         }
     }
 

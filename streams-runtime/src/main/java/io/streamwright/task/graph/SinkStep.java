@@ -1,6 +1,7 @@
 package io.streamwright.task.graph;
 
 import io.streamwright.Dialect;
+import io.streamwright.Strictness;
 import io.streamwright.metrics.MetricGroup;
 import io.streamwright.processor.StreamPartitioner;
 import io.streamwright.processor.api.Record;
@@ -189,9 +190,17 @@ final class SinkStep extends GraphNode {
                             topic, null, record.timestamp(), record.key(), record.value(), record.headers()),
                     format.mismatch(data, topic),
                     e,
-                    format.origin());
+                    format.origin(),
+                    ifProcessorIsBlamed(record));
             return DROPPED;
         }
+    }
+
+    private @Nullable Record<?, ?> ifProcessorIsBlamed(Record<?, ?> record) {
+        if (isForwardedTo() && task.environment().strictness() == Strictness.LENIENT) {
+            return record;
+        }
+        return null;
     }
 
     @Override

@@ -8,6 +8,7 @@ import java.io.File;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.serialization.Serde;
 import org.jspecify.annotations.Nullable;
 
@@ -35,8 +36,8 @@ public record TaskEnvironment(
     public TaskEnvironment {
         configs = Collections.unmodifiableMap(new LinkedHashMap<>(configs));
         if (Strictness.of(configs) == Strictness.LENIENT) {
-            keySerde = keySerde != null ? keySerde : new MissingSerde(taskId, "key");
-            valueSerde = valueSerde != null ? valueSerde : new MissingSerde(taskId, "value");
+            keySerde = keySerde != null ? keySerde : new MissingSerde(noDefault(taskId, "key"));
+            valueSerde = valueSerde != null ? valueSerde : new MissingSerde(noDefault(taskId, "value"));
         }
     }
 
@@ -59,9 +60,14 @@ public record TaskEnvironment(
 
     private Serde<?> required(@Nullable Serde<?> serde, String part) {
         if (serde == null) {
-            throw new MissingSerde(taskId, part).failure();
+            throw noDefault(taskId, part);
         }
         return serde;
+    }
+
+    private static ConfigException noDefault(TaskId task, String part) {
+        return new ConfigException("task " + task + " needs a default " + part + " serde: set default." + part
+                + ".serde, or name a serde where the topology leaves it open");
     }
 
     /** Returns the settings that start with a prefix, with the prefix removed. */

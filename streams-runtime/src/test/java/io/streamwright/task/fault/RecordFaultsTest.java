@@ -298,7 +298,12 @@ class RecordFaultsTest {
         RecordFaults faults = production(ProductionExceptionHandler.Response.retry());
 
         assertThat(failureOf(() -> faults.unserializable(
-                        AT, OUTGOING, "cannot", new IllegalStateException("x"), SerializationExceptionOrigin.KEY)))
+                        AT,
+                        OUTGOING,
+                        "cannot",
+                        new IllegalStateException("x"),
+                        SerializationExceptionOrigin.KEY,
+                        null)))
                 .hasMessageContaining("cannot (java.lang.IllegalStateException: x)");
     }
 
@@ -307,7 +312,7 @@ class RecordFaultsTest {
         RecordFaults faults = production(ProductionExceptionHandler.Response.resume());
 
         assertThat(failureOf(() -> faults.unserializable(
-                        AT, OUTGOING, "cannot", new ClassCastException("x"), SerializationExceptionOrigin.VALUE)))
+                        AT, OUTGOING, "cannot", new ClassCastException("x"), SerializationExceptionOrigin.VALUE, null)))
                 .hasMessageContaining("x");
         assertThat(asked).hasValue(0);
     }
