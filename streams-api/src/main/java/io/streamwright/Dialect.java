@@ -43,8 +43,11 @@ public class Dialect {
         return Long.MAX_VALUE;
     }
 
-    /** Returns whether all configured workers exist from the start, also those without a task. */
-    public boolean startsIdleWorkers() {
+    /**
+     * Returns whether resources exist before they are needed: the state directory from the constructor on, and after
+     * {@code start()} the workers without a task and the metrics of all kinds of clients.
+     */
+    public boolean createsResourcesEarly() {
         return false;
     }
 
@@ -148,7 +151,7 @@ public class Dialect {
         }
 
         @Override
-        public boolean startsIdleWorkers() {
+        public boolean createsResourcesEarly() {
             return true;
         }
 

@@ -89,7 +89,8 @@ public final class LayoutResolver {
 
     private void requireSources(Strictness strictness) {
         TreeSet<String> missing = new TreeSet<>();
-        Set<String> optional = new HashSet<>();
+        Set<String> patterns = new HashSet<>();
+        boolean lacksSizes = false;
         List<SubTopology> parts = new ArrayList<>(blueprint.subTopologies());
         parts.addAll(blueprint.globals());
         for (SubTopology part : parts) {
@@ -98,9 +99,8 @@ public final class LayoutResolver {
                 if (read.isEmpty()) {
                     String unmatched = "(any topic matching " + source.pattern().orElseThrow() + ")";
                     missing.add(unmatched);
-                    if (!sizesInternalTopics(part) || hasTopics(part)) {
-                        optional.add(unmatched);
-                    }
+                    patterns.add(unmatched);
+                    lacksSizes |= sizesInternalTopics(part) && !hasTopics(part);
                 }
                 read.stream()
                         .filter(topic -> !topic.internal()
@@ -109,10 +109,16 @@ public final class LayoutResolver {
             }
         }
         if (!missing.isEmpty()) {
-            (optional.equals(missing) ? strictness : Strictness.STRICT)
-                    .reject(new MissingSourceTopicException("application " + applicationId
-                            + " reads topics that do not exist: " + String.join(", ", missing)
-                            + "; correct the names in the topology or create them first, each with " + HOW_TO_CREATE));
+            String problem = "application " + applicationId
+                    + " reads topics that do not exist: " + String.join(", ", missing)
+                    + "; correct the names in the topology or create them first, each with " + HOW_TO_CREATE;
+            if (strictness == Strictness.STRICT || !patterns.equals(missing)) {
+                throw new MissingSourceTopicException(problem);
+            }
+            if (lacksSizes) {
+                throw new UnmatchedPatternException(problem);
+            }
+            strictness.reject(new MissingSourceTopicException(problem));
         }
     }
 
@@ -192,5 +198,14 @@ public final class LayoutResolver {
                 ? "To keep it, write it with repartition(Repartitioned.as(name).withNumberOfPartitions(" + existing
                         + ")) under its present name. Otherwise stop all instances and reset the application, or use a new application.id"
                 : PartitionChanges.REMEDY;
+    }
+
+    /** The layout has to wait for a source pattern to match, because internal topics take their size from it. */
+    public static final class UnmatchedPatternException extends MissingSourceTopicException {
+        private static final long serialVersionUID = 1L;
+
+        private UnmatchedPatternException(String message) {
+            super(message);
+        }
     }
 }

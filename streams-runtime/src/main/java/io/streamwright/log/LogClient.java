@@ -138,6 +138,11 @@ public interface LogClient extends AutoCloseable {
         return Map.of();
     }
 
+    /** Returns the metrics of a group member and a producer that have done nothing; empty without such clients. */
+    default Map<MetricName, ? extends Metric> unusedClientMetrics() {
+        return Map.of();
+    }
+
     /** Closes everything opened through this client and releases the log. Idempotent. */
     @Override
     void close();

@@ -55,6 +55,8 @@ final class Lifecycle implements Supervisor {
     /** The workers that were added, less those that were removed, before the application was assembled. */
     private int extraWorkers;
 
+    private boolean hasRun;
+
     // Volatile: set and read by any thread. A request is stored before app is read, and run() stores app before it
     // reads the requests, so none is missed during startup.
     private volatile @Nullable RunningApp app;
@@ -76,6 +78,11 @@ final class Lifecycle implements Supervisor {
 
     synchronized State state() {
         return state;
+    }
+
+    /** Returns whether the state has ever been {@code RUNNING}. */
+    synchronized boolean hasRun() {
+        return hasRun;
     }
 
     /** Returns the first failure, or null if there was none. */
@@ -389,6 +396,7 @@ final class Lifecycle implements Supervisor {
         }
         changes.add(new Change(next, state));
         state = next;
+        hasRun |= next == State.RUNNING;
         return true;
     }
 

@@ -294,9 +294,10 @@ final class RunningApp {
                 return call("look up the topics", () -> trackLayout(config));
             } catch (MissingSourceTopicException missing) {
                 Supervisor supervisor = services.supervisor();
-                if (!Dialect.CURRENT.startsInBackground()
-                        || !supervisor.isActive()
-                        || !supervisor.shouldRetry(missing)) {
+                boolean waits = supervisor.isActive()
+                        && (missing instanceof LayoutResolver.UnmatchedPatternException
+                                || (Dialect.CURRENT.startsInBackground() && supervisor.shouldRetry(missing)));
+                if (!waits) {
                     throw missing;
                 }
                 LOG.warn("the topics are looked up again in {} ms: {}", MISSING_TOPIC_BACKOFF_MS, missing.getMessage());

@@ -15,6 +15,7 @@ import io.streamwright.loop.Clock;
 import io.streamwright.loop.Interrupts;
 import io.streamwright.loop.ShutdownHook;
 import io.streamwright.metrics.AppMetrics;
+import io.streamwright.metrics.MergedMetrics;
 import io.streamwright.runtime.WorkerPool.Removal;
 import io.streamwright.runtime.disk.StateDirectory;
 import io.streamwright.runtime.query.KeyLookup;
@@ -26,6 +27,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
@@ -87,6 +89,12 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
     // Volatile: may be set and read by any thread.
     private volatile @Nullable TransactionErrorHandler transactionHandler;
     private volatile boolean remainsInGroup;
+
+    /**
+     * Stands for the clients that a starting instance has not opened, because frameworks bind the metrics that exist when
+     * {@code start()} returns. Null until the log is open.
+     */
+    private volatile @Nullable Map<MetricName, ? extends Metric> startingMetrics;
 
     /** Installs the user's handler. Tests of spring-kafka find that as the second value that this lambda captures. */
     private volatile @Nullable Runnable streamsUncaughtExceptionHandler;
@@ -182,6 +190,17 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
         this.metrics = InstanceMetrics.create(
                 config, settings, vitals, topology.describe().toString());
         cleanup.add(metrics::close);
+        offerStateDirectory();
+    }
+
+    /** Programs for Kafka Streams put files there. The start reports a directory that is needed and cannot be created. */
+    private void offerStateDirectory() {
+        if (Dialect.CURRENT.createsResourcesEarly()
+                && !blueprint.stores().isEmpty()
+                && config.getString(StreamsConfig.STATE_DIR_CONFIG) != null
+                && settings.stateDirectory().toFile().mkdirs()) {
+            LOG.debug("state directory {} was created", settings.stateDirectory());
+        }
     }
 
     /**
@@ -247,7 +266,7 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
             while (lifecycle.isActive()
                     && lifecycle.uncaughtCount() == 0
                     && running().filter(RunningApp::hasStartedWorkers).isEmpty()
-                    && clock.monotonicMs() - startMs < timeout.toMillis()) {
+                    && (startingMetrics == null || clock.monotonicMs() - startMs < timeout.toMillis())) {
                 board.awaitChange(board.snapshot().version(), RECHECK_INTERVAL);
             }
         } catch (InterruptedException e) {
@@ -272,6 +291,7 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
         LogClient log = logProvider.open(config.bootstrapServers(), logSettings);
         cleanup.add(log::close);
         InstanceMetrics.addLog(metrics, log);
+        startingMetrics = Dialect.CURRENT.createsResourcesEarly() ? log.unusedClientMetrics() : Map.of();
         TransactionErrorHandler handler = transactionHandler;
         RuntimeSettings effective = handler == null ? settings : settings.with(handler);
         return new RunningApp(services(effective), config, log, cleanup, () -> remainsInGroup);
@@ -413,7 +433,12 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
 
     /** Returns a live, unmodifiable view of the application's metrics, including those of its Kafka clients. */
     public Map<MetricName, ? extends Metric> metrics() {
-        return metrics.withClients();
+        return new MergedMetrics(() -> {
+            Map<MetricName, ? extends Metric> starting = startingMetrics;
+            return starting == null || lifecycle.hasRun() || state() == State.NOT_RUNNING
+                    ? List.of(metrics.withClients())
+                    : List.of(metrics.withClients(), starting);
+        });
     }
 
     /**
@@ -553,6 +578,7 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
                     "local state can only be deleted while the application does not run, but its state is " + state());
         }
         Interrupts.runDespite(new StateDirectory(settings.stateDirectory())::delete);
+        offerStateDirectory();
     }
 
     /** The life cycle states of an instance, as in {@code KafkaStreams.State}. */

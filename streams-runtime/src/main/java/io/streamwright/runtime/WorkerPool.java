@@ -124,7 +124,7 @@ final class WorkerPool implements TaskHolder {
     }
 
     synchronized void start() {
-        if (Dialect.CURRENT.startsIdleWorkers() && !workers.isEmpty()) {
+        if (Dialect.CURRENT.createsResourcesEarly() && !workers.isEmpty()) {
             growFor(targetWorkers);
         }
         started = true;

@@ -37,6 +37,7 @@ import io.streamwright.testing.Warnings;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -408,8 +409,45 @@ final class UnderKafkaNamesTest {
             });
 
             assertThat(app.state()).isEqualTo(State.REBALANCING);
+            assertThat(app.metrics().values())
+                    .filteredOn(metric -> metric.metricValue() != null)
+                    .map(metric -> metric.metricName().group() + " "
+                            + metric.metricName().name())
+                    .contains("consumer-coordinator-metrics join-total", "producer-metrics incoming-byte-total");
             assertThat(app.close(LONG)).isTrue();
             assertThat(app.state()).isEqualTo(State.NOT_RUNNING);
+        }
+    }
+
+    @Test
+    void patternOfAStoreMatchesNoTopicYet_waitsForTheFirstOne(@TempDir Path directory) {
+        builder.<String, String>stream(Pattern.compile("later"))
+                .groupByKey()
+                .reduce(String::concat)
+                .toStream()
+                .to("out");
+        try (var harness = withInput(directory);
+                StreamsApp app = harness.app(builder.build(), harness.settings())) {
+            app.start();
+
+            harness.createTopic("later", 2);
+            harness.write("later", "b", "2");
+
+            await().atMost(LONG).until(app::state, State.RUNNING::equals);
+            await().atMost(LONG).until(() -> harness.read("out"), List.of("b=2@0")::equals);
+        }
+    }
+
+    @Test
+    void stateDirectory_existsBeforeTheStartAndAfterCleanUp(@TempDir Path directory) throws IOException {
+        builder.table("in", Materialized.as("rows"));
+        try (var harness = withInput(directory);
+                StreamsApp app = harness.app(builder.build(), harness.settings())) {
+            Files.createDirectory(directory.resolve("app/0_0"));
+
+            app.cleanUp();
+
+            assertThat(directory.resolve("app")).isEmptyDirectory();
         }
     }
 

@@ -33,7 +33,10 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
+import org.apache.kafka.common.serialization.Deserializer;
+import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
+import org.apache.kafka.common.serialization.Serializer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.common.utils.Bytes;
@@ -336,6 +339,31 @@ final class AsOnKafkaStreamsTest {
                 .to("out");
 
         assertThat(run()).hasSize(1);
+    }
+
+    @Test
+    void defaultSerdeWithoutSerializer_runsWhileNoRecordNeedsIt() {
+        settings.put("default.value.serde", OnlyReading.class);
+        builder.stream("in")
+                .peek((key, value) -> seen.add(value))
+                .filter((key, value) -> false)
+                .to("out");
+
+        run();
+
+        assertThat(seen).containsExactly("v");
+    }
+
+    public static final class OnlyReading implements Serde<String> {
+        @Override
+        public Serializer<String> serializer() {
+            return null;
+        }
+
+        @Override
+        public Deserializer<String> deserializer() {
+            return new StringDeserializer();
+        }
     }
 
     private void process(Consumer<ProcessorContext<String, String>> action) {

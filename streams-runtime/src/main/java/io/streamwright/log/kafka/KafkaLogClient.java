@@ -38,6 +38,7 @@ import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.common.KafkaException;
@@ -96,7 +97,7 @@ final class KafkaLogClient implements LogClient {
                 settings.replicationFactor(),
                 ends,
                 new ConcurrentHashMap<>(),
-                maxWait -> make("a producer", () -> clients.getProducer(settings.metadataProducer(maxWait))),
+                this::metadataProducer,
                 clock);
         this.memberships = new GroupMemberships(settings, clients, admin, clock);
 
@@ -280,6 +281,23 @@ final class KafkaLogClient implements LogClient {
             }
             return all;
         });
+    }
+
+    @Override
+    public Map<MetricName, ? extends Metric> unusedClientMetrics() {
+        Map<String, Object> member = settings.member(settings.clientName(), Optional.empty()); // it never joins
+        member.put(ConsumerConfig.CLIENT_ID_CONFIG, settings.clientName() + "-starting");
+        Map<MetricName, Metric> all = new HashMap<>();
+        try (Consumer<byte[], byte[]> consumer = consumer(ReaderOptions.Purpose.INPUT, member);
+                Producer<byte[], byte[]> producer = metadataProducer(Duration.ZERO)) {
+            all.putAll(consumer.metrics());
+            all.putAll(producer.metrics());
+        }
+        return all;
+    }
+
+    private Producer<byte[], byte[]> metadataProducer(Duration maxWait) {
+        return make("a producer", () -> clients.getProducer(settings.metadataProducer(maxWait)));
     }
 
     private void checkOpen() {

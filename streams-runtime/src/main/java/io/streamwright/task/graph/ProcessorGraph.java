@@ -239,7 +239,7 @@ public final class ProcessorGraph {
 
         private InputFormat input(String part, String node, @Nullable Deserializer<?> given) {
             if (given == null) {
-                return new InputFormat(part, required(node, part).deserializer(), true);
+                return new InputFormat(part, defaultSide(node, part, Serde::deserializer), true);
             }
             useDefaults(given);
             return new InputFormat(part, given, false);
@@ -254,7 +254,9 @@ public final class ProcessorGraph {
             return new OutputFormat(
                     origin,
                     (Serializer<Object>)
-                            (given == null ? required(node.name(), part).serializer() : given),
+                            (given == null
+                                    ? this.<Serializer<?>>defaultSide(node.name(), part, Serde::serializer)
+                                    : given),
                     given == null,
                     isInternal(node)
                             ? "where the stream is grouped, joined or repartitioned, by Grouped.with, Joined.with,"
@@ -272,6 +274,19 @@ public final class ProcessorGraph {
                 aware.useDefaults(
                         task.environment().keySerde(), task.environment().valueSerde());
             }
+        }
+
+        /** Returns the default serializer or deserializer. A serde may lack one that no record needs. */
+        private <T> T defaultSide(String node, String part, Function<Serde<?>, T> side) {
+            T found = side.apply(required(node, part));
+            if (found != null) {
+                return found;
+            }
+            var missing =
+                    new StreamsException("default." + part + ".serde has a null serializer or deserializer, which node "
+                            + node + " needs: complete the serde, or give the node another");
+            task.environment().strictness().reject(missing);
+            return side.apply(new MissingSerde(missing));
         }
 
         private Serde<?> required(String node, String part) {
