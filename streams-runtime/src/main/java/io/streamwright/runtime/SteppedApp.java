@@ -11,7 +11,6 @@ import io.streamwright.errors.DeserializationExceptionHandler;
 import io.streamwright.errors.ErrorHandlerContext;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogClient;
-import io.streamwright.log.embedded.simulation.cluster.Response;
 import io.streamwright.loop.Clock;
 import io.streamwright.loop.Jitter;
 import io.streamwright.loop.LastSteps;
