@@ -11,6 +11,7 @@ import io.streamwright.loop.Clock;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
@@ -35,6 +36,10 @@ final class RecordChecks {
     private static final long FINGERPRINTING_MS = Duration.ofMinutes(5).toMillis();
     private static final long REJECTION_VALID_MS = Duration.ofMinutes(1).toMillis();
     private static final int MAX_REJECTIONS = 20_000;
+
+    /** The headers of W3C, B3, Jaeger, OpenTracing and X-Ray contexts. */
+    private static final Pattern TRACE_HEADER =
+            Pattern.compile("(?i)trace(parent|state)|b3|x-b3-.*|uber-trace-id|ot-tracer-.*|x-amzn-trace-id");
 
     private final RecordLimits limits;
     private final Clock clock;
@@ -90,7 +95,7 @@ final class RecordChecks {
 
     /**
      * Hashes a record to recognize it when the transaction is retried. Omits the partition, which varies between
-     * attempts for a record without a key.
+     * attempts for a record without a key, and the trace context, since each attempt has a span of its own.
      */
     static HashCode fingerprint(
             String topic, long timestamp, byte @Nullable [] key, byte @Nullable [] value, Header[] headers) {
@@ -99,7 +104,9 @@ final class RecordChecks {
         put(hasher, key);
         put(hasher, value);
         for (Header header : headers) {
-            put(hasher.putUnencodedChars(header.key()), header.value());
+            if (!TRACE_HEADER.matcher(header.key()).matches()) {
+                put(hasher.putUnencodedChars(header.key()), header.value());
+            }
         }
         return hasher.hash();
     }
