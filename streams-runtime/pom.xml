@@ -110,7 +110,7 @@
                     </execution>
                 </executions>
             </plugin>
-            <!-- The reader of released API lists and archives and the switch for long runs, which the JDBC module's tests use too. -->
+            <!-- The reader of released API lists and archives, the switch for long runs and the broker, which other modules' tests use too. -->
             <plugin>
                 <artifactId>maven-jar-plugin</artifactId>
                 <executions>
@@ -123,6 +123,9 @@
                             <!-- Also without tests, as the JDBC module refers to it in any case. -->
                             <skip>false</skip>
                             <includes>
+                                <include>io/streamwright/log/kafka/BrokerMain.class</include>
+                                <include>io/streamwright/log/kafka/FreePorts.class</include>
+                                <include>io/streamwright/log/kafka/KafkaBroker.class</include>
                                 <include>io/streamwright/released/Release.class</include>
                                 <include>io/streamwright/testing/LongRuns*.class</include>
                             </includes>

@@ -21,6 +21,7 @@
         <module>test-utils</module>
         <module>inspector</module>
         <module>jdbc</module>
+        <module>opentelemetry</module>
         <module>compatibility</module>
     </modules>
 

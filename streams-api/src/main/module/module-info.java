@@ -28,6 +28,7 @@ module io.streamwright {
     exports io.streamwright.state;
     exports io.streamwright.topology to
             io.streamwright.inspector,
+            io.streamwright.opentelemetry,
             io.streamwright.runtime;
 
     uses io.streamwright.state.StoreProvider;

@@ -17,6 +17,7 @@ module io.streamwright.runtime {
     uses io.streamwright.log.LogProvider;
     uses io.streamwright.runtime.Inspector.Provider;
     uses io.streamwright.store.committed.PersistentStorageProvider;
+    uses io.streamwright.topology.Tracer.Provider;
 
     provides io.streamwright.log.LogProvider with
             io.streamwright.log.embedded.EmbeddedLogProvider,

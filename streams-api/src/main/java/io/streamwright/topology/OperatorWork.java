@@ -144,5 +144,9 @@ public interface OperatorWork {
 
         /** Returns the executor for blocking user code. The test driver runs that on the calling thread. */
         Executor blockingCalls();
+
+        /** Returns the application's tracer; null if it has none. */
+        @Nullable
+        Tracer tracer();
     }
 }

@@ -91,7 +91,7 @@ final class Engine {
                 services.clock(),
                 membership::requestRound,
                 sampler);
-        this.forTasks = new InstanceServices(upstream, new MetadataLimit(log), work);
+        this.forTasks = new InstanceServices(upstream, new MetadataLimit(log), work, definitions.tracing());
         this.repartitionTopics = services.topology().repartitionTopics().values().stream()
                 .map(topic -> topic.topic().resolve(settings.applicationId()))
                 .collect(Collectors.toUnmodifiableSet());

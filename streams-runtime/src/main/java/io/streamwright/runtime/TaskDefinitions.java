@@ -14,6 +14,7 @@ import io.streamwright.task.GlobalTask;
 import io.streamwright.task.StandbyTask;
 import io.streamwright.task.TaskDefinition;
 import io.streamwright.task.graph.TaskEnvironment;
+import io.streamwright.task.graph.Tracing;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.SourceNode;
 import io.streamwright.topology.StoreNode;
@@ -34,6 +35,7 @@ final class TaskDefinitions {
     private final Blueprint topology;
     private final RuntimeSettings settings;
     private final OffsetHistory offsetHistory;
+    private final Optional<Tracing> tracing;
 
     TaskDefinitions(AppServices services, LogClient log) {
         this.services = services;
@@ -41,6 +43,7 @@ final class TaskDefinitions {
         this.settings = services.settings();
         this.offsetHistory =
                 new OffsetHistory(log, settings.applicationId(), settings.stateDirectory(), Clock.system());
+        this.tracing = Tracing.load(settings.applicationId(), settings.configs());
     }
 
     /** Opens the global stores; empty if the topology has none. */
@@ -79,6 +82,10 @@ final class TaskDefinitions {
                 settings.valueSerde().get(),
                 services.clock(),
                 services.metrics());
+    }
+
+    Optional<Tracing> tracing() {
+        return tracing;
     }
 
     OffsetHistory offsetHistory() {

@@ -79,10 +79,14 @@ final class TaskWriters {
         boolean shares = support.sharesTransactions()
                 && !scope.equalsIgnoreCase(StreamsConfig.TRANSACTION_SCOPE_TASK)
                 && !tasks.isEmpty();
+        Loops untraced = definitions
+                .tracing()
+                .<Loops>map(tracing -> new UntracedLoops(loops, tracing.tracer()))
+                .orElse(loops);
         this.committers = shares
                 ? new SharedCommitters(
-                        resources, instanceName(log, membership), loadOf(tasks), log.hasSharedGroups(), loops)
-                : new OwnCommitters(resources, loops);
+                        resources, instanceName(log, membership), loadOf(tasks), log.hasSharedGroups(), untraced)
+                : new OwnCommitters(resources, untraced);
     }
 
     /** The name outlives the process if it can, so that a restart ends the transactions that a crash has left open. */

@@ -1,12 +1,15 @@
 package io.streamwright.task;
 
 import io.streamwright.task.graph.SharedWork;
+import io.streamwright.task.graph.Tracing;
 import io.streamwright.task.input.MetadataLimit;
 import io.streamwright.task.time.UpstreamMonitor;
+import java.util.Optional;
 
 /**
  * What all tasks of an instance share.
  *
  * @param upstream reports how far in event time upstream tasks have written the repartition topics
  */
-public record InstanceServices(UpstreamMonitor upstream, MetadataLimit metadataLimit, SharedWork work) {}
+public record InstanceServices(
+        UpstreamMonitor upstream, MetadataLimit metadataLimit, SharedWork work, Optional<Tracing> tracing) {}

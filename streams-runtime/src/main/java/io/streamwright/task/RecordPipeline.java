@@ -12,6 +12,7 @@ import io.streamwright.metrics.Samples;
 import io.streamwright.metrics.TaskWork;
 import io.streamwright.processor.PunctuationType;
 import io.streamwright.processor.Punctuator;
+import io.streamwright.processor.api.Record;
 import io.streamwright.store.TaskStores;
 import io.streamwright.store.committed.KeyBytes;
 import io.streamwright.store.view.Catchup;
@@ -23,6 +24,7 @@ import io.streamwright.task.graph.OperatorWait;
 import io.streamwright.task.graph.ProcessorGraph;
 import io.streamwright.task.graph.StoreFeed;
 import io.streamwright.task.graph.TaskContext;
+import io.streamwright.task.graph.TaskTrace;
 import io.streamwright.task.input.CatchUp;
 import io.streamwright.task.input.CommittedTime;
 import io.streamwright.task.input.InputQueue;
@@ -419,16 +421,29 @@ final class RecordPipeline implements TransactionParticipant {
         emissions.renew();
         search.taken();
         size.taken();
-        Exception verdict = search.takeVerdict();
-        if (verdict == null) {
-            queue.source().process(next.record());
+        TaskTrace trace = context.cursor().trace();
+        if (trace == null) {
+            deliver(queue, next.record());
         } else {
-            queue.source().condemn(next.record(), verdict);
+            trace.process(
+                    queue.partition(),
+                    next.raw(),
+                    next.record().key(),
+                    () -> deliver(queue, trace.withContext(next.record())));
         }
         faults.check();
         clearInterrupt();
         if (!context.clocks().isPaused()) {
             punctuateStreamTime();
+        }
+    }
+
+    private void deliver(InputQueue queue, Record<@Nullable Object, @Nullable Object> record) {
+        Exception verdict = search.takeVerdict();
+        if (verdict == null) {
+            queue.source().process(record);
+        } else {
+            queue.source().condemn(record, verdict);
         }
     }
 
@@ -589,6 +604,14 @@ final class RecordPipeline implements TransactionParticipant {
     @Override
     public void committed() {
         context.rollback().committed();
+    }
+
+    @Override
+    public void aborted() {
+        TaskTrace trace = context.cursor().trace();
+        if (trace != null) {
+            trace.aborted();
+        }
     }
 
     @Override

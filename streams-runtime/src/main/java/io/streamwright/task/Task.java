@@ -16,10 +16,12 @@ import io.streamwright.task.TaskPhase.Event;
 import io.streamwright.task.TaskStatus.Stage;
 import io.streamwright.task.fault.RecordFault;
 import io.streamwright.task.fault.RecordFaults;
+import io.streamwright.task.fault.RecordHandlers;
 import io.streamwright.task.graph.OperatorWait;
 import io.streamwright.task.graph.ProcessorGraph;
 import io.streamwright.task.graph.TaskContext;
 import io.streamwright.task.graph.TaskEnvironment;
+import io.streamwright.task.graph.TaskTrace;
 import io.streamwright.task.graph.TaskWatch;
 import io.streamwright.task.input.InputQueue;
 import io.streamwright.task.input.InputQueues;
@@ -28,6 +30,7 @@ import io.streamwright.task.input.TaskInput;
 import io.streamwright.task.input.TaskInputs;
 import io.streamwright.task.output.Output;
 import io.streamwright.task.output.TransactionOutput;
+import io.streamwright.task.output.TransactionOutput.Appending;
 import io.streamwright.task.time.TimeStatus;
 import io.streamwright.transaction.LogCallFailedException;
 import io.streamwright.transaction.TaskTransaction;
@@ -87,6 +90,7 @@ public final class Task {
     private final TaskTransaction transaction;
     private final Owner owner;
     private final TaskWatch watch;
+    private final Optional<TaskTrace> trace;
     private final RecordPace pace = new RecordPace();
 
     private TaskPhase phase = TaskPhase.RUNNING;
@@ -153,8 +157,11 @@ public final class Task {
                 settings.stateMemoryMaxBytes());
         this.watch = new TaskWatch(context.cursor(), definition.subTopology()::label);
         try {
-            Output output = new TransactionOutput(this::append, partitionCount);
-            this.faults = new RecordFaults(settings.handlers(), output, environment.clock());
+            this.trace = instance.tracing().map(context::trace);
+            Output output = new TransactionOutput(trace.map(this::tracedAppend).orElse(this::append), partitionCount);
+            RecordHandlers handlers = trace.map(spans -> settings.handlers().reportingTo(spans::failed))
+                    .orElse(settings.handlers());
+            this.faults = new RecordFaults(handlers, output, environment.clock());
 
             var graph =
                     new ProcessorGraph(definition.subTopology(), context, output, faults, settings.defaultExtractor());
@@ -193,6 +200,14 @@ public final class Task {
             byte @Nullable [] value,
             Header[] headers) {
         transaction.append(partition, timestamp, key, value, headers);
+    }
+
+    /** The dead letters of a failed task commit apart from its work, so no span could learn their outcome. */
+    private Appending tracedAppend(TaskTrace spans) {
+        Appending plain = this::append;
+        Appending traced = spans.sendingTo(plain);
+        return (partition, timestamp, key, value, headers) -> (phase == TaskPhase.WRITING_DEAD_LETTERS ? plain : traced)
+                .append(partition, timestamp, key, value, headers);
     }
 
     /** Does a bounded amount of work, and returns whether there was any. */
@@ -532,7 +547,12 @@ public final class Task {
         }
         move(Event.RESOURCES_RELEASED);
 
-        LastSteps.take(List.of(pipeline::closeProcessors, transaction::close, context.stores()::close, owner::release));
+        LastSteps.take(List.of(
+                pipeline::closeProcessors,
+                transaction::close,
+                () -> trace.ifPresent(TaskTrace::rewound),
+                context.stores()::close,
+                owner::release));
     }
 
     // ---- status

@@ -351,6 +351,7 @@ public final class TaskTransaction {
     private void rollBack(long nowMs) {
         counters = counters.aborted();
         lastCommit.aborted();
+        participant.aborted();
         moveTo(ABORTING);
         calledAtMs = nowMs;
         writer.abort((nothing, error, completedMs) -> abortCompleted(error, completedMs));

@@ -56,6 +56,9 @@ public interface TransactionParticipant {
     /** Called when a commit has succeeded. Later rollbacks return the task to this commit. */
     void committed();
 
+    /** Called when the work since the last commit is known never to commit. A {@link #rewind} follows. */
+    default void aborted() {}
+
     /** Closes the open processors. {@link #rewind} recreates them. */
     void closeProcessors();
 

@@ -61,6 +61,7 @@ final class PackageMap {
             testing       : PUBLIC topology loop metrics log log.embedded store store.rocksdb transaction task task.input task.fault assign inspect runtime task.time
             cli           : PUBLIC log log.embedded reset
             jdbc          : PUBLIC
+            opentelemetry : PUBLIC topology
             examples      : PUBLIC jdbc log runtime reset testing cli
             """;
 

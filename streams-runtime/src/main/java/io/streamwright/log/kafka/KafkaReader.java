@@ -316,7 +316,9 @@ final class KafkaReader implements LogReader {
 
     private static List<LogRecord> records(List<ConsumerRecord<byte[], byte[]>> polled) {
         List<LogRecord> records = new ArrayList<>(polled.size());
-        for (ConsumerRecord<byte[], byte[]> record : polled) {
+        // No iterator: tracing agents take each of its steps for the processing of a record.
+        for (int index = 0; index < polled.size(); index++) {
+            ConsumerRecord<byte[], byte[]> record = polled.get(index);
             var headers = record.headers().toArray();
             records.add(new LogRecord(
                     record.offset(),

@@ -4,6 +4,7 @@ import io.streamwright.errors.DeserializationExceptionHandler;
 import io.streamwright.errors.ErrorClassifier;
 import io.streamwright.errors.ProcessingExceptionHandler;
 import io.streamwright.errors.ProductionExceptionHandler;
+import java.util.function.Consumer;
 
 /**
  * The application's exception handlers for individual records, shared by all tasks.
@@ -32,6 +33,15 @@ public record RecordHandlers(
      */
     public RecordHandlers withoutDeadLetters() {
         return DiscardedDeadLetters.of(this);
+    }
+
+    /** Returns handlers that also report each error to another listener. */
+    public RecordHandlers reportingTo(Consumer<Exception> other) {
+        FaultListener both = (task, kind, location, error, attempt, fate) -> {
+            listener.recordFailed(task, kind, location, error, attempt, fate);
+            other.accept(error);
+        };
+        return new RecordHandlers(deserialization, processing, production, classifier, both);
     }
 
     /** Returns the configuration key and class name of the exception handler for a kind of error, for messages. */

@@ -36,6 +36,16 @@ public final class Cursor implements CurrentRecord {
     private Frame frame = new Frame();
 
     private boolean hasDecoratedNodes;
+    private @Nullable TaskTrace trace;
+
+    /** Returns the task's spans; null if it is not traced. */
+    public @Nullable TaskTrace trace() {
+        return trace;
+    }
+
+    void trace(TaskTrace newTrace) {
+        trace = newTrace;
+    }
 
     /** Moves to a record that is about to be deserialized. */
     public void enterRecord(@Nullable TopicPartition partition, LogRecord raw) {

@@ -108,6 +108,10 @@ public abstract class GraphNode {
      * earlier one does to them. The record is copied only if headers are in use.
      */
     static void deliver(Record<@Nullable Object, @Nullable Object> record, GraphNode[] children, Cursor cursor) {
+        TaskTrace trace = cursor.trace();
+        if (trace != null && deliverInTrace(trace, record, children, cursor)) {
+            return;
+        }
         Header[] headers = children.length > 1 ? record.headerArray() : LogRecord.NO_HEADERS;
         Record<@Nullable Object, @Nullable Object> own = record;
         for (int index = 0; index < children.length; index++) {
@@ -124,6 +128,21 @@ public abstract class GraphNode {
                 busy.stop();
             }
         }
+    }
+
+    /** Delivers a record that lacks the running span's context, and returns whether it was one. */
+    private static boolean deliverInTrace(
+            TaskTrace trace, Record<@Nullable Object, @Nullable Object> record, GraphNode[] children, Cursor cursor) {
+        GraphNode sender = cursor.node();
+        // The record of a source has its span already, or restores a store and gets none.
+        if (sender == null || sender.isSource() || children.length == 0 || trace.passes(record)) {
+            return false;
+        }
+        trace.forward(sender.name, record, traced -> {
+            cursor.record(traced);
+            deliver(traced, children, cursor);
+        });
+        return true;
     }
 
     /** Makes the node ready for records; called again after each {@link #close}. */

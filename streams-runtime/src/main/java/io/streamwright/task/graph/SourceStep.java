@@ -135,6 +135,15 @@ final class SourceStep extends GraphNode implements InputSource {
     }
 
     private void unreadable(TopicPartition partition, LogRecord record, InputFormat part, Exception error) {
+        TaskTrace trace = task.cursor().trace();
+        if (trace != null && faults.writesDeadLetters()) { // a store that restores has no transaction
+            trace.process(partition, record, null, () -> askHandler(partition, record, part, error));
+        } else {
+            askHandler(partition, record, part, error);
+        }
+    }
+
+    private void askHandler(TopicPartition partition, LogRecord record, InputFormat part, Exception error) {
         FaultContext failed = task.faultContext(this);
         faults.unreadable(
                 failed.with(new TaskWideContext(task)),

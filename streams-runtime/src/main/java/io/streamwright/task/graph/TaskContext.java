@@ -112,6 +112,13 @@ public final class TaskContext implements TransactionalState {
         return connected;
     }
 
+    /** Traces the task from now on. */
+    public TaskTrace trace(Tracing tracing) {
+        TaskTrace trace = rollback.register(new TaskTrace(tracing, environment.taskId(), this::requestCommit));
+        cursor.trace(trace);
+        return trace;
+    }
+
     TaskSink sink() {
         return Objects.requireNonNull(sink, "only a task with input can write to a sink");
     }

@@ -21,6 +21,7 @@ import io.streamwright.topology.RawInput;
 import io.streamwright.topology.RowScan;
 import io.streamwright.topology.SinkDefinition;
 import io.streamwright.topology.SinkTopic;
+import io.streamwright.topology.Tracer;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -30,6 +31,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.serialization.Deserializer;
 import org.apache.kafka.common.serialization.Serde;
 import org.jspecify.annotations.Nullable;
@@ -198,6 +200,29 @@ final class WorkHost implements SinkDelivery.Services, StoredTimers.Times {
     @Override
     public Executor blockingCalls() {
         return task.work().shared().blockingCalls();
+    }
+
+    @Override
+    public @Nullable Tracer tracer() {
+        TaskTrace trace = task.cursor().trace();
+        return trace == null ? null : trace.tracer();
+    }
+
+    @Override
+    public Header[] traceContext() {
+        TaskTrace trace = traceOfTimers();
+        return trace == null ? LogRecord.NO_HEADERS : trace.withContext(LogRecord.NO_HEADERS);
+    }
+
+    @Override
+    public Runnable inTrace(Header[] traceContext, Runnable callback) {
+        TaskTrace trace = traceOfTimers();
+        return trace == null ? callback : () -> trace.resume("timer " + node.name(), traceContext, callback);
+    }
+
+    /** The timers of {@code delay} need no context of their own, because they keep their records' headers. */
+    private @Nullable TaskTrace traceOfTimers() {
+        return node.time().isBuiltIn() ? null : task.cursor().trace();
     }
 
     @Override

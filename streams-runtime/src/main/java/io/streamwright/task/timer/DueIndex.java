@@ -45,6 +45,10 @@ final class DueIndex {
     }
 
     Bytes key(long dueMs, byte[] id) {
+        return key(prefix, dueMs, id);
+    }
+
+    static Bytes key(byte prefix, long dueMs, byte[] id) {
         return Bytes.wrap(ByteBuffer.allocate(1 + Long.BYTES + id.length)
                 .put(prefix)
                 .putLong(dueMs)

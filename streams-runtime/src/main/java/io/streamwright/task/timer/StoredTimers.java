@@ -15,6 +15,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.utils.Bytes;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A timer's id is the length of its key (4; -1 for null), the key, and the name. It has a row in the {@link DueIndex} of its
  * type, with the prefix 1 for event time and 2 for wall-clock time. A second row, under 0 and the id, has that prefix (1) and
- * the due time (8). A payload is a 1 and its bytes, or a 0 for null.
+ * the due time (8). A payload is a 1 and its bytes, or a 0 for null. A traced timer has a third row in {@link TimerContexts}.
  *
  * <p>Confined to the task's thread.
  */
@@ -33,7 +34,7 @@ public final class StoredTimers<K extends @Nullable Object, P extends @Nullable 
         implements Timers<K, P>, OperatorWork {
     private static final byte BY_ID = 0;
     private static final byte EVENT_TIME = 1;
-    private static final byte WALL_CLOCK = 2;
+    static final byte WALL_CLOCK = 2;
 
     /** How often a timer that is due checks whether the task has caught up. */
     private static final long CATCH_UP_CHECK_MS = 50;
@@ -47,6 +48,7 @@ public final class StoredTimers<K extends @Nullable Object, P extends @Nullable 
     private final String topic;
     private final DueIndex inEventTime;
     private final DueIndex inWallClockTime;
+    private final TimerContexts traceContexts;
 
     @SuppressWarnings("unchecked") // the default serdes have no static type
     public StoredTimers(
@@ -60,6 +62,7 @@ public final class StoredTimers<K extends @Nullable Object, P extends @Nullable 
         this.topic = context.applicationId() + "-" + declared.name() + "-changelog";
         this.inEventTime = new DueIndex(store, EVENT_TIME);
         this.inWallClockTime = new DueIndex(store, WALL_CLOCK);
+        this.traceContexts = new TimerContexts(store);
         if (inWallClockTime.first() != null) {
             times.usesWallClock();
         }
@@ -85,6 +88,7 @@ public final class StoredTimers<K extends @Nullable Object, P extends @Nullable 
         Bytes key = index.key(dueMs, id);
         index.add(key, bytes == null ? new byte[] {0} : prefixed((byte) 1, bytes));
         store.put(byId(id), Arrays.copyOf(key.get(), 1 + Long.BYTES));
+        traceContexts.put(id, times.traceContext());
     }
 
     @Override
@@ -100,9 +104,11 @@ public final class StoredTimers<K extends @Nullable Object, P extends @Nullable 
         return key != null;
     }
 
-    private void remove(Bytes key, byte[] id) {
+    /** Removes a timer, and returns its trace context. */
+    private Header[] remove(Bytes key, byte[] id) {
         (key.get()[0] == EVENT_TIME ? inEventTime : inWallClockTime).remove(key);
         store.put(byId(id), null);
+        return traceContexts.remove(id);
     }
 
     @Override
@@ -180,9 +186,10 @@ public final class StoredTimers<K extends @Nullable Object, P extends @Nullable 
         boolean isEventTime = isDueInEventTime();
         Bytes key = requireNonNull((isEventTime ? inEventTime : inWallClockTime).first());
         byte[] payload = requireNonNull(store.get(key));
-        remove(key, DueIndex.id(key));
+        Header[] traceContext = remove(key, DueIndex.id(key));
+        Runnable callback = times.inTrace(traceContext, () -> onTimer.accept(read(key, payload)));
         long timestamp = isEventTime ? DueIndex.dueMs(key) : times.workTimeMs();
-        return new Step(key, timestamp, null, null, () -> onTimer.accept(read(key, payload)), null);
+        return new Step(key, timestamp, null, null, callback, null);
     }
 
     @Override
@@ -220,7 +227,7 @@ public final class StoredTimers<K extends @Nullable Object, P extends @Nullable 
                 .map(time -> "fires its next timer at " + time);
     }
 
-    /** The times of the processor's task. */
+    /** The times and traces of the processor's task. */
     public interface Times {
         /** Returns the event time up to which the processor has received its records; -1 if it is unknown. */
         long eventTimeMs();
@@ -233,5 +240,11 @@ public final class StoredTimers<K extends @Nullable Object, P extends @Nullable 
 
         /** Notes that the processor may forward records at any event time. */
         void usesWallClock();
+
+        /** Returns the headers with which a timer can continue the running trace; none if there is no trace. */
+        Header[] traceContext();
+
+        /** Returns an action that runs a timer's callback in the trace that set it. */
+        Runnable inTrace(Header[] traceContext, Runnable callback);
     }
 }

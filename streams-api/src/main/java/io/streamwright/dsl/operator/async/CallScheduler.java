@@ -15,6 +15,7 @@ import io.streamwright.topology.InputId;
 import io.streamwright.topology.OperatorNotes;
 import io.streamwright.topology.OperatorWork;
 import io.streamwright.topology.RawInput;
+import io.streamwright.topology.Tracer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -25,6 +26,7 @@ import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
@@ -178,8 +180,18 @@ final class CallScheduler<K extends @Nullable Object, V extends @Nullable Object
             List<AsyncCall<K, V>> calls = IntStream.range(0, rows.size())
                     .mapToObj(index -> codec.call(rows.get(index), batch.get(index).attempts))
                     .toList();
-            return operator.caller().start(calls, host.blockingCalls(), outcome);
+            return callerFor(rows).start(calls, host.blockingCalls(), outcome);
         });
+    }
+
+    private Caller<K, V> callerFor(List<PendingRow> rows) {
+        Tracer tracer = host.tracer();
+        if (tracer == null) {
+            return operator.caller();
+        }
+        List<Header[]> causes =
+                rows.stream().map(row -> row.content().headers()).toList();
+        return operator.caller().within(tracer.resume(context.taskId(), "call " + operator.name(), causes));
     }
 
     private void ended(RunningCalls.Ended call, long nowNanos) {

@@ -4,6 +4,7 @@ import io.streamwright.kstream.AsyncCall;
 import io.streamwright.kstream.AsyncMapper;
 import io.streamwright.kstream.BatchMapper;
 import io.streamwright.kstream.BlockingMapper;
+import io.streamwright.topology.Tracer;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -22,6 +23,40 @@ public interface Caller<K extends @Nullable Object, V extends @Nullable Object> 
      * @param outcome receives the results or the failure, on any thread
      */
     Control start(List<AsyncCall<K, V>> records, Executor blocking, Outcome outcome) throws Exception;
+
+    /** Returns the caller for one call, during which a span is current in the function. The span ends with the call. */
+    default Caller<K, V> within(Tracer.Span span) {
+        return (records, blocking, outcome) -> {
+            Runnable leave = span.enter();
+            try {
+                return start(records, call -> blocking.execute(() -> run(span, call)), (results, failure) -> {
+                    end(span, failure);
+                    outcome.ended(results, failure);
+                });
+            } catch (Throwable e) {
+                end(span, e);
+                throw e;
+            } finally {
+                leave.run();
+            }
+        };
+    }
+
+    private static void run(Tracer.Span span, Runnable call) {
+        Runnable leave = span.enter();
+        try {
+            call.run();
+        } finally {
+            leave.run();
+        }
+    }
+
+    private static void end(Tracer.Span span, @Nullable Throwable failure) {
+        if (failure != null) {
+            span.failed(failure);
+        }
+        span.end();
+    }
 
     /** Returns the caller of a function that starts a call for one record. */
     static <K extends @Nullable Object, V extends @Nullable Object> Caller<K, V> of(
