@@ -1,11 +1,14 @@
 package io.streamwright.json;
 
+import static java.util.Objects.requireNonNull;
+
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
@@ -13,9 +16,12 @@ import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.exc.InvalidDefinitionException;
 import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.primitives.Primitives;
 import io.streamwright.errors.UnusableSerdeException;
 import java.io.IOException;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.errors.SerializationException;
 import org.apache.kafka.common.serialization.Deserializer;
@@ -56,6 +62,7 @@ public class JsonSerde<T> implements Serde<T> {
     private final Class<?> rawType;
     private final ObjectReader reader;
     private final ObjectWriter writer;
+    private final @Nullable Consumer<ObjectNode> migration;
 
     /** Creates a serde for a class, such as a record. */
     public JsonSerde(Class<T> type) {
@@ -83,6 +90,15 @@ public class JsonSerde<T> implements Serde<T> {
         this.reader = mapper.readerFor(type);
         // Elements need the declared type for their type ids. Elsewhere it would hide the properties of a subtype.
         this.writer = type.hasGenericTypes() && type.isContainerType() ? mapper.writerFor(type) : mapper.writer();
+        this.migration = null;
+    }
+
+    private JsonSerde(JsonSerde<T> base, Consumer<ObjectNode> migration) {
+        this.acceptsNull = base.acceptsNull;
+        this.rawType = base.rawType;
+        this.reader = base.reader;
+        this.writer = base.writer;
+        this.migration = migration;
     }
 
     /**
@@ -97,6 +113,17 @@ public class JsonSerde<T> implements Serde<T> {
     /** Like {@link #strict(Class)}, for a generic type. */
     public static <T> JsonSerde<T> strict(TypeReference<T> type) {
         return new JsonSerde<>(STRICT_MAPPER.constructType(type.getType()), STRICT_MAPPER, false);
+    }
+
+    /**
+     * Returns a serde that also reads a former shape of its type. Migrations run in the order in which they were added.
+     *
+     * @param step changes a JSON object before it is read. It gets every value that is an object, so it must leave one of the
+     *     current shape as it is
+     */
+    public JsonSerde<T> migrating(Consumer<ObjectNode> step) {
+        requireNonNull(step, "step cannot be null");
+        return new JsonSerde<>(this, migration == null ? step : migration.andThen(step));
     }
 
     private static ObjectMapper newMapper() {
@@ -131,7 +158,7 @@ public class JsonSerde<T> implements Serde<T> {
 
     private @Nullable T deserialize(String topic, byte @Nullable [] json) {
         try {
-            T value = json == null ? null : reader.readValue(json);
+            T value = json == null ? null : reader.readValue(migrated(json));
             if (value == null && json != null && !acceptsNull) {
                 throw MismatchedInputException.from(null, rawType, "the value is null");
             }
@@ -139,6 +166,22 @@ public class JsonSerde<T> implements Serde<T> {
         } catch (IOException e) {
             throw failure("deserialize", topic, e);
         }
+    }
+
+    private byte[] migrated(byte[] json) throws IOException {
+        if (migration == null) {
+            return json;
+        }
+        // Numbers keep all their digits.
+        JsonNode tree = reader.withoutRootName()
+                .with(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+                .with(new JsonNodeFactory(true))
+                .readTree(json);
+        if (tree instanceof ObjectNode object) {
+            migration.accept(object);
+            return DEFAULT_MAPPER.writeValueAsBytes(object);
+        }
+        return json;
     }
 
     private SerializationException failure(String verb, String topic, IOException cause) {
