@@ -1,6 +1,5 @@
 package io.streamwright.reset;
 
-import com.google.common.base.Strings;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.streamwright.StreamsConfig;
@@ -10,14 +9,14 @@ import io.streamwright.log.LogTopics;
 import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TransactionalWriter;
-import io.streamwright.log.WriterOptions;
-import io.streamwright.loop.Pause;
+import io.streamwright.reset.stopped.Offsets;
+import io.streamwright.reset.stopped.OwnTopics;
+import io.streamwright.reset.stopped.StoppedApplication;
 import io.streamwright.runtime.deployment.DeploymentTopic;
 import io.streamwright.runtime.disk.StateDirectory;
 import io.streamwright.topology.SinkDefinition;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -30,12 +29,10 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupMaxSizeReachedException;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
-import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,9 +46,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class ApplicationReset {
     private static final Logger LOG = LoggerFactory.getLogger(ApplicationReset.class);
-    private static final Duration LIMIT = Duration.ofSeconds(60);
-    private static final long POLL_MS = 100;
-    private static final int MAX_LISTED_IDS = 20;
     private static final String CHANGELOG_SUFFIX = "-changelog";
 
     private final StreamsConfig settings;
@@ -120,22 +114,8 @@ public final class ApplicationReset {
      *     known ids
      */
     public void requireKnownApplication() {
-        try (LogClient log = open()) {
-            if (!log.topics().lastCommittedOffsets(applicationId()).isEmpty()
-                    || !OwnTopics.find(log, applicationId(), Set.of()).names().isEmpty()) {
-                return;
-            }
-            Set<String> ids = new TreeSet<>(log.topics().groupIds());
-            ids.remove(applicationId());
-            List<String> closest = ids.stream()
-                    .sorted(Comparator.comparingInt(
-                            id -> -Strings.commonPrefix(id, applicationId()).length()))
-                    .limit(MAX_LISTED_IDS)
-                    .toList();
-            throw new IllegalArgumentException("application " + applicationId()
-                    + " has no offsets and no internal topics at " + settings.bootstrapServers()
-                    + ", so nothing was reset. Known application and group ids: " + closest
-                    + (ids.size() > closest.size() ? " and " + (ids.size() - closest.size()) + " more" : ""));
+        try (StoppedApplication application = open()) {
+            application.requireKnown(settings.bootstrapServers(), "reset");
         }
     }
 
@@ -147,8 +127,8 @@ public final class ApplicationReset {
      * @throws IllegalArgumentException if a topic selected for deletion is not an internal topic of the application
      */
     public ResetPlan plan() {
-        try (LogClient log = open()) {
-            return plan(log);
+        try (StoppedApplication application = open()) {
+            return plan(application);
         }
     }
 
@@ -163,10 +143,13 @@ public final class ApplicationReset {
      * @throws IllegalArgumentException if a topic selected for deletion is not an internal topic of the application
      */
     public ResetPlan run() {
-        try (LogClient log = open();
-                GroupMembership membership = join(log)) {
-            awaitTransactions(log.topics(), plan(log));
-            ResetPlan plan = plan(log);
+        try (StoppedApplication application = open();
+                GroupMembership membership = application.join("reset")) {
+            LogClient log = application.log();
+            if (!log.topics().canDelete()) { // a topic can be emptied only up to its first open transaction
+                application.awaitTransactions(plan(application).emptiedTopics());
+            }
+            ResetPlan plan = plan(application);
             plan.lines().forEach(line -> LOG.info("reset of application {}: {}", applicationId(), line));
             plan.keptLines().forEach(line -> LOG.warn("reset of application {}: {}", applicationId(), line));
             plan.state().ifPresent(directory -> new StateDirectory(directory).delete());
@@ -189,25 +172,8 @@ public final class ApplicationReset {
                 }
             });
             // Last, so that repeating a failed reset shifts offsets only once.
-            commit(log, membership, offsets);
+            commit(application, membership, offsets);
             return plan;
-        }
-    }
-
-    /**
-     * Waits for the open transactions of a crashed instance to end, because a topic can be emptied only up to the first
-     * of them.
-     */
-    private void awaitTransactions(LogTopics topics, ResetPlan plan) {
-        Set<TopicPartition> partitions = partitions(topics, plan.emptiedTopics());
-        for (long waitedMs = 0;
-                !partitions.isEmpty() && !topics.stableOffsets(partitions).equals(topics.endOffsets(partitions));
-                waitedMs += POLL_MS) {
-            if (waitedMs >= LIMIT.toMillis()) {
-                throw new TimeoutException("an internal topic of application " + applicationId()
-                        + " still has an open transaction, so nothing was reset; try again when it has timed out");
-            }
-            Pause.forMs(POLL_MS);
         }
     }
 
@@ -215,46 +181,24 @@ public final class ApplicationReset {
         return DeploymentTopic.nameFor(applicationId());
     }
 
-    /** Joins the group, which keeps instances from starting during the reset. */
-    private GroupMembership join(LogClient log) {
-        try {
-            return log.join(applicationId());
-        } catch (GroupMaxSizeReachedException running) {
-            throw new GroupMaxSizeReachedException(
-                    "application " + applicationId() + " cannot be reset while it runs: " + running.getMessage());
-        }
-    }
-
-    private LogClient open() {
-        String address = settings.bootstrapServers();
-        if (!Logs.mayExist(address)) {
-            throw new InvalidConfigurationException("there is no log at bootstrap.servers=" + address
-                    + ", so application " + applicationId() + " cannot be reset there; check the address");
-        }
-        Map<String, Object> clients = new HashMap<>(settings.originals());
-        // A static member id would replace a running instance instead of detecting it.
-        clients.keySet().removeIf(name -> name.endsWith(CommonClientConfigs.GROUP_INSTANCE_ID_CONFIG));
-        return Logs.open(address, clients);
+    private StoppedApplication open() {
+        StoppedApplication.requireLog(settings, "reset");
+        return StoppedApplication.open(settings, Logs::open);
     }
 
     private String applicationId() {
         return settings.getString(StreamsConfig.APPLICATION_ID_CONFIG);
     }
 
-    private ResetPlan plan(LogClient log) {
+    private ResetPlan plan(StoppedApplication application) {
+        LogClient log = application.log();
         Map<TopicPartition, Long> committed = new HashMap<>();
         log.topics()
                 .lastCommittedOffsets(applicationId())
                 .forEach((partition, offset) -> committed.put(partition, offset.offset()));
         Set<String> consumed =
                 committed.keySet().stream().map(TopicPartition::topic).collect(Collectors.toSet());
-        // No offsets are committed for a real changelog, so such a topic is an input.
-        OwnTopics own = OwnTopics.find(
-                log,
-                applicationId(),
-                Sets.union(
-                        inputTopics.orElse(Set.of()),
-                        Sets.filter(consumed, topic -> topic.endsWith(CHANGELOG_SUFFIX))));
+        OwnTopics own = application.ownTopics(inputTopics.orElse(Set.of()));
         SortedSet<String> internal = selected(own);
         Set<TopicPartition> input =
                 partitions(log.topics(), inputTopics.orElse(Sets.difference(consumed, own.names())));
@@ -324,11 +268,12 @@ public final class ApplicationReset {
         return partitions;
     }
 
-    private void commit(LogClient log, GroupMembership membership, Map<TopicPartition, Long> offsets) {
+    private static void commit(
+            StoppedApplication application, GroupMembership membership, Map<TopicPartition, Long> offsets) {
         if (offsets.isEmpty()) {
             return;
         }
-        try (TransactionalWriter writer = log.openWriter(new WriterOptions(applicationId() + "-reset", LIMIT, LIMIT))) {
+        try (TransactionalWriter writer = application.openWriter()) {
             writer.begin();
             writer.addOffsets(
                     offsets.entrySet().stream()

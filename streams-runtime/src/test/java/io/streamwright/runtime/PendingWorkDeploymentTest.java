@@ -93,6 +93,23 @@ final class PendingWorkDeploymentTest {
     }
 
     @Test
+    void checksAreNotStrict_onlyWorkThatKafkaStreamsLacksIsProtected() throws InterruptedException {
+        Operators branches = stream -> {
+            LEFT_JOIN.apply(stream).to("out");
+            return stream;
+        };
+        Operators delay = stream ->
+                stream.delay(Delayed.<String, String>inEventTime(MINUTE).withName("later"));
+        run(topology(branches, delay));
+        assertRefused(topology(delay), "join window");
+
+        harness.runToEnd(topology(delay), StreamsConfig.STRICT_CONFIG, "false");
+
+        assertThatThrownBy(() -> harness.runToEnd(topology(), StreamsConfig.STRICT_CONFIG, "false"))
+                .hasMessageContaining("store later-timers");
+    }
+
+    @Test
     void operatorGetsItsOldName_itsRecordsComeOut() throws InterruptedException {
         run(topology(STUCK_CALL));
 

@@ -45,6 +45,7 @@ record DeclaredStore(
     static final String KEY_VALUE_STORE = "key-value store";
     static final String SUPPRESSION_BUFFER = "suppression buffer";
     static final String JOIN_BUFFER = "join buffer";
+    static final String VERSIONED_STORE = "versioned store";
 
     /**
      * Returns, by name, the topology's stores whose content survives a restart, on disk or in a changelog. Global
@@ -103,6 +104,7 @@ record DeclaredStore(
                 inputs,
                 sources,
                 outputs,
+                RecordedSerdes.UNKNOWN,
                 content.emitsOnClose(),
                 false);
     }
@@ -138,7 +140,7 @@ record DeclaredStore(
 
         @Override
         public <K, V> String versioned(VersionedStoreSpec<K, V> spec) {
-            return "versioned store";
+            return VERSIONED_STORE;
         }
 
         @Override

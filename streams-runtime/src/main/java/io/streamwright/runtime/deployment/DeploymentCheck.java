@@ -3,6 +3,7 @@ package io.streamwright.runtime.deployment;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.streamwright.StreamsConfig;
+import io.streamwright.Strictness;
 import io.streamwright.assign.Subscription;
 import io.streamwright.assign.TaskLayout;
 import io.streamwright.errors.IncompatibleDeploymentException;
@@ -57,6 +58,7 @@ public final class DeploymentCheck {
     private final MergedInputsCheck mergedInputs;
     private final PendingWorkCheck pending;
     private final CombiningCheck combining;
+    private final SerdeCheck serdes;
     private boolean needsRecording;
 
     public DeploymentCheck(Blueprint topology, TaskLayout layout, StreamsConfig config, LogClient log, Clock clock) {
@@ -69,6 +71,7 @@ public final class DeploymentCheck {
         this.mergedInputs = new MergedInputsCheck(topology, layout, topics, applicationId);
         this.pending = new PendingWorkCheck(log, applicationId);
         this.combining = new CombiningCheck(pending, layout);
+        this.serdes = new SerdeCheck(log, config);
         this.config = config;
     }
 
@@ -80,7 +83,7 @@ public final class DeploymentCheck {
      */
     public synchronized DeploymentReport verify() {
         Comparison comparison = compatibleComparison();
-        mergedInputs.verify(comparison.report());
+        mergedInputs.verify(comparison.report(), Strictness.of(config.originals()));
         needsRecording = comparison.hasChanges();
         return comparison.report();
     }
@@ -128,15 +131,27 @@ public final class DeploymentCheck {
     }
 
     private Comparison compare() {
+        if (topics.names().contains(DeploymentTopic.restoreMarkerFor(applicationId))) {
+            throw new IncompatibleDeploymentException(
+                    "application " + applicationId
+                            + " has only part of its state, because the restore of a savepoint has not finished. If it was interrupted, run it again");
+        }
         Map<String, StoreRecord> before = deploymentTopic.read();
         Set<String> existing = topics.names();
         Map<String, StoreRecord> after = describeStores(existing);
-        var report = new DeploymentReport(applicationId);
+        var report = new DeploymentReport(applicationId, Strictness.of(config.originals()));
         var compatibility = new StoreCompatibility(topics, applicationId, existing, layout);
         stores.forEach((name, store) -> {
             StoreRecord old = before.get(name);
             StoreRecord now = Objects.requireNonNull(after.get(name));
             Optional<String> conflict = compatibility.conflict(store, old, now);
+            SerdeCheck.Result read = serdes.check(
+                    store,
+                    now.topic().isEmpty() || existing.contains(now.topic()) ? old : null,
+                    conflict.isEmpty() && now.hasOwnChangelog() && existing.contains(now.topic()));
+            after.put(name, now.withSerdes(read.serdes()));
+            read.warnings().forEach(warning -> report.warning("store " + name + ": " + warning));
+            conflict = conflict.or(read::conflict);
             if (conflict.isPresent() && !acceptedChanges.contains(name)) {
                 report.incompatible(name, conflict.get());
                 return;
@@ -152,8 +167,8 @@ public final class DeploymentCheck {
                         "store " + name + " is used again, and lacks the records that were processed without it");
             }
         });
-        checkPendingWork(Maps.filterValues(before, old -> !old.isOrphaned()), after, existing, report);
-        after.putAll(describeRepartitions());
+        checkPendingWork(Maps.filterValues(before, old -> old.isStore() && !old.isOrphaned()), after, existing, report);
+        after.putAll(describeOtherTopics());
         Maps.difference(before, after).entriesOnlyOnLeft().forEach((name, old) -> {
             if (old.isStore()) {
                 report.orphaned("store " + name);
@@ -174,7 +189,7 @@ public final class DeploymentCheck {
             DeploymentReport report) {
         used.forEach((name, old) -> {
             if (!acceptedChanges.contains(name) && old.hasOwnChangelog() && existing.contains(old.topic())) {
-                pending.lossOf(name, used, now).ifPresent(reason -> report.incompatible(name, reason));
+                pending.verify(name, used, now, report);
             }
         });
     }
@@ -194,17 +209,17 @@ public final class DeploymentCheck {
                         ids.getOrDefault(store.topic(), ""), ids.getOrDefault(deploymentTopic.name(), ""))));
     }
 
-    /** Describes the repartition topics that are neither the input of a store nor a sink's, under names that no store can have. */
-    private Map<String, StoreRecord> describeRepartitions() {
-        Map<String, Integer> inputs = new TreeMap<>(layout.inputPartitions(any -> true));
-        stores.values()
-                .forEach(store -> inputs.keySet().removeAll(store.inputs().keySet()));
+    /** Describes the internal topics that belong to no described store, under names that no store can have. */
+    private Map<String, StoreRecord> describeOtherTopics() {
+        Set<String> inputs = layout.inputPartitions(any -> true).keySet();
+        Set<String> ofStores = stores.values().stream()
+                .flatMap(store -> Stream.concat(Stream.of(store.topic()), store.inputs().keySet().stream()))
+                .collect(Collectors.toSet());
         return layout.internalTopics().stream()
-                .filter(topic -> inputs.containsKey(topic.name())
-                        && SinkDefinition.readerOf(applicationId, topic.name()).isEmpty())
+                .filter(topic -> !ofStores.contains(topic.name()))
                 .collect(Collectors.toMap(
-                        topic -> "topic " + topic.name(),
-                        topic -> StoreRecord.ofRepartition(topic.name(), topic.partitions())));
+                        topic -> "topic " + topic.name().substring(applicationId.length() + 1),
+                        topic -> StoreRecord.ofTopic(topic, inputs.contains(topic.name()))));
     }
 
     private void reportTopics(Set<String> existing, Map<String, StoreRecord> before, DeploymentReport report) {
@@ -245,6 +260,9 @@ public final class DeploymentCheck {
      * stores, so any other counts if the topology has a new one, which may be its replacement.
      */
     private boolean wasReadUntilNow(String topic, Set<String> existing, Map<String, StoreRecord> before) {
+        if (SinkDefinition.readerOf(applicationId, topic).isPresent()) {
+            return false; // it has a check of its own
+        }
         List<StoreRecord> readers = before.values().stream()
                 .filter(store -> store.inputs().containsKey(topic))
                 .toList();
@@ -252,7 +270,6 @@ public final class DeploymentCheck {
             return !readers.stream().allMatch(StoreRecord::isOrphaned);
         }
         return topic.endsWith("-repartition")
-                && SinkDefinition.readerOf(applicationId, topic).isEmpty()
                 && !topics.lastCommittedOffsets(applicationId).isEmpty()
                 && !existing.containsAll(layout.inputPartitions(any -> true).keySet());
     }

@@ -1,6 +1,7 @@
 package io.streamwright.runtime.deployment;
 
 import io.streamwright.StreamsConfig;
+import io.streamwright.Strictness;
 import io.streamwright.errors.IncompatibleDeploymentException;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,13 +18,19 @@ public final class DeploymentReport {
     private static final Logger LOG = LoggerFactory.getLogger(DeploymentReport.class);
 
     private final String applicationId;
+    private final Strictness strictness;
     private final List<String> kept = new ArrayList<>();
     private final List<String> added = new ArrayList<>();
     private final List<String> orphaned = new ArrayList<>();
     private final List<String> incompatible = new ArrayList<>();
+
+    /** Whether an incompatible change concerns a feature that Kafka Streams lacks, and is refused whatever the strictness. */
+    private boolean concernsAddition;
+
     private final List<String> warnings = new ArrayList<>();
 
-    DeploymentReport(String applicationId) {
+    DeploymentReport(String applicationId, Strictness strictness) {
+        this.strictness = strictness;
         this.applicationId = applicationId;
     }
 
@@ -39,7 +46,16 @@ public final class DeploymentReport {
         incompatible.add("store " + store + ": " + reason + ".");
     }
 
+    void abandoned(String store, PendingWork work, String reason) {
+        concernsAddition |= work == PendingWork.CALLS || work == PendingWork.TIMERS;
+        incompatible(
+                store,
+                "it holds " + work.description + ", but " + reason
+                        + ", or run the previous version until nothing is pending");
+    }
+
     void unwritten(String sink, long offsets) {
+        concernsAddition = true;
         incompatible.add("sink " + sink + ": it is no longer in the topology, but has not written the last " + offsets
                 + " offsets of its topic. Keep it under that name until its lag is 0.");
     }
@@ -51,6 +67,7 @@ public final class DeploymentReport {
     }
 
     void replacedTooEarly(String former, String successor, String reason) {
+        concernsAddition = true;
         incompatible.add("topic " + former + ": " + reason + ", but a change of combining replaces it with " + successor
                 + ". Stop the producers of the input, run the previous version until its lag has been 0 for 10 s plus"
                 + " watermark.idle.ms, stop it, and then start this one.");
@@ -61,7 +78,7 @@ public final class DeploymentReport {
     }
 
     boolean isCompatible() {
-        return incompatible.isEmpty();
+        return incompatible.isEmpty() || (strictness == Strictness.LENIENT && !concernsAddition);
     }
 
     void requireCompatible() {
@@ -83,6 +100,8 @@ public final class DeploymentReport {
     /** Returns the findings that need attention but do not prevent the start. */
     public List<String> warnings() {
         List<String> all = new ArrayList<>(warnings);
+        incompatible.forEach(
+                change -> all.add("tolerated, unless " + StreamsConfig.STRICT_CONFIG + "=true: " + change));
         if (!orphaned.isEmpty()) {
             all.add("orphaned=" + orphaned + " new=" + added
                     + ". Orphaned state and unread repartition records are not used."

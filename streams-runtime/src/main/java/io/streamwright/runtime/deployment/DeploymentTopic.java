@@ -22,7 +22,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.TopicConfig;
@@ -34,8 +33,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The compacted topic in which an application describes its stores, so that later starts can detect incompatible
- * topology changes. It holds one {@link StoreRecord} per store name, and one per repartition topic whose reader has no
- * store. Thread-safe.
+ * topology changes. It holds one {@link StoreRecord} per store name, and one per internal topic that none of those
+ * accounts for. Thread-safe.
  */
 public final class DeploymentTopic {
     private static final Logger LOG = LoggerFactory.getLogger(DeploymentTopic.class);
@@ -56,16 +55,14 @@ public final class DeploymentTopic {
         return applicationId + Subscription.DEPLOYMENT_TOPIC_SUFFIX;
     }
 
-    /**
-     * Returns the changelog topics of the stores that an application has described in its deployment topic, excluding
-     * source topics reused as changelogs; empty if it has described none.
-     */
-    public static Set<String> recordedChangelogs(LogClient log, String applicationId) {
-        return new DeploymentTopic(log, applicationId, Clock.system())
-                .read().values().stream()
-                        .filter(StoreRecord::hasOwnChangelog)
-                        .map(StoreRecord::topic)
-                        .collect(Collectors.toSet());
+    /** Returns what an application has described, by the name of the store. */
+    public static Map<String, StoreRecord> recordsOf(LogClient log, String applicationId) {
+        return new DeploymentTopic(log, applicationId, Clock.system()).read();
+    }
+
+    /** Returns the name of an empty topic that exists while a savepoint is being restored. Reset tools delete it too. */
+    public static String restoreMarkerFor(String applicationId) {
+        return applicationId + "-streamwright-restoring-repartition";
     }
 
     String name() {
@@ -114,13 +111,17 @@ public final class DeploymentTopic {
         }
     }
 
+    public static TopicSpec specFor(String applicationId, StreamsConfig config) {
+        Map<String, String> settings =
+                new HashMap<>(InternalTopicSettings.of(config).compacted());
+        settings.remove(TopicConfig.MAX_MESSAGE_BYTES_CONFIG); // chosen for the application's own records
+        return new TopicSpec(nameFor(applicationId), 1, settings);
+    }
+
     void createIfMissing(StreamsConfig config) {
         if (!exists()) {
-            Map<String, String> settings =
-                    new HashMap<>(InternalTopicSettings.of(config).compacted());
-            settings.remove(TopicConfig.MAX_MESSAGE_BYTES_CONFIG); // chosen for the application's own records
             try {
-                log.topics().create(new TopicSpec(name(), 1, settings));
+                log.topics().create(specFor(config.getString(StreamsConfig.APPLICATION_ID_CONFIG), config));
             } catch (TopicExistsException raced) {
                 LOG.debug("another instance created topic {}", name(), raced);
             }

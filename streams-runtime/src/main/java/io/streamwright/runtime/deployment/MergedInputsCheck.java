@@ -1,6 +1,7 @@
 package io.streamwright.runtime.deployment;
 
 import com.google.common.collect.Maps;
+import io.streamwright.Strictness;
 import io.streamwright.assign.TaskLayout;
 import io.streamwright.assign.TaskSpec;
 import io.streamwright.errors.TopologyException;
@@ -14,11 +15,11 @@ import java.util.TreeMap;
 /**
  * Finds aggregations over merged topics with different partition counts, where one key reaches several tasks.
  *
- * <p>A new one is refused. One that has run before only gets a warning: its results are right if the topics share no
+ * <p>A new one is refused if checks are strict. One that has run before only gets a warning: its results are right if the topics share no
  * key, and repartitioning would separate its keys from their state.
  */
 record MergedInputsCheck(Blueprint topology, TaskLayout layout, LogTopics topics, String applicationId) {
-    void verify(DeploymentReport report) {
+    void verify(DeploymentReport report, Strictness strictness) {
         topology.stores().forEach((name, store) -> {
             Map<String, Integer> partitions = partitionCounts(store.content().keyedSources());
             if (Set.copyOf(partitions.values()).size() <= 1) {
@@ -27,7 +28,7 @@ record MergedInputsCheck(Blueprint topology, TaskLayout layout, LogTopics topics
             String problem = "store " + name + " aggregates topics with different partition counts, " + partitions
                     + ", so a key that occurs in several of them gets separate results in different tasks."
                     + " Call repartition() on the merged stream before groupByKey() or toTable()";
-            if (!hasRun(store)) {
+            if (strictness == Strictness.STRICT && !hasRun(store)) {
                 throw new TopologyException(problem);
             }
             report.warning(problem + ", and reset the application. Ignore this if the topics share no key");

@@ -14,7 +14,7 @@ enum PendingWork {
     BUFFERED("buffered records"),
     WINDOWS("windows that are emitted only when they close");
 
-    private static final Pattern OF_UNMATCHED =
+    static final Pattern OF_UNMATCHED =
             Pattern.compile("(KSTREAM-OUTERSHARED-\\d{10}|.+-(left|outer)-shared-join)-store");
 
     /** The length of a timer's type and due time. */

@@ -27,16 +27,15 @@ record PendingWorkCheck(LogClient log, String applicationId) {
     private static final int MAX_FOLLOWED_KEYS = 500_000;
 
     /**
-     * Returns why a store of the previous deployment would lose pending work, with a remedy; empty if it would not.
+     * Reports a store of the previous deployment if it would lose pending work.
      *
      * @param before the stores that the previous deployment used
      * @param now those of the topology that is starting
      */
-    Optional<String> lossOf(String name, Map<String, StoreRecord> before, Map<String, StoreRecord> now) {
-        return changeOf(name, before, now)
-                .flatMap(change -> workIn(name, requireNonNull(before.get(name)))
-                        .map(work -> "it holds " + work.description + ", but " + change
-                                + ", or run the previous version until nothing is pending"));
+    void verify(String name, Map<String, StoreRecord> before, Map<String, StoreRecord> now, DeploymentReport report) {
+        changeOf(name, before, now)
+                .ifPresent(change -> workIn(name, requireNonNull(before.get(name)))
+                        .ifPresent(work -> report.abandoned(name, work, change)));
     }
 
     private static Optional<String> changeOf(

@@ -5,9 +5,13 @@ import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Maps;
+import io.streamwright.log.TopicSpec;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 
 /**
  * The description of a store that is saved in the application's deployment topic, so that later starts can detect
@@ -26,7 +30,7 @@ import java.util.Set;
  * @param emitsOnClose whether its windows are emitted only when they close; false in the records of earlier releases
  * @param isOrphaned whether the application has since run without the store
  */
-record StoreRecord(
+public record StoreRecord(
         String shape,
         String topic,
         String topicId,
@@ -34,23 +38,36 @@ record StoreRecord(
         Map<String, Integer> inputs,
         Set<String> sources,
         Set<String> outputs,
+        RecordedSerdes serdes,
         boolean emitsOnClose,
         boolean isOrphaned) {
     private static final String REPARTITION = "repartition topic";
+    private static final String CHANGELOG = "changelog topic";
     private static final Splitter LIST = Splitter.on(',').omitEmptyStrings();
 
-    StoreRecord {
+    public StoreRecord {
         inputs = ImmutableSortedMap.copyOf(inputs);
         sources = ImmutableSortedSet.copyOf(sources);
         outputs = ImmutableSortedSet.copyOf(outputs);
     }
 
     /**
-     * Describes a repartition topic whose reader has no store. Earlier releases take it for a store without a changelog, and
-     * remove its record.
+     * Describes an internal topic that no described store accounts for: a repartition topic whose reader has no store, or the
+     * changelog of a custom store. Earlier releases take it for an orphaned store.
      */
-    static StoreRecord ofRepartition(String topic, int partitions) {
-        return new StoreRecord(REPARTITION, "", "", "", Map.of(topic, partitions), Set.of(), Set.of(), false, false);
+    static StoreRecord ofTopic(TopicSpec topic, boolean isInput) {
+        return isInput
+                ? withoutOperator(REPARTITION, "", Map.of(topic.name(), topic.partitions()))
+                : withoutOperator(CHANGELOG, topic.name(), Map.of());
+    }
+
+    /** Describes a key-value store that no topology has used yet. */
+    public static StoreRecord ofNewStore(String changelog) {
+        return withoutOperator(DeclaredStore.KEY_VALUE_STORE, changelog, Map.of());
+    }
+
+    private static StoreRecord withoutOperator(String shape, String topic, Map<String, Integer> inputs) {
+        return new StoreRecord(shape, topic, "", "", inputs, Set.of(), Set.of(), RecordedSerdes.UNKNOWN, false, false);
     }
 
     /**
@@ -58,7 +75,7 @@ record StoreRecord(
      *
      * @throws IllegalArgumentException if it is malformed
      */
-    static StoreRecord fromBytes(byte[] bytes) {
+    public static StoreRecord fromBytes(byte[] bytes) {
         Map<String, String> fields = Splitter.on('\n')
                 .withKeyValueSeparator(Splitter.on('=').limit(2))
                 .split(new String(bytes, StandardCharsets.UTF_8));
@@ -71,6 +88,7 @@ record StoreRecord(
                         LIST.withKeyValueSeparator(':').split(required(fields, "inputs")), Integer::valueOf),
                 Set.copyOf(LIST.splitToList(required(fields, "sources"))),
                 Set.copyOf(LIST.splitToList(fields.getOrDefault("outputs", ""))),
+                RecordedSerdes.parse(fields),
                 Boolean.parseBoolean(fields.get("emits.on.close")),
                 Boolean.parseBoolean(required(fields, "orphaned")));
     }
@@ -83,7 +101,7 @@ record StoreRecord(
         return value;
     }
 
-    byte[] toBytes() {
+    public byte[] toBytes() {
         return String.join(
                         "\n",
                         "shape=" + shape,
@@ -93,20 +111,40 @@ record StoreRecord(
                         "inputs=" + Joiner.on(',').withKeyValueSeparator(':').join(inputs),
                         "sources=" + String.join(",", sources),
                         "outputs=" + String.join(",", outputs),
+                        serdes.toLines(),
                         "emits.on.close=" + emitsOnClose,
                         "orphaned=" + isOrphaned)
                 .getBytes(StandardCharsets.UTF_8);
     }
 
-    boolean isStore() {
-        return !shape.equals(REPARTITION);
+    public boolean isStore() {
+        return !shape.equals(REPARTITION) && !shape.equals(CHANGELOG);
     }
 
-    boolean hasOwnChangelog() {
+    public boolean hasOwnChangelog() {
         return !topic.isEmpty() && !inputs.containsKey(topic);
     }
 
     StoreRecord orphaned() {
-        return new StoreRecord(shape, topic, topicId, writtenTo, inputs, sources, outputs, emitsOnClose, true);
+        return new StoreRecord(shape, topic, topicId, writtenTo, inputs, sources, outputs, serdes, emitsOnClose, true);
+    }
+
+    StoreRecord withSerdes(RecordedSerdes changed) {
+        return new StoreRecord(
+                shape, topic, topicId, writtenTo, inputs, sources, outputs, changed, emitsOnClose, isOrphaned);
+    }
+
+    /** Returns the record for the store after its values were converted, which may have changed their type. */
+    public StoreRecord withConvertedValues() {
+        return withSerdes(serdes.withoutValueType());
+    }
+
+    /** Returns the record for a copy of the store, whose internal topics are new and may have other names. */
+    public StoreRecord copied(UnaryOperator<String> newName) {
+        Map<String, Integer> newInputs = new HashMap<>();
+        inputs.forEach((input, partitions) -> newInputs.put(newName.apply(input), partitions));
+        Set<String> newOutputs = outputs.stream().map(newName).collect(Collectors.toSet());
+        return new StoreRecord(
+                shape, newName.apply(topic), "", "", newInputs, sources, newOutputs, serdes, emitsOnClose, isOrphaned);
     }
 }

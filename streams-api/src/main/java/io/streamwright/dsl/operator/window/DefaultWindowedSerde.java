@@ -6,6 +6,7 @@ import io.streamwright.kstream.TimeWindowedSerializer;
 import io.streamwright.kstream.Windowed;
 import io.streamwright.kstream.WindowedSerializer;
 import io.streamwright.topology.DefaultSerdesAware;
+import io.streamwright.topology.WindowSuffix;
 import java.util.Objects;
 import java.util.function.Function;
 import org.apache.kafka.common.header.Headers;
@@ -23,19 +24,23 @@ public final class DefaultWindowedSerde<K> implements Serde<Windowed<K>> {
     private final Reading<K> deserializer;
 
     private DefaultWindowedSerde(
+            int windowBytes,
             Function<Serializer<K>, WindowedSerializer<K>> writing,
             Function<Deserializer<K>, Deserializer<Windowed<K>>> reading) {
-        this.serializer = new Writing<>(writing);
+        this.serializer = new Writing<>(windowBytes, writing);
         this.deserializer = new Reading<>(reading);
     }
 
     public static <K> DefaultWindowedSerde<K> ofWindows(Windowing windowing) {
         return new DefaultWindowedSerde<>(
-                TimeWindowedSerializer::new, keys -> new WindowingDeserializer<>(keys, windowing));
+                WindowSuffix.OF_WINDOW,
+                TimeWindowedSerializer::new,
+                keys -> new WindowingDeserializer<>(keys, windowing));
     }
 
     public static <K> DefaultWindowedSerde<K> ofSessions() {
-        return new DefaultWindowedSerde<>(SessionWindowedSerializer::new, SessionWindowedDeserializer::new);
+        return new DefaultWindowedSerde<>(
+                WindowSuffix.OF_SESSION, SessionWindowedSerializer::new, SessionWindowedDeserializer::new);
     }
 
     @Override
@@ -48,12 +53,19 @@ public final class DefaultWindowedSerde<K> implements Serde<Windowed<K>> {
         return deserializer;
     }
 
-    private static final class Writing<K> implements WindowedSerializer<K>, DefaultSerdesAware {
+    private static final class Writing<K> implements WindowedSerializer<K>, DefaultSerdesAware, WindowSuffix {
+        private final int windowBytes;
         private final Function<Serializer<K>, WindowedSerializer<K>> writing;
         private @Nullable WindowedSerializer<K> keys;
 
-        Writing(Function<Serializer<K>, WindowedSerializer<K>> writing) {
+        Writing(int windowBytes, Function<Serializer<K>, WindowedSerializer<K>> writing) {
+            this.windowBytes = windowBytes;
             this.writing = writing;
+        }
+
+        @Override
+        public int windowBytes() {
+            return windowBytes;
         }
 
         @Override

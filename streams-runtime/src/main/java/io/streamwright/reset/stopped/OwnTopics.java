@@ -1,9 +1,11 @@
-package io.streamwright.reset;
+package io.streamwright.reset.stopped;
 
 import com.google.common.collect.Sets;
 import io.streamwright.log.LogClient;
 import io.streamwright.runtime.deployment.DeploymentTopic;
+import io.streamwright.runtime.deployment.StoreRecord;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +15,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * The existing internal topics that belong to an application, as opposed to other applications with similar ids.
@@ -26,7 +29,7 @@ import java.util.regex.Pattern;
  *     they may be output topics
  * @param ofOthers topics whose names match this application but that belong to another, each with that application's id
  */
-record OwnTopics(SortedSet<String> names, Set<String> unrecorded, SortedMap<String, String> ofOthers) {
+public record OwnTopics(SortedSet<String> names, Set<String> unrecorded, SortedMap<String, String> ofOthers) {
     private static final Pattern INTERNAL = Pattern.compile(
             ".+(-changelog|-repartition|-subscription-(registration|response)-topic|KTABLE-FK-JOIN-SUBSCRIPTION-(REGISTRATION|RESPONSE)-\\d+-topic)");
 
@@ -35,7 +38,7 @@ record OwnTopics(SortedSet<String> names, Set<String> unrecorded, SortedMap<Stri
      *
      * @param inputs the application's input topics, which are never treated as internal, whatever their names
      */
-    static OwnTopics find(LogClient log, String applicationId, Set<String> inputs) {
+    public static OwnTopics find(LogClient log, String applicationId, Set<String> inputs) {
         Owners owners = new Owners(log, applicationId);
         OwnTopics found = new OwnTopics(new TreeSet<>(), new TreeSet<>(), new TreeMap<>());
         for (String topic : Sets.difference(owners.topics, inputs)) {
@@ -64,7 +67,7 @@ record OwnTopics(SortedSet<String> names, Set<String> unrecorded, SortedMap<Stri
         private final Set<String> topics;
         private final Set<String> visibleGroups;
         private final Map<String, Boolean> hasRun = new HashMap<>();
-        private final Map<String, Set<String>> recorded = new HashMap<>();
+        private final Map<String, Collection<StoreRecord>> recorded = new HashMap<>();
 
         Owners(LogClient log, String applicationId) {
             this.log = log;
@@ -85,9 +88,19 @@ record OwnTopics(SortedSet<String> names, Set<String> unrecorded, SortedMap<Stri
                 return longestFirst.isEmpty() ? applicationId : longestFirst.get(0);
             }
             return longestFirst.stream()
-                    .filter(id -> changelogs(id).contains(topic))
+                    .filter(id -> lists(id, topic))
                     .findFirst()
                     .orElse(longestFirst.get(0));
+        }
+
+        /** An input that is not among the sources is a repartition topic. */
+        private boolean lists(String id, String topic) {
+            return topic.equals(DeploymentTopic.nameFor(id))
+                    || topic.equals(DeploymentTopic.restoreMarkerFor(id))
+                    || changelogs(id).contains(topic)
+                    || records(id).stream()
+                            .anyMatch(store -> store.inputs().containsKey(topic)
+                                    && !store.sources().contains(topic));
         }
 
         boolean isUnrecorded(String topic) {
@@ -98,7 +111,15 @@ record OwnTopics(SortedSet<String> names, Set<String> unrecorded, SortedMap<Stri
         }
 
         private Set<String> changelogs(String id) {
-            return recorded.computeIfAbsent(id, any -> DeploymentTopic.recordedChangelogs(log, id));
+            return records(id).stream()
+                    .filter(StoreRecord::hasOwnChangelog)
+                    .map(StoreRecord::topic)
+                    .collect(Collectors.toSet());
+        }
+
+        private Collection<StoreRecord> records(String id) {
+            return recorded.computeIfAbsent(
+                    id, any -> DeploymentTopic.recordsOf(log, id).values());
         }
 
         /**

@@ -1,7 +1,8 @@
-package io.streamwright.reset;
+package io.streamwright.reset.stopped;
 
 import io.streamwright.log.LogClient;
 import io.streamwright.loop.Clock;
+import io.streamwright.reset.StartingPoint;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -10,17 +11,17 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
 /** Resolves a {@link StartingPoint} to offsets. */
-final class Offsets {
+public final class Offsets {
     private final LogClient log;
     private final String groupId;
 
-    Offsets(LogClient log, String groupId) {
+    public Offsets(LogClient log, String groupId) {
         this.log = log;
         this.groupId = groupId;
     }
 
     /** Returns each partition's new offset, clamped between its start offset and its last stable offset. */
-    Map<TopicPartition, Long> of(StartingPoint point, Set<TopicPartition> partitions) {
+    public Map<TopicPartition, Long> of(StartingPoint point, Set<TopicPartition> partitions) {
         Map<TopicPartition, Long> starts = log.topics().startOffsets(partitions);
         Map<TopicPartition, Long> ends = log.topics().stableOffsets(partitions);
         Map<TopicPartition, Long> wanted = switch (point.kind()) {

@@ -1,0 +1,152 @@
+package io.streamwright.reset.stopped;
+
+import com.google.common.base.Strings;
+import io.streamwright.StreamsConfig;
+import io.streamwright.log.CommitResult;
+import io.streamwright.log.GroupMembership;
+import io.streamwright.log.LogClient;
+import io.streamwright.log.Logs;
+import io.streamwright.log.TransactionalWriter;
+import io.streamwright.log.WriterOptions;
+import io.streamwright.loop.Pause;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletionException;
+import java.util.function.BiFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.CommonClientConfigs;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.GroupMaxSizeReachedException;
+import org.apache.kafka.common.errors.InvalidConfigurationException;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.UnstableOffsetCommitException;
+
+/** A tool's connection to the log of an application. Confined to one thread. */
+public record StoppedApplication(String id, LogClient log) implements AutoCloseable {
+    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final long POLL_MS = 100;
+    private static final int MAX_LISTED_IDS = 20;
+
+    /** Refuses the address of a missing embedded log, which opening would create. */
+    public static void requireLog(StreamsConfig settings, String participle) {
+        if (!Logs.mayExist(settings.bootstrapServers())) {
+            throw new InvalidConfigurationException(
+                    "there is no log at bootstrap.servers=" + settings.bootstrapServers() + ", so application "
+                            + settings.getString(StreamsConfig.APPLICATION_ID_CONFIG) + " cannot be " + participle
+                            + " there; check the address");
+        }
+    }
+
+    public static StoppedApplication open(StreamsConfig settings, BiFunction<String, Map<String, ?>, LogClient> logs) {
+        Map<String, Object> clients = new HashMap<>(settings.originals());
+        // A static member id would replace a running instance instead of detecting it.
+        clients.keySet().removeIf(name -> name.endsWith(CommonClientConfigs.GROUP_INSTANCE_ID_CONFIG));
+        return new StoppedApplication(
+                settings.getString(StreamsConfig.APPLICATION_ID_CONFIG),
+                logs.apply(settings.bootstrapServers(), clients));
+    }
+
+    /** Guards against a mistyped id. */
+    public void requireKnown(String address, String participle) {
+        if (!offsets().isEmpty() || !ownTopics(Set.of()).names().isEmpty()) {
+            return;
+        }
+        Set<String> ids = new TreeSet<>(log.topics().groupIds());
+        ids.remove(id);
+        List<String> closest = ids.stream()
+                .sorted(Comparator.comparingInt(
+                        other -> -Strings.commonPrefix(other, id).length()))
+                .limit(MAX_LISTED_IDS)
+                .toList();
+        throw new IllegalArgumentException("application " + id + " has no offsets and no internal topics at " + address
+                + ", so nothing was " + participle + ". Known application and group ids: " + closest
+                + (ids.size() > closest.size() ? " and " + (ids.size() - closest.size()) + " more" : ""));
+    }
+
+    /** Joins the group, which keeps instances from starting. */
+    public GroupMembership join(String participle) {
+        try {
+            return log.join(id);
+        } catch (GroupMaxSizeReachedException running) {
+            throw new GroupMaxSizeReachedException(
+                    "application " + id + " cannot be " + participle + " while it runs: " + running.getMessage());
+        }
+    }
+
+    public Map<TopicPartition, OffsetAndMetadata> offsets() {
+        return log.topics().lastCommittedOffsets(id);
+    }
+
+    /** Returns the internal topics. No offsets are committed for a real changelog, so such a topic is an input too. */
+    public OwnTopics ownTopics(Set<String> inputs) {
+        Stream<String> consumed =
+                offsets().keySet().stream().map(TopicPartition::topic).filter(topic -> topic.endsWith("-changelog"));
+        return OwnTopics.find(log, id, Stream.concat(inputs.stream(), consumed).collect(Collectors.toSet()));
+    }
+
+    /** Returns the partitions of those topics that exist. */
+    public Set<TopicPartition> partitionsOf(Set<String> topics) {
+        Set<TopicPartition> partitions = new HashSet<>();
+        log.topics()
+                .partitionCounts(topics)
+                .forEach((topic, count) ->
+                        IntStream.range(0, count).forEach(number -> partitions.add(new TopicPartition(topic, number))));
+        return partitions;
+    }
+
+    /** Waits until the transactions of a crashed instance have ended in some internal topics, and in the group's offsets. */
+    public void awaitTransactions(Set<String> topics) {
+        Set<TopicPartition> partitions = partitionsOf(topics);
+        for (long waitedMs = 0; !isStable(partitions); waitedMs += POLL_MS) {
+            if (waitedMs >= LIMIT.toMillis()) {
+                throw new TimeoutException("application " + id
+                        + " still has an open transaction, so nothing was changed; try again when it has timed out");
+            }
+            Pause.forMs(POLL_MS);
+        }
+    }
+
+    private boolean isStable(Set<TopicPartition> partitions) {
+        try {
+            log.topics()
+                    .committedOffsets(
+                            id,
+                            partitionsOf(offsets().keySet().stream()
+                                    .map(TopicPartition::topic)
+                                    .collect(Collectors.toSet())));
+        } catch (UnstableOffsetCommitException pending) {
+            return false;
+        }
+        return partitions.isEmpty()
+                || log.topics().stableOffsets(partitions).equals(log.topics().endOffsets(partitions));
+    }
+
+    /** Opens the writer of all tools, which ends the transaction of one that was killed. */
+    public TransactionalWriter openWriter() {
+        return log.openWriter(new WriterOptions(id + "-reset", LIMIT, LIMIT));
+    }
+
+    /** Commits, and waits for the outcome. */
+    public static CommitResult commit(TransactionalWriter writer) {
+        try {
+            return writer.commit().join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof KafkaException cause ? cause : e;
+        }
+    }
+
+    @Override
+    public void close() {
+        log.close();
+    }
+}

@@ -1,0 +1,202 @@
+package io.streamwright.runtime;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.annotation.JsonAlias;
+import com.google.common.collect.Iterables;
+import io.streamwright.StreamsBuilder;
+import io.streamwright.StreamsConfig;
+import io.streamwright.Topology;
+import io.streamwright.errors.IncompatibleDeploymentException;
+import io.streamwright.json.JsonSerde;
+import io.streamwright.kstream.Grouped;
+import io.streamwright.kstream.Materialized;
+import io.streamwright.kstream.TimeWindows;
+import io.streamwright.runtime.deployment.DeploymentTopic;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.LongFunction;
+import java.util.function.ToLongFunction;
+import org.apache.kafka.common.serialization.Serde;
+import org.apache.kafka.common.serialization.Serdes;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A store is deployed with other serdes than those that wrote it. */
+final class SerdeChangeTest {
+    private AppHarness harness;
+
+    record Total(long cents) {}
+
+    record Renamed(long totalCents) {}
+
+    record Aliased(@JsonAlias("cents") long totalCents) {}
+
+    record Extended(long cents, String currency) {}
+
+    record Dated(long cents, String day) {}
+
+    record Order(String note, List<Total> lines) {}
+
+    record RenamedOrder(String note, List<Renamed> lines) {}
+
+    @BeforeEach
+    void createTopics(@TempDir(factory = InMemoryTempDir.class) Path directory) {
+        harness = new AppHarness(directory);
+        List.of("in", "out").forEach(topic -> harness.createTopic(topic, 1));
+        harness.write("in", "ann", "500");
+    }
+
+    @AfterEach
+    void closeLog() {
+        harness.close();
+    }
+
+    @Test
+    void fieldIsRenamed_isRefused_untilTheSerdeMigratesIt() throws InterruptedException {
+        harness.runToEnd(totals());
+        harness.write("in", "ann", "20");
+        var serde = new JsonSerde<>(Renamed.class);
+
+        assertRefused(
+                sum(serde, Renamed::new, Renamed::totalCents),
+                "store totals",
+                "field cents",
+                "[totalCents]",
+                "JsonSerde.migrating");
+
+        harness.runToEnd(sum(
+                serde.migrating(json -> {
+                    if (json.has("cents")) {
+                        json.set("totalCents", json.remove("cents"));
+                    }
+                }),
+                Renamed::new,
+                Renamed::totalCents));
+        assertThat(lastTotal()).isEqualTo("520");
+    }
+
+    @Test
+    void renamedFieldHasAnAlias_keepsItsValue() throws InterruptedException {
+        harness.runToEnd(totals());
+        harness.write("in", "ann", "20");
+
+        harness.runToEnd(sum(new JsonSerde<>(Aliased.class), Aliased::new, Aliased::totalCents));
+
+        assertThat(lastTotal()).isEqualTo("520");
+    }
+
+    @Test
+    void fieldsAreRemovedAndAddedInSeparateDeployments_areAccepted() throws InterruptedException {
+        harness.runToEnd(sum(new JsonSerde<>(Extended.class), cents -> new Extended(cents, "EUR"), Extended::cents));
+        harness.runToEnd(totals());
+        harness.write("in", "ann", "20");
+
+        harness.runToEnd(sum(new JsonSerde<>(Dated.class), cents -> new Dated(cents, "Monday"), Dated::cents));
+
+        assertThat(lastTotal()).isEqualTo("520");
+    }
+
+    @Test
+    void nestedFieldIsRenamedBehindTheUsersOwnSerde_isRefusedUntilItIsAcceptedOnce() throws InterruptedException {
+        String note = "ä \"cents\": [{";
+        harness.runToEnd(sum(
+                withPrefix(Order.class),
+                cents -> new Order(note, List.of(new Total(0), new Total(cents))),
+                order -> 0));
+        Topology renamed = sum(withPrefix(RenamedOrder.class), cents -> new RenamedOrder(note, List.of()), order -> 0);
+
+        assertRefused(renamed, "field lines.cents", "[lines.totalCents]");
+
+        harness.runToEnd(renamed, StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG, "totals");
+        harness.runToEnd(renamed);
+    }
+
+    @Test
+    void longsAreReadAsAnotherType_isRefused() throws InterruptedException {
+        harness.runToEnd(sum(Serdes.Long(), cents -> cents, cents -> cents));
+
+        assertRefused(
+                sum(Serdes.Double(), cents -> (double) cents, Double::longValue),
+                "written as Long and would be read as Double");
+        assertRefused(totals(), "cannot read the stored values");
+    }
+
+    @Test
+    void keyOfWindowsGainsAField_isRefused() throws InterruptedException {
+        harness.runToEnd(windowsBy(new Total(1), Total.class));
+        harness.runToEnd(windowsBy(new Total(1), Total.class));
+
+        assertRefused(windowsBy(new Extended(1, null), Extended.class), "store windows", "would not be found");
+    }
+
+    @Test
+    void recordOfAnEarlierRelease_doesNotRefuseAnOldChange() throws InterruptedException {
+        harness.runToEnd(totals());
+        String topic = DeploymentTopic.nameFor("app");
+        harness.read(topic, new StringDeserializer())
+                .forEach(store ->
+                        harness.write(topic, store.key(), store.value().replaceAll("(key|value|serdes)\\..*\n", "")));
+        harness.write("in", "bob", "20");
+
+        harness.runToEnd(sum(new JsonSerde<>(Renamed.class), Renamed::new, Renamed::totalCents));
+        harness.runToEnd(sum(new JsonSerde<>(Renamed.class), Renamed::new, Renamed::totalCents));
+
+        assertThat(lastTotal()).isEqualTo("20");
+    }
+
+    /** Returns a serde that writes five bytes before the JSON, as those of a schema registry do. */
+    private static <T> Serde<T> withPrefix(Class<T> type) {
+        var json = new JsonSerde<>(type);
+        return Serdes.serdeFrom(
+                (topic, value) ->
+                        ("\0\0\0\0\7" + new String(json.serializer().serialize(topic, value), UTF_8)).getBytes(UTF_8),
+                (topic, bytes) -> json.deserializer().deserialize(topic, Arrays.copyOfRange(bytes, 5, bytes.length)));
+    }
+
+    private static Topology totals() {
+        return sum(new JsonSerde<>(Total.class), Total::new, Total::cents);
+    }
+
+    private static <T> Topology sum(Serde<T> serde, LongFunction<T> make, ToLongFunction<T> cents) {
+        var builder = new StreamsBuilder();
+        builder.<String, String>stream("in")
+                .groupByKey()
+                .aggregate(
+                        () -> make.apply(0),
+                        (key, value, total) -> make.apply(cents.applyAsLong(total) + Long.parseLong(value)),
+                        Materialized.as("totals", Serdes.String(), serde))
+                .toStream()
+                .mapValues(total -> String.valueOf(cents.applyAsLong(total)))
+                .to("out");
+        return builder.build();
+    }
+
+    private static <K> Topology windowsBy(K key, Class<K> type) {
+        var builder = new StreamsBuilder();
+        builder.<String, String>stream("in")
+                .groupBy((name, value) -> key, Grouped.with(new JsonSerde<>(type), null))
+                .windowedBy(TimeWindows.ofSizeWithNoGrace(Duration.ofHours(1)))
+                .count(Materialized.as("windows"));
+        return builder.build();
+    }
+
+    private String lastTotal() {
+        return Iterables.getLast(harness.read("out", new StringDeserializer())).value();
+    }
+
+    private void assertRefused(Topology topology, String... reasons) {
+        try (StreamsApp app = harness.app(topology, harness.settings())) {
+            assertThatThrownBy(app::start)
+                    .isInstanceOf(IncompatibleDeploymentException.class)
+                    .hasMessageContainingAll(reasons);
+        }
+    }
+}
