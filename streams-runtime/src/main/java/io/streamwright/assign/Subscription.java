@@ -25,6 +25,9 @@ public final class Subscription {
      */
     public static final String DEPLOYMENT_TOPIC_SUFFIX = "-streamwright-deployment-changelog";
 
+    /** The name suffix of the topic that lists the replayed dead letters. It outlasts resets and restores, as the input does. */
+    public static final String REPLAY_TOPIC_SUFFIX = "-streamwright-replayed";
+
     /**
      * The name prefix of Streamwright's own topics, such as those in which a {@code TopicWriter} saves its progress.
      * Source patterns never match them.
@@ -64,6 +67,7 @@ public final class Subscription {
         return topics.names().stream()
                 .filter(name -> !internalTopics.contains(name)
                         && !name.endsWith(DEPLOYMENT_TOPIC_SUFFIX)
+                        && !name.endsWith(REPLAY_TOPIC_SUFFIX)
                         && !name.startsWith(RESERVED_PREFIX))
                 .filter(name -> patterns.stream()
                         .anyMatch(pattern -> pattern.matcher(name).matches()))

@@ -58,8 +58,10 @@ final class PackageMap {
             runtime       : PUBLIC topology loop lock metrics log log.embedded log.kafka store store.rocksdb transaction task task.input task.fault assign inspect task.time task.graph
             micrometer    : loop runtime
             reset         : . errors topology loop log runtime
+            savepoint     : . errors topology loop lock log assign task.input task.time task.sink runtime reset
+            replay        : . loop log assign reset
             testing       : PUBLIC topology loop metrics log log.embedded store store.rocksdb transaction task task.input task.fault assign inspect runtime task.time
-            cli           : PUBLIC log log.embedded reset
+            cli           : PUBLIC log log.embedded reset savepoint replay
             jdbc          : PUBLIC
             opentelemetry : PUBLIC topology
             examples      : PUBLIC jdbc log runtime reset testing cli

@@ -423,9 +423,27 @@ public final class RecordFaults implements TransactionalState {
         return fault;
     }
 
+    /** Names the node in a dead letter of the built-in format. Any other is written as its handler made it. */
+    private static ProducerRecord<byte[], byte[]> withOperator(
+            ProducerRecord<byte[], byte[]> deadLetter, FaultContext at) {
+        if (deadLetter.headers().lastHeader("__streams.errors.exception") == null) {
+            return deadLetter;
+        }
+        var copy = new ProducerRecord<>(
+                deadLetter.topic(),
+                deadLetter.partition(),
+                deadLetter.timestamp(),
+                deadLetter.key(),
+                deadLetter.value(),
+                deadLetter.headers());
+        copy.headers()
+                .add("__streamwright.errors.operator", at.processorNodeId().getBytes(UTF_8));
+        return copy;
+    }
+
     private void drop(
             FaultKind kind, FaultContext at, Exception error, List<ProducerRecord<byte[], byte[]>> deadLetters) {
-        deadLetters.forEach(deadLetter -> write(kind, at, error, deadLetter));
+        deadLetters.forEach(deadLetter -> write(kind, at, error, withOperator(deadLetter, at)));
         counts = counts.plusDropped(kind);
         dropsBySite.merge(new DropSite(at.processorNodeId(), kind.name().toLowerCase(Locale.ROOT)), 1L, Long::sum);
         announce(kind, at, error, 1, deadLetters.isEmpty() ? Fate.SKIPPED : Fate.DEAD_LETTERED);
