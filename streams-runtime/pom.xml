@@ -88,7 +88,9 @@
                     <sourceFileIncludes>
                         <include>io/streamwright/log/*.java</include>
                         <include>io/streamwright/micrometer/*.java</include>
+                        <include>io/streamwright/replay/*.java</include>
                         <include>io/streamwright/reset/*.java</include>
+                        <include>io/streamwright/savepoint/*.java</include>
                         <include>io/streamwright/runtime/*.java</include>
                         <include>io/streamwright/testing/*.java</include>
                     </sourceFileIncludes>

@@ -8,7 +8,9 @@ module io.streamwright.runtime {
 
     exports io.streamwright.log;
     exports io.streamwright.micrometer;
+    exports io.streamwright.replay;
     exports io.streamwright.reset;
+    exports io.streamwright.savepoint;
     exports io.streamwright.runtime;
     exports io.streamwright.testing;
     exports io.streamwright.log.kafka to

@@ -263,6 +263,11 @@ public interface LogTopics {
         return results;
     }
 
+    /** Returns how many replicas the partitions of an existing topic have. */
+    default int replicationFactor(String topic) {
+        return 1;
+    }
+
     /** Returns whether the log can delete topics, rather than only their records. */
     default boolean canDelete() {
         return false;

@@ -187,6 +187,11 @@ final class DriverLogClient implements LogClient {
         }
 
         @Override
+        public int replicationFactor(String topic) {
+            return topics.replicationFactor(topic);
+        }
+
+        @Override
         public boolean canDelete() {
             return topics.canDelete();
         }

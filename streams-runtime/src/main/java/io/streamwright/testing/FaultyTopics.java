@@ -140,6 +140,11 @@ final class FaultyTopics implements LogTopics {
     }
 
     @Override
+    public int replicationFactor(String topic) {
+        return topics.replicationFactor(topic);
+    }
+
+    @Override
     public boolean canDelete() {
         return topics.canDelete();
     }

@@ -61,7 +61,11 @@ final class ArrowsTest {
                     "io.streamwright.transaction.committer", "io.streamwright.log..", "io.streamwright.testing")
             .and()
             // Tools for an application that is stopped, and the record that precedes its tasks.
-            .resideOutsideOfPackages("io.streamwright.reset", "io.streamwright.runtime.deployment")
+            .resideOutsideOfPackages(
+                    "io.streamwright.reset..",
+                    "io.streamwright.savepoint",
+                    "io.streamwright.replay",
+                    "io.streamwright.runtime.deployment")
             .should()
             .dependOnClassesThat()
             .areAssignableTo(TransactionalWriter.class);

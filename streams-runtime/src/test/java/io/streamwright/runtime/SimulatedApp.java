@@ -3,15 +3,21 @@ package io.streamwright.runtime;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.primitives.Longs;
+import com.google.common.reflect.Reflection;
 import io.streamwright.StreamsConfig;
 import io.streamwright.Topology;
 import io.streamwright.assign.InternalTopicSettings;
 import io.streamwright.assign.LayoutResolver;
 import io.streamwright.assign.TaskLayout;
 import io.streamwright.assign.TaskSpec;
+import io.streamwright.log.GroupMembership;
+import io.streamwright.log.GroupParticipant;
 import io.streamwright.log.KeyPartitioner;
 import io.streamwright.log.LogClient;
+import io.streamwright.log.LogProvider;
 import io.streamwright.log.LogRecord;
+import io.streamwright.log.LogTopics;
+import io.streamwright.log.MemberOptions;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.simulated.Proxies;
@@ -23,6 +29,7 @@ import io.streamwright.processor.TaskId;
 import io.streamwright.runtime.deployment.DeploymentCheck;
 import io.streamwright.runtime.disk.StateDirectory;
 import io.streamwright.runtime.topics.TopicSetup;
+import io.streamwright.savepoint.Savepoints;
 import io.streamwright.task.StandbyTask;
 import io.streamwright.testing.TestRecord;
 import io.streamwright.topology.SinkNode;
@@ -42,6 +49,7 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.Serdes;
@@ -173,9 +181,61 @@ public final class SimulatedApp implements AutoCloseable {
         start();
     }
 
+    /** Returns the tool for savepoints. Time passes while it waits for the cluster. */
+    public Savepoints savepoints() {
+        return Savepoints.of(application.config().originals(), new LogProvider() {
+            @Override
+            public boolean accepts(String address) {
+                return true;
+            }
+
+            @Override
+            public LogClient open(String address, Map<String, ?> config) {
+                LogClient log = Proxies.mapping(
+                        LogClient.class, cluster.connect("tool"), "openWriter", SimulatedApp.this::withBlockingCommit);
+                return Proxies.around(LogClient.class, log, (method, arguments, call) -> switch (method) {
+                    case "join" -> joinAlone(log);
+                    case "topics" -> withoutOtherGroups(log.topics());
+                    default -> call.get();
+                });
+            }
+        });
+    }
+
+    private static LogTopics withoutOtherGroups(LogTopics topics) {
+        return Proxies.around(
+                LogTopics.class,
+                topics,
+                (method, arguments, call) ->
+                        method.equals("lastCommittedOffsets") && !arguments[0].equals(ID) ? Map.of() : call.get());
+    }
+
+    private GroupMembership joinAlone(LogClient log) {
+        GroupMembership membership = log.join(
+                MemberOptions.of(ID),
+                Reflection.newProxy(GroupParticipant.class, (proxy, method, arguments) -> switch (method.getName()) {
+                    case "introduce" -> new byte[0];
+                    case "lead" -> arguments[0];
+                    default -> false;
+                }));
+        runUntil(
+                "the tool is the only member, and no transaction is open",
+                () -> membership.generation() >= 0
+                        && Stream.concat(cluster.partitions().stream(), Stream.of(cluster.offsetsPartition()))
+                                .allMatch(partition -> partition.stableOffset() == partition.endOffset()));
+        return membership;
+    }
+
+    /** Ends all instances. */
+    public void stop(boolean crashes) {
+        instances.forEach(crashes ? SimulatedInstance::crash : SimulatedInstance::requestClose);
+        runUntil("the instances have stopped", () -> instances.stream().noneMatch(SimulatedInstance::isUp));
+        runFor(500);
+    }
+
     private TransactionalWriter withBlockingCommit(TransactionalWriter writer) {
         return Proxies.mapping(TransactionalWriter.class, writer, "commit", (CompletableFuture<?> commit) -> {
-            runUntil("the deployment is recorded", commit::isDone);
+            runUntil("a tool has committed", commit::isDone);
             return commit;
         });
     }
@@ -273,9 +333,12 @@ public final class SimulatedApp implements AutoCloseable {
         runUntil("all actions have run", () -> timeline.nextActionMs() == Long.MAX_VALUE);
         instances.forEach(instance -> instance.background().dropDelays());
         activeMs = elapsedMs();
-        runUntil(
-                "the application stops committing",
-                () -> elapsedMs() >= activeMs + quietMs && timeline.nextActionMs() == Long.MAX_VALUE);
+        runUntil("the application stops committing", () -> {
+            if (timeline.nextActionMs() != Long.MAX_VALUE) {
+                activeMs = elapsedMs(); // such as a slow call, whose result or retry is still to come
+            }
+            return elapsedMs() >= activeMs + quietMs;
+        });
     }
 
     private void step() {

@@ -231,6 +231,11 @@ record KafkaTopics(
     }
 
     @Override
+    public int replicationFactor(String topic) {
+        return description(topic).partitions().get(0).replicas().size();
+    }
+
+    @Override
     public boolean canDelete() {
         return true;
     }

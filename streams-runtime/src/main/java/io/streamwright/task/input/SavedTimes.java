@@ -53,8 +53,7 @@ public final class SavedTimes {
     }
 
     /** Removes an entry, and returns its value; null if there was none. */
-    @Nullable
-    Long remove(String name) {
+    public @Nullable Long remove(String name) {
         return values.remove(fingerprint(name));
     }
 

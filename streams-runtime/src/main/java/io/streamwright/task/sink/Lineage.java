@@ -56,7 +56,8 @@ record Lineage(String topicId) {
      */
     Optional<String> conflict(SinkPosition stored, long startOffset, long endOffset) {
         if (!stored.lineage().equals(topicId) && !stored.lineage().startsWith(topicId + "/")) {
-            return Optional.of("it holds results from an earlier topic of that name. The application was reset, the"
+            return Optional.of("it holds results from an earlier topic of that name. The application was reset or"
+                    + " restored from a savepoint that is not of the same moment as the sink, the"
                     + " topic was recreated, or another deployment with this application.id writes to the sink. Results"
                     + " that are computed again would be applied twice, so first remove what the sink holds of them");
         }

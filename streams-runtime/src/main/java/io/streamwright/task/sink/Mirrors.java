@@ -65,6 +65,13 @@ public final class Mirrors {
         }
     }
 
+    /** Changes offset metadata so that the task refills a mirror, if it has one of that name. */
+    public static void requestRefill(SavedTimes saved, String sink) {
+        if (saved.get(REVISION + sink) != SavedTimes.NONE) {
+            saved.put(REVISION + sink, Long.MIN_VALUE); // no revision is negative
+        }
+    }
+
     void save(SavedTimes saved) {
         filled.forEach((name, revision) -> saved.put(REVISION + name, revision));
     }

@@ -15,6 +15,7 @@ import io.streamwright.topology.RawInput;
 import io.streamwright.topology.SinkTopic;
 import io.streamwright.transaction.LogCallFailedException;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -71,6 +72,9 @@ public final class SinkDelivery implements OperatorWork {
     /** The offset at which each sink continues in this delivery, by its name. */
     private final Map<String, Long> sinkStarts = new LinkedHashMap<>();
 
+    /** The positions of the sinks that are still in the {@link FormerTopic}, by their names. */
+    private final Map<String, Long> formerStarts = new HashMap<>();
+
     /** Where the task reads from: its committed offset, or the sink's position if that is lower. */
     private long startOffset;
 
@@ -125,38 +129,60 @@ public final class SinkDelivery implements OperatorWork {
         await(
                 CompletableFuture.allOf(id, start, end),
                 done -> opened(
-                        sinks, new StartPositions.Bounds(new Lineage(id.join().toString()), start.join(), end.join())));
+                        sinks,
+                        new StartPositions.Bounds(
+                                new Lineage(id.join().toString()),
+                                start.join(),
+                                end.join(),
+                                task.former().isPresent())));
     }
 
     private void opened(List<SinkSession.Opened> sinks, StartPositions.Bounds log) {
-        Map<String, SinkPosition> positions = starts.of(sinks, log);
+        Map<String, SinkPosition> positions =
+                starts.of(sinks.stream().map(sink -> inPresentTopic(sink, log)).toList(), log);
         lineage = log.lineage();
         position = StartPositions.lowest(positions);
         for (SinkSession.Opened sink : sinks) {
             SinkPosition start = requireNonNull(positions.get(sink.sink()));
             sinkStarts.put(sink.sink(), start.offset());
+            if (sink.position().isEmpty() && !formerStarts.isEmpty()) {
+                formerStarts.put(sink.sink(), 0L); // it has written nothing
+            }
             replacesPosition |=
                     sink.hasNewTarget() || !start.equals(sink.position().orElse(log.at(0)));
             if (sink.hasNewTarget() && start.offset() < startOffset) {
                 task.skipped().clear();
             }
         }
-        if (position.offset() < startOffset) {
-            goBack();
+        long firstOffset = formerStarts.isEmpty() ? position.offset() : 0;
+        if (firstOffset < startOffset) {
+            goBack(firstOffset);
         }
         task.commitBeforeWriting();
         state = State.WAITING;
         checkEarlierTopics();
     }
 
-    private void goBack() {
+    /** Puts a sink whose position is in the former topic behind the copied records. Rereading those moves it back. */
+    private SinkSession.Opened inPresentTopic(SinkSession.Opened sink, StartPositions.Bounds log) {
+        Optional<FormerTopic> former = task.former()
+                .filter(topic -> sink.position().filter(topic::contains).isPresent());
+        if (former.isEmpty() || sink.hasNewTarget() || log.startOffset() > 0) {
+            return sink;
+        }
+        formerStarts.put(sink.sink(), sink.position().orElseThrow().offset());
+        return new SinkSession.Opened(
+                sink.sink(), Optional.of(log.at(former.get().copiedBelow())), false);
+    }
+
+    private void goBack(long offset) {
         LOG.warn(
                 "sink {} lacks records of {} that it had committed, and gets them again: offset={} committed={}",
                 topic.name(),
                 partition,
-                position.offset(),
+                offset,
                 startOffset);
-        startOffset = position.offset();
+        startOffset = offset;
         task.skipped().sinkWentBack();
         task.readFrom(startOffset);
     }
@@ -172,7 +198,9 @@ public final class SinkDelivery implements OperatorWork {
     /** Checks that the records below the sink's position, which were just dropped, are those that it has written. */
     private void rereadingEnded() {
         state = State.WRITING;
-        if (lastSettled != null && !lineage.after(lastSettled).equals(position.lineage())) {
+        if (formerStarts.isEmpty()
+                && lastSettled != null
+                && !lineage.after(lastSettled).equals(position.lineage())) {
             starts.refuseUnlessAccepted(topic.name(), Lineage.logWasRestored(position));
             position = new SinkPosition(startOffset, lineage.topicId());
             sinkStarts.replaceAll((sink, offset) -> startOffset);
@@ -188,6 +216,9 @@ public final class SinkDelivery implements OperatorWork {
 
     /** Takes the record that the task is processing. */
     public void add(RawInput raw) {
+        if (!formerStarts.isEmpty()) {
+            findPresentStarts(raw);
+        }
         if (raw.offset() < position.offset()) {
             lastSettled = raw;
         } else {
@@ -195,8 +226,19 @@ public final class SinkDelivery implements OperatorWork {
         }
     }
 
+    private void findPresentStarts(RawInput raw) {
+        formerStarts.forEach((sink, formerStart) -> {
+            if (raw.offset() < requireNonNull(sinkStarts.get(sink)) && FormerTopic.offsetOf(raw) >= formerStart) {
+                sinkStarts.put(sink, raw.offset());
+                if (raw.offset() < position.offset()) {
+                    position = new SinkPosition(raw.offset(), lineage.topicId());
+                }
+            }
+        });
+    }
+
     private Entry read(RawInput raw) {
-        Headers headers = new RecordHeaders(raw.headers());
+        Headers headers = new RecordHeaders(raw.headers()).remove(FormerTopic.HEADER);
         String sink = topic.name();
         try {
             if (topic.isShared()) {

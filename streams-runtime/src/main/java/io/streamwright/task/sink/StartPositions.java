@@ -53,7 +53,7 @@ record StartPositions(SinkTopic topic, TopicPartition partition, long committedO
     }
 
     private SinkPosition forNewTarget(String sink, SinkPosition stored, Bounds log) {
-        if (log.startOffset() == 0) {
+        if (log.startOffset() == 0 && !log.continuesFormerTopic()) {
             return log.at(0);
         }
         if (!topic.refilled().contains(sink)) {
@@ -76,7 +76,7 @@ record StartPositions(SinkTopic topic, TopicPartition partition, long committedO
     }
 
     /** The records that the partition has. */
-    record Bounds(Lineage lineage, long startOffset, long endOffset) {
+    record Bounds(Lineage lineage, long startOffset, long endOffset, boolean continuesFormerTopic) {
         SinkPosition at(long offset) {
             return new SinkPosition(offset, lineage.topicId());
         }

@@ -9,6 +9,7 @@ import io.streamwright.task.input.TaskInputs;
 import io.streamwright.task.rollback.TransactionalState;
 import io.streamwright.topology.SinkDefinition;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.TopicPartition;
@@ -29,6 +30,7 @@ public final class TaskSink implements TransactionalState {
     private final SkippedRecords skipped = new SkippedRecords();
 
     private @Nullable SinkDelivery delivery;
+    private Optional<FormerTopic> former = Optional.empty();
 
     /** The sink's position when the last commit began. It outlasts a rewind, so that each write is progress only once. */
     private long sealedSinkOffset;
@@ -84,6 +86,10 @@ public final class TaskSink implements TransactionalState {
                 : committedOffset;
     }
 
+    Optional<FormerTopic> former() {
+        return former;
+    }
+
     Retention retention() {
         return retention;
     }
@@ -113,6 +119,7 @@ public final class TaskSink implements TransactionalState {
         if (delivery != null) {
             skipped.save(saved, offsetOf(queue()));
             retention.save(saved);
+            former.ifPresent(topic -> topic.save(saved));
         }
     }
 
@@ -120,6 +127,7 @@ public final class TaskSink implements TransactionalState {
         mirrors.restore(saved);
         skipped.restore(saved);
         retention.restore(saved);
+        former = FormerTopic.in(saved);
     }
 
     /** Returns whether the last commit left records waiting for a sink that has written nothing since the commit before. */

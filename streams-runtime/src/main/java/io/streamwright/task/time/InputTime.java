@@ -44,10 +44,18 @@ final class InputTime {
         this.hasWatermark = hasWatermark;
         this.advancesWhenIdle = idleAdvanceMs >= 0;
         this.idleAdvance = advancesWhenIdle && !hasWatermark ? new IdleAdvance(queue, idleAdvanceMs, saved) : null;
-        this.timeKey = "limit/" + topic() + "/" + topic();
-        this.floorKey = "floor/" + topic();
+        this.timeKey = timeKey(topic());
+        this.floorKey = floorKey(topic());
         this.passedIdleAt = saved.get(InputProgress.idleKey(topic()));
         this.applied = new AtOffset(0, saved.get(timeKey), saved.get(floorKey), Reading.NONE);
+    }
+
+    static String timeKey(String topic) {
+        return "limit/" + topic + "/" + topic;
+    }
+
+    static String floorKey(String topic) {
+        return "floor/" + topic;
     }
 
     String topic() {

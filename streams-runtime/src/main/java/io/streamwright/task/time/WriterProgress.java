@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -29,6 +30,12 @@ record WriterProgress(long number, long newestMs, long timeMs, long limitMs, lon
 
     private static String key(String topic, String name) {
         return "output/" + topic + "/" + name;
+    }
+
+    /** Returns all names that {@link #save} uses for a topic. */
+    static Stream<String> keys(String topic) {
+        return Stream.of("records", "max", "watermark", "limit", "input", "held")
+                .map(name -> key(topic, name));
     }
 
     /** Returns the names that are saved for the topics. A lower time, a longer delay and a later record only delay readers. */

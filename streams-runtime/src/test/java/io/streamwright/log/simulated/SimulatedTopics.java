@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TopicExistsException;
@@ -29,6 +30,8 @@ final class SimulatedTopics implements LogTopics {
     private final Map<String, TopicSpec> specs = new TreeMap<>();
     private final Map<TopicPartition, Partition> partitions = new TreeMap<>(Partition.ORDER);
     private final List<Lookup> waitingForLeaders = new ArrayList<>();
+    private final Map<String, Uuid> ids = new HashMap<>();
+    private long created;
 
     SimulatedTopics(Offsets offsets) {
         this.offsets = offsets;
@@ -85,9 +88,15 @@ final class SimulatedTopics implements LogTopics {
         if (specs.putIfAbsent(spec.name(), spec) != null) {
             throw new TopicExistsException(spec.name());
         }
+        ids.put(spec.name(), new Uuid(1, ++created));
         for (int number = 0; number < spec.partitions(); number++) {
             partitions.computeIfAbsent(new TopicPartition(spec.name(), number), Partition::new);
         }
+    }
+
+    @Override
+    public Map<String, Uuid> topicIds(Collection<String> topics) {
+        return Map.copyOf(Maps.filterKeys(ids, topics::contains));
     }
 
     @Override

@@ -79,7 +79,9 @@ enum Feature {
     /** The driver's constructors are checked too, which have no idle time, and no watermarks with one partition. */
     PLAIN_DRIVER(4),
     /** A {@link Redeployment} follows the other runs. */
-    REDEPLOYMENT(4);
+    REDEPLOYMENT(4),
+    /** The topology runs once more, with a savepoint and its restore in the middle. */
+    SAVEPOINT(2);
 
     private final int oneSeedIn;
 
@@ -98,7 +100,7 @@ enum Feature {
 
     /** Returns those of a cheap trial, which runs its topology once and has no flood. */
     static Set<Feature> withoutComparisons() {
-        return parse("all,-FLOOD,-SAME_WITHOUT_PROCESSORS,-SAME_IN_DRIVER,-PLAIN_DRIVER,-REDEPLOYMENT");
+        return parse("all,-FLOOD,-SAME_WITHOUT_PROCESSORS,-SAME_IN_DRIVER,-PLAIN_DRIVER,-REDEPLOYMENT,-SAVEPOINT");
     }
 
     /** Parses a list such as {@code all,-FLOOD} or {@code PAUSES,SKEW}. */

@@ -3,7 +3,6 @@ package io.streamwright.testing.oracle;
 import io.streamwright.Topology;
 import io.streamwright.errors.IncompatibleDeploymentException;
 import io.streamwright.runtime.SimulatedApp;
-import io.streamwright.runtime.SimulatedInstance;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
@@ -70,14 +69,7 @@ final class Redeployment {
 
     private void stop(SimulatedApp app, boolean crashes) {
         history.add(app.elapsedMs() + (crashes ? ": crash" : ": close"));
-        SimulatedInstance instance = app.instances().get(0);
-        if (crashes) {
-            instance.crash();
-        } else {
-            instance.requestClose();
-        }
-        app.runUntil("the instance has stopped", () -> !instance.isUp());
-        app.runFor(500);
+        app.stop(crashes);
     }
 
     private Version build(int changedAt, int filters) {

@@ -1,14 +1,20 @@
 package io.streamwright.testing.oracle;
 
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
 import io.streamwright.StreamsConfig;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.simulated.Partition;
 import io.streamwright.runtime.SimulatedApp;
+import io.streamwright.savepoint.RestoreOptions;
+import io.streamwright.savepoint.Savepoint;
 import io.streamwright.testing.TestRecord;
 import io.streamwright.testing.oracle.Batch.Event;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -42,8 +48,11 @@ final class SimulatedRun implements AutoCloseable {
     private final Exposure exposure;
     private final Bystanders bystanders;
     private final Disturbances disturbances;
-    private final TransactionAudit transactions;
-    private final StoreAudit stores;
+
+    /** Null unless the run is {@linkplain #audit audited}. */
+    private TransactionAudit transactions;
+
+    private StoreAudit stores;
 
     private int written;
     private int heartbeats;
@@ -71,12 +80,17 @@ final class SimulatedRun implements AutoCloseable {
         exposure = new Exposure(app);
         bystanders = new Bystanders(app, exposure);
         disturbances = new Disturbances(choices, app, exposure, bystanders, idleMs);
-        transactions = new TransactionAudit(app);
-        stores = new StoreAudit(app);
-        IsolationAudit.watch(app, exposure);
+
         generated.service().begin(choices.dice("service"), app.cluster().timeline(), app::steppingProcess);
         generated.database().begin();
         app.afterEachStep(generated.service()::check);
+    }
+
+    /** Starts the checks of each commit. They assume that no tool changes topics or offsets. */
+    void audit() {
+        transactions = new TransactionAudit(app);
+        stores = new StoreAudit(app);
+        IsolationAudit.watch(app, exposure);
     }
 
     /** Puts a wrapper between each instance and the cluster. */
@@ -86,6 +100,44 @@ final class SimulatedRun implements AutoCloseable {
 
     /** Writes the workload, and runs until the application has committed all of it. */
     void writeInput() {
+        long endMs = scheduleInput();
+        app.start();
+        generated.database().disturb(choices, app, exposure, endMs);
+        app.runFor(endMs);
+        awaitCommit();
+    }
+
+    /** The same, but the application is stopped at a random moment, and continues from a savepoint. The producers go on. */
+    void writeInputAcrossASavepoint(Path directory) throws IOException {
+        Dice dice = choices.dice("savepoint");
+        long endMs = scheduleInput();
+        app.deploy(generated.topology());
+        app.runUntil(
+                "the first commit",
+                () -> app.elapsedMs() > endMs + PROPAGATION_MS
+                        || !app.cluster().committedOffsets().isEmpty());
+        app.runFor(endMs * dice.between(0, 120) / 100);
+        if (!app.cluster().committedOffsets().isEmpty()) {
+            boolean crashes = dice.oneIn(2);
+            note((crashes ? "crash" : "close") + " for a savepoint");
+            app.stop(crashes);
+            note(app.savepoints().create(directory).describe());
+            try {
+                app.savepoints()
+                        .restore(
+                                Savepoint.open(directory),
+                                RestoreOptions.defaults().overwriting());
+            } finally {
+                MoreFiles.deleteRecursively(directory, RecursiveDeleteOption.ALLOW_INSECURE);
+            }
+            app.deploy(generated.topology());
+        }
+        app.runFor(endMs - app.elapsedMs());
+        awaitCommit();
+    }
+
+    /** Returns when the input ends. */
+    private long scheduleInput() {
         app.write(generated.rows().stream().map(Workload.Input::toRecord).toList());
         long endMs = scheduleRecords();
         disturbances.schedule(endMs);
@@ -93,9 +145,10 @@ final class SimulatedRun implements AutoCloseable {
             writeHeartbeats();
         }
         note("start");
-        app.start();
-        generated.database().disturb(choices, app, exposure, endMs);
-        app.runFor(endMs);
+        return endMs;
+    }
+
+    private void awaitCommit() {
         Map<TopicPartition, Long> ends = app.cluster().partitions().stream()
                 .filter(partition ->
                         generated.sources().contains(partition.name().topic()))
@@ -202,7 +255,7 @@ final class SimulatedRun implements AutoCloseable {
     public void close() {
         history.addAll(app.cluster().timeline().events());
         try (app) {
-            stores.close();
+            Optional.ofNullable(stores).ifPresent(StoreAudit::close);
         }
     }
 }

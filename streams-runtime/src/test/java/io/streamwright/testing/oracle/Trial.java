@@ -116,6 +116,9 @@ final class Trial {
                 checkDriver(DriverRun.Mode.WITHOUT_IDLE_TIME, emitted);
             }
         }
+        if (choices.has(Feature.SAVEPOINT)) {
+            checkSavepoint();
+        }
         if (choices.has(Feature.REDEPLOYMENT)) {
             property = Redeployment.PENDING_WORK;
             history.clear();
@@ -127,6 +130,7 @@ final class Trial {
     private Optional<List<String>> checkRuntime() {
         property = "all input is processed";
         try (var run = new SimulatedRun(choices, generated, directory.resolve("runtime"), history)) {
+            run.audit();
             run.plant(defect);
             run.writeInput();
             Optional<List<String>> emitted = Optional.empty();
@@ -156,6 +160,22 @@ final class Trial {
         }
     }
 
+    private void checkSavepoint() throws IOException {
+        property = "a restored savepoint continues with the results of the batch computation";
+        history.clear();
+        Choices others =
+                choices.without(Sets.union(Feature.disturbances(), Set.of(Feature.DELETED_TOPIC, Feature.FLOOD)));
+        generated = new RandomTopology(others);
+        try (var run = new SimulatedRun(others, generated, directory.resolve("runtime"), history)) {
+            run.writeInputAcrossASavepoint(directory.resolve("savepoint"));
+            run.closeWindows(false);
+            assertThat(run.lateDrops()).isEmpty();
+            generated.compare(run.output(), any -> true);
+            generated.service().checkEnd();
+            run.auditSinks();
+        }
+    }
+
     private boolean closesWithoutOwnRecords(Lineage node) {
         return !node.is(Trait.HELD_AT_THE_SOURCE)
                 && (!node.is(Trait.PROCESSED) || choices.has(Feature.IDLE_PARTITIONS_BEHIND_PROCESSORS));
@@ -166,6 +186,7 @@ final class Trial {
         Choices others = choices.without(Sets.union(Feature.disturbances(), Set.of(Feature.PROCESSORS)));
         var plain = new RandomTopology(others);
         try (var run = new SimulatedRun(others, plain, directory.resolve("runtime"), new ArrayList<>())) {
+            run.audit();
             run.writeInput();
             run.settle();
             RandomTopology.assertSame(

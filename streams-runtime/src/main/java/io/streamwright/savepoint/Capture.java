@@ -1,0 +1,135 @@
+package io.streamwright.savepoint;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+import io.streamwright.log.LogTopics;
+import io.streamwright.log.TopicSpec;
+import io.streamwright.log.client.CommittedScan;
+import io.streamwright.loop.Clock;
+import io.streamwright.reset.stopped.OwnTopics;
+import io.streamwright.reset.stopped.StoppedApplication;
+import io.streamwright.runtime.deployment.DeploymentTopic;
+import io.streamwright.runtime.deployment.RowKind;
+import io.streamwright.runtime.deployment.StoreRecord;
+import io.streamwright.savepoint.SavedTopic.Role;
+import io.streamwright.task.input.CommittedTime;
+import io.streamwright.task.sink.FormerTopic;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.LongPredicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+
+/** Copies the state of a stopped application from its log to files. */
+record Capture(StoppedApplication application, DraftDirectory draft, Consumer<String> progress) {
+    private static final int RECORDS_PER_REPORT = 1_000_000;
+
+    Manifest run() {
+        String id = application.id();
+        OwnTopics own = application.ownTopics(Set.of());
+        if (own.names().contains(DeploymentTopic.restoreMarkerFor(id))) {
+            throw new SavepointException("application " + id
+                    + " has only part of its state, because a restore has not finished. Run that again first");
+        }
+        application.awaitTransactions(own.names());
+        Map<String, StoreRecord> deployment = DeploymentTopic.recordsOf(application.log(), id);
+        Map<TopicPartition, OffsetAndMetadata> offsets = application.offsets();
+
+        Map<String, Role> roles = new TreeMap<>();
+        offsets.keySet().forEach(input -> roles.put(input.topic(), Role.INPUT));
+        deployment.values().stream()
+                .filter(store -> !store.isOrphaned())
+                .forEach(store -> store.inputs().keySet().forEach(input -> roles.put(input, Role.INPUT)));
+        Sets.difference(own.names(), own.unrecorded())
+                .forEach(topic -> roles.put(topic, topic.endsWith("-changelog") ? Role.CHANGELOG : Role.REPARTITION));
+        roles.remove(DeploymentTopic.nameFor(id));
+        roles.keySet().retainAll(application.log().topics().names());
+
+        // The older records of a key are a versioned store's history, and a store that is not described may be one.
+        Set<String> compacted = Maps.filterEntries(
+                        deployment,
+                        store -> store.getValue().isStore()
+                                && RowKind.of(store.getKey(), store.getValue(), List.of()) != RowKind.VERSIONS)
+                .values()
+                .stream()
+                .filter(StoreRecord::hasOwnChangelog)
+                .map(StoreRecord::topic)
+                .collect(Collectors.toSet());
+        List<SavedTopic> topics = new ArrayList<>();
+        roles.forEach((topic, role) -> topics.add(save(topic, role, offsets, compacted.contains(topic))));
+        return new Manifest(id, Clock.system().nowMs(), deployment, topics, omissions(own, deployment));
+    }
+
+    private SavedTopic save(String name, Role role, Map<TopicPartition, OffsetAndMetadata> offsets, boolean compacts) {
+        LogTopics topics = application.log().topics();
+        TopicSpec spec = topics.describe(name).orElseThrow();
+        List<TopicPartition> all = IntStream.range(0, spec.partitions())
+                .mapToObj(number -> new TopicPartition(name, number))
+                .toList();
+        Map<TopicPartition, Long> starts = topics.startOffsets(all);
+        Map<TopicPartition, Long> ends = topics.stableOffsets(all);
+        List<SavedTopic.Partition> partitions = new ArrayList<>();
+        for (TopicPartition partition : all) {
+            OffsetAndMetadata committed =
+                    offsets.getOrDefault(partition, new OffsetAndMetadata(requireNonNull(starts.get(partition))));
+            long endOffset = requireNonNull(ends.get(partition));
+            RecordFile file = role == Role.INPUT ? draft.newFile().finish() : copy(partition, committed, endOffset);
+            partitions.add(
+                    new SavedTopic.Partition(committed, endOffset, compacts ? Compaction.of(file, draft) : file));
+        }
+        var saved = new SavedTopic(
+                name,
+                role,
+                topics.topicIds(Set.of(name)).getOrDefault(name, Uuid.ZERO_UUID),
+                spec.config(),
+                partitions);
+        progress.accept("saved " + (role == Role.INPUT ? "the offsets" : saved.records() + " records") + " of " + name);
+        return saved;
+    }
+
+    private RecordFile copy(TopicPartition partition, OffsetAndMetadata committed, long endOffset) {
+        LongPredicate isSkipped =
+                FormerTopic.skippedIn(CommittedTime.decode(committed.metadata()).saved());
+        RecordFile.Writer file = draft.newFile();
+        var count = new AtomicLong();
+        CommittedScan.scan(application.log(), partition, committed.offset(), endOffset, record -> {
+            if (!isSkipped.test(record.offset())) {
+                file.add(record);
+            }
+            if (count.incrementAndGet() % RECORDS_PER_REPORT == 0) {
+                progress.accept("reading " + partition + ": offset " + record.offset() + " of " + endOffset);
+            }
+            return true;
+        });
+        return file.finish();
+    }
+
+    private static List<String> omissions(OwnTopics own, Map<String, StoreRecord> deployment) {
+        List<String> omissions = new ArrayList<>();
+        Maps.filterValues(deployment, store -> store.isStore() && !store.hasOwnChangelog())
+                .forEach((name, store) -> omissions.add("store " + name + " is not in the savepoint: "
+                        + (store.topic().isEmpty()
+                                ? "it has no changelog"
+                                : "it is rebuilt from what topic " + store.topic()
+                                        + " has below the restored offsets")));
+        own.unrecorded()
+                .forEach(
+                        topic -> omissions.add(
+                                "topic " + topic
+                                        + " is not in the savepoint: no recorded store uses it. If a custom store does, first run the application with this version"));
+        own.ofOthers()
+                .forEach((topic, owner) -> omissions.add(
+                        "topic " + topic + " is not in the savepoint: it is attributed to application " + owner));
+        return omissions;
+    }
+}

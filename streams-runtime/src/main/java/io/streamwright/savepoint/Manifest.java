@@ -1,0 +1,206 @@
+package io.streamwright.savepoint;
+
+import static io.streamwright.savepoint.RecordFile.readText;
+import static io.streamwright.savepoint.RecordFile.writeText;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.Maps;
+import com.google.common.hash.Hashing;
+import io.streamwright.runtime.deployment.StoreRecord;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * The table of contents of a savepoint.
+ *
+ * <p>Its file has the line {@code streamwright-savepoint}, the format version (4), the components in the order of their
+ * declaration, and the CRC-32C of all that (4). A collection follows its size (4), and a text its length in UTF-8 (4).
+ *
+ * @param deployment the deployment record
+ * @param omissions describes the state that is not in the savepoint
+ */
+record Manifest(
+        String applicationId,
+        long createdMs,
+        Map<String, StoreRecord> deployment,
+        List<SavedTopic> topics,
+        List<String> omissions) {
+    static final String FILE = "manifest";
+    private static final byte[] MAGIC = "streamwright-savepoint\n".getBytes(UTF_8);
+    private static final int FORMAT = 1;
+
+    Manifest {
+        deployment = ImmutableSortedMap.copyOf(deployment);
+        topics = topics.stream().sorted(Comparator.comparing(SavedTopic::name)).toList();
+        omissions = List.copyOf(omissions);
+    }
+
+    List<SavedTopic> topics(SavedTopic.Role... roles) {
+        return topics.stream()
+                .filter(topic -> List.of(roles).contains(topic.role()))
+                .toList();
+    }
+
+    List<RecordFile> files() {
+        return topics.stream().flatMap(topic -> topic.files().stream()).toList();
+    }
+
+    /** Returns the changelogs of the described stores, by the names of those. */
+    SortedMap<String, SavedTopic> changelogs() {
+        Map<String, SavedTopic> byName = Maps.uniqueIndex(topics(SavedTopic.Role.CHANGELOG), SavedTopic::name);
+        SortedMap<String, SavedTopic> changelogs = new TreeMap<>();
+        deployment.forEach((name, store) -> {
+            SavedTopic topic = byName.get(store.topic());
+            if (store.isStore() && topic != null) {
+                changelogs.put(name, topic);
+            }
+        });
+        return changelogs;
+    }
+
+    Manifest with(SavedTopic topic) {
+        return new Manifest(
+                applicationId,
+                createdMs,
+                deployment,
+                Stream.concat(topics.stream().filter(other -> !other.name().equals(topic.name())), Stream.of(topic))
+                        .toList(),
+                omissions);
+    }
+
+    Manifest with(String name, StoreRecord store) {
+        Map<String, StoreRecord> all = new HashMap<>(deployment);
+        all.put(name, store);
+        return new Manifest(applicationId, createdMs, all, topics, omissions);
+    }
+
+    byte[] toBytes() throws IOException {
+        var bytes = new ByteArrayOutputStream();
+        var out = new DataOutputStream(bytes);
+        out.write(MAGIC);
+        out.writeInt(FORMAT);
+        writeText(out, applicationId);
+        out.writeLong(createdMs);
+        writeMap(out, Maps.transformValues(deployment, store -> new String(store.toBytes(), UTF_8)));
+        out.writeInt(topics.size());
+        for (SavedTopic topic : topics) {
+            writeTopic(out, topic);
+        }
+        out.writeInt(omissions.size());
+        for (String omission : omissions) {
+            writeText(out, omission);
+        }
+        out.writeInt(Hashing.crc32c().hashBytes(bytes.toByteArray()).asInt());
+        return bytes.toByteArray();
+    }
+
+    private static void writeTopic(DataOutputStream out, SavedTopic topic) throws IOException {
+        writeText(out, topic.name());
+        writeText(out, topic.role().name());
+        writeText(out, topic.id().toString());
+        writeMap(out, topic.config());
+        out.writeInt(topic.partitions().size());
+        for (SavedTopic.Partition partition : topic.partitions()) {
+            out.writeLong(partition.committed().offset());
+            writeText(out, partition.committed().metadata());
+            out.writeLong(partition.endOffset());
+            out.writeInt(partition.file().number());
+            out.writeLong(partition.file().records());
+            out.writeLong(partition.file().sizeBytes());
+            out.writeLong(partition.file().checksum());
+        }
+    }
+
+    private static void writeMap(DataOutputStream out, Map<String, String> map) throws IOException {
+        out.writeInt(map.size());
+        for (Map.Entry<String, String> entry : new TreeMap<>(map).entrySet()) {
+            writeText(out, entry.getKey());
+            writeText(out, entry.getValue());
+        }
+    }
+
+    static Manifest read(Path directory) {
+        Path file = directory.resolve(FILE);
+        if (!Files.isRegularFile(file)) {
+            throw new SavepointException(
+                    directory + " is not a savepoint: it has no file named " + FILE + ". Check the path");
+        }
+        try {
+            byte[] bytes = Files.readAllBytes(file);
+            var in = new DataInputStream(new ByteArrayInputStream(bytes));
+            int checkedBytes = bytes.length - Integer.BYTES;
+            if (checkedBytes < MAGIC.length || !Arrays.equals(in.readNBytes(MAGIC.length), MAGIC)) {
+                throw new SavepointException(
+                        file + " is not the manifest of a savepoint. Check the path, or copy the savepoint again");
+            }
+            int format = in.readInt();
+            if (format > FORMAT) {
+                throw new SavepointException(directory + " has savepoint format " + format
+                        + ", and this version reads format " + FORMAT + ". Use the version that wrote it");
+            }
+            if (Hashing.crc32c().hashBytes(bytes, 0, checkedBytes).asInt()
+                    != ByteBuffer.wrap(bytes).getInt(checkedBytes)) {
+                throw new SavepointException(file + " is damaged: its checksum differs. Copy the savepoint again");
+            }
+            return new Manifest(
+                    readText(in),
+                    in.readLong(),
+                    Maps.transformValues(readMap(in), text -> StoreRecord.fromBytes(text.getBytes(UTF_8))),
+                    readList(in, Manifest::readTopic),
+                    readList(in, RecordFile::readText));
+        } catch (IOException e) {
+            throw new SavepointException("cannot read " + file + " (" + e + "). Check its permissions", e);
+        }
+    }
+
+    private static SavedTopic readTopic(DataInputStream in) throws IOException {
+        return new SavedTopic(
+                readText(in),
+                SavedTopic.Role.valueOf(readText(in)),
+                Uuid.fromString(readText(in)),
+                readMap(in),
+                readList(in, Manifest::readPartition));
+    }
+
+    private static SavedTopic.Partition readPartition(DataInputStream in) throws IOException {
+        return new SavedTopic.Partition(
+                new OffsetAndMetadata(in.readLong(), readText(in)),
+                in.readLong(),
+                new RecordFile(in.readInt(), in.readLong(), in.readLong(), in.readLong()));
+    }
+
+    private static Map<String, String> readMap(DataInputStream in) throws IOException {
+        return ImmutableMap.copyOf(readList(in, same -> Map.entry(readText(same), readText(same))));
+    }
+
+    private static <T> List<T> readList(DataInputStream in, Element<T> element) throws IOException {
+        List<T> all = new ArrayList<>();
+        for (int left = in.readInt(); left > 0; left--) {
+            all.add(element.read(in));
+        }
+        return all;
+    }
+
+    private interface Element<T> {
+        T read(DataInputStream in) throws IOException;
+    }
+}

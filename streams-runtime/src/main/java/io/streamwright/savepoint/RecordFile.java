@@ -1,0 +1,173 @@
+package io.streamwright.savepoint;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.io.ByteStreams;
+import io.streamwright.log.LogRecord;
+import java.io.BufferedInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.function.Consumer;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedInputStream;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeader;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A file with records of one partition, in the order of the log.
+ *
+ * <p>A record has its offset (8), timestamp (8), key, value, number of headers (4), and the name and value of each. Byte arrays
+ * follow their length (4), which is -1 for null. The {@link Manifest} has the format version and this description.
+ *
+ * @param number names the file within its directory
+ * @param checksum the CRC-32C of the file
+ */
+record RecordFile(int number, long records, long sizeBytes, long checksum) {
+    private static final int BUFFER_BYTES = 32 << 10;
+
+    Path in(Path directory) {
+        return path(directory, number);
+    }
+
+    private static Path path(Path directory, int number) {
+        return directory.resolve(number + ".records");
+    }
+
+    void verify(Path directory) {
+        try (var in = new CheckedInputStream(Files.newInputStream(in(directory)), new CRC32C())) {
+            long found = ByteStreams.exhaust(in);
+            if (found != sizeBytes || in.getChecksum().getValue() != checksum) {
+                throw new SavepointException(in(directory) + " is damaged, or belongs to another savepoint: "
+                        + (found == sizeBytes
+                                ? "its checksum differs"
+                                : "it has " + found + " bytes instead of " + sizeBytes)
+                        + ". Copy the savepoint again");
+            }
+        } catch (IOException e) {
+            throw unreadable(directory, e);
+        }
+    }
+
+    void forEach(Path directory, Consumer<LogRecord> visitor) {
+        forFirst(records, directory, visitor);
+    }
+
+    void forFirst(long count, Path directory, Consumer<LogRecord> visitor) {
+        try (var in = new DataInputStream(new BufferedInputStream(Files.newInputStream(in(directory)), BUFFER_BYTES))) {
+            for (long left = Math.min(count, records); left > 0; left--) {
+                visitor.accept(
+                        new LogRecord(in.readLong(), in.readLong(), readBytes(in), readBytes(in), readHeaders(in)));
+            }
+        } catch (IOException e) {
+            throw unreadable(directory, e);
+        }
+    }
+
+    private SavepointException unreadable(Path directory, IOException cause) {
+        return new SavepointException(
+                "cannot read " + in(directory) + " (" + cause
+                        + "). Check its permissions, or copy the whole savepoint again",
+                cause);
+    }
+
+    private static Header[] readHeaders(DataInputStream in) throws IOException {
+        Header[] headers = new Header[in.readInt()];
+        for (int index = 0; index < headers.length; index++) {
+            headers[index] = new RecordHeader(readText(in), readBytes(in));
+        }
+        return headers;
+    }
+
+    static String readText(DataInputStream in) throws IOException {
+        return new String(requireNonNull(readBytes(in)), UTF_8);
+    }
+
+    static byte @Nullable [] readBytes(DataInputStream in) throws IOException {
+        int length = in.readInt();
+        if (length < 0) {
+            return null;
+        }
+        byte[] bytes = new byte[length];
+        in.readFully(bytes);
+        return bytes;
+    }
+
+    static void writeText(DataOutputStream out, String text) throws IOException {
+        writeBytes(out, text.getBytes(UTF_8));
+    }
+
+    static void writeBytes(DataOutputStream out, byte @Nullable [] bytes) throws IOException {
+        out.writeInt(bytes == null ? -1 : bytes.length);
+        if (bytes != null) {
+            out.write(bytes);
+        }
+    }
+
+    /** Writes a file. It is open only while a full buffer is appended, so any number can be written at once. */
+    static final class Writer {
+        private final Path directory;
+        private final int number;
+        private final ByteArrayOutputStream buffer = new ByteArrayOutputStream();
+        private final DataOutputStream out = new DataOutputStream(buffer);
+        private final CRC32C checksum = new CRC32C();
+        private long records;
+        private long sizeBytes;
+
+        Writer(Path directory, int number) {
+            this.directory = directory;
+            this.number = number;
+        }
+
+        void add(LogRecord record) {
+            try {
+                out.writeLong(record.offset());
+                out.writeLong(record.timestamp());
+                writeBytes(out, record.key());
+                writeBytes(out, record.value());
+                out.writeInt(record.headers().length);
+                for (Header header : record.headers()) {
+                    writeText(out, header.key());
+                    writeBytes(out, header.value());
+                }
+            } catch (IOException e) {
+                throw new UncheckedIOException(e); // the stream is in memory
+            }
+            records++;
+            if (buffer.size() >= BUFFER_BYTES) {
+                flush();
+            }
+        }
+
+        RecordFile finish() {
+            flush();
+            return new RecordFile(number, records, sizeBytes, checksum.getValue());
+        }
+
+        private void flush() {
+            byte[] bytes = buffer.toByteArray();
+            try {
+                Files.write(path(directory, number), bytes, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+            } catch (IOException e) {
+                throw unwritable(directory, e);
+            }
+            checksum.update(bytes);
+            sizeBytes += bytes.length;
+            buffer.reset();
+        }
+    }
+
+    static SavepointException unwritable(Path directory, IOException cause) {
+        return new SavepointException(
+                "cannot write in " + directory + " (" + cause
+                        + "), so there is no new savepoint. Free space or choose another directory",
+                cause);
+    }
+}

@@ -1,0 +1,178 @@
+package io.streamwright.savepoint;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+import com.google.common.primitives.Longs;
+import io.streamwright.log.LogTopics;
+import io.streamwright.log.TopicSpec;
+import io.streamwright.reset.StartingPoint;
+import io.streamwright.reset.stopped.Offsets;
+import io.streamwright.reset.stopped.OwnTopics;
+import io.streamwright.reset.stopped.StoppedApplication;
+import io.streamwright.runtime.deployment.DeploymentTopic;
+import io.streamwright.savepoint.SavedTopic.Role;
+import io.streamwright.topology.SinkDefinition;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+
+/** Checks that a savepoint fits its target, and decides the changes. It changes nothing itself. */
+final class RestorePlan {
+    /** The settings that say what a topic keeps. Others may not suit another cluster. */
+    private static final Pattern PORTABLE_SETTING = Pattern.compile(
+            "cleanup\\.policy|(delete\\.)?retention\\..+|m(in|ax)\\.compaction\\.lag\\.ms|max\\.message\\.bytes|message\\.timestamp\\.type|segment\\.bytes");
+
+    final Set<String> deletedTopics = new TreeSet<>();
+    final List<TopicSpec> newInputs = new ArrayList<>();
+    final Map<TopicPartition, Long> inputOffsets = new HashMap<>();
+    final List<String> lines = new ArrayList<>();
+
+    /** Of the internal topics, by their saved names. */
+    final Map<String, String> newNames = new HashMap<>();
+
+    private final Manifest manifest;
+    private final StoppedApplication target;
+    private final LogTopics topics;
+    private final RestoreOptions options;
+    private boolean isSameLog;
+
+    RestorePlan(Manifest manifest, StoppedApplication target, RestoreOptions options) {
+        this.manifest = manifest;
+        this.target = target;
+        this.topics = target.log().topics();
+        this.options = options;
+        planDeletion();
+        manifest.topics(Role.INPUT).forEach(this::planInput);
+        planLaterInputs();
+        manifest.topics(Role.CHANGELOG, Role.REPARTITION).forEach(this::planInternalTopic);
+        lines.addAll(manifest.omissions());
+    }
+
+    Map<String, String> configOf(SavedTopic topic) {
+        return Maps.filterKeys(
+                topic.config(),
+                name -> isSameLog || PORTABLE_SETTING.matcher(name).matches());
+    }
+
+    private void planDeletion() {
+        OwnTopics own = target.ownTopics(
+                manifest.topics(Role.INPUT).stream().map(SavedTopic::name).collect(Collectors.toSet()));
+        deletedTopics.addAll(Sets.difference(own.names(), own.unrecorded()));
+        boolean wasInterrupted = deletedTopics.remove(DeploymentTopic.restoreMarkerFor(target.id()));
+        if (!options.overwrites
+                && !wasInterrupted
+                && !(own.names().isEmpty() && target.offsets().isEmpty())) {
+            throw new SavepointException(
+                    "application " + target.id()
+                            + " already has state or offsets. To replace them, restore with --overwrite; create a savepoint first if you may need them");
+        }
+        Set<String> existing = topics.names();
+        for (SavedTopic topic : manifest.topics(Role.CHANGELOG, Role.REPARTITION)) {
+            String name = target.id()
+                    + topic.name().substring(manifest.applicationId().length());
+            newNames.put(topic.name(), name);
+            if (own.names().contains(name)) {
+                deletedTopics.add(name);
+            } else if (existing.contains(name)) {
+                throw new SavepointException("topic " + name + " exists, and is not an internal topic of application "
+                        + target.id() + ". Choose another application id");
+            }
+        }
+        deletedTopics.forEach(topic -> lines.add("delete topic " + topic));
+    }
+
+    private void planInput(SavedTopic input) {
+        String name = input.name();
+        Map<TopicPartition, Long> saved = new HashMap<>();
+        input.partitions()
+                .forEach(partition -> saved.put(
+                        new TopicPartition(name, saved.size()),
+                        partition.committed().offset()));
+        Set<TopicPartition> present = target.partitionsOf(Set.of(name));
+        if (present.isEmpty()) {
+            requireStart(name, "does not exist there");
+            newInputs.add(new TopicSpec(name, saved.size(), configOf(input)));
+            saved.keySet().forEach(partition -> inputOffsets.put(partition, 0L));
+            lines.add("create input topic " + name + " with " + saved.size() + " partitions");
+            return;
+        }
+        if (present.size() != saved.size()) {
+            throw new SavepointException(
+                    "input topic " + name + " has " + present.size() + " partitions, and the savepoint is for "
+                            + saved.size() + ". Restore to a log in which it has as many");
+        }
+        boolean isSameTopic = input.id().equals(topics.topicIds(Set.of(name)).getOrDefault(name, Uuid.ZERO_UUID));
+        isSameLog |= isSameTopic;
+        Map<TopicPartition, Long> available = shifted(saved, 0);
+        if (isSameTopic && available.equals(saved)) {
+            inputOffsets.putAll(saved);
+            lines.add("continue input " + name + " at the saved offsets");
+            return;
+        }
+        StartingPoint start = requireStart(
+                name, isSameTopic ? "no longer has the saved offsets" : "is another topic than the saved one");
+        Map<TopicPartition, Long> chosen = start.kind() == StartingPoint.Kind.SHIFT
+                ? shifted(saved, start.number())
+                : new Offsets(target.log(), target.id()).of(start, present);
+        inputOffsets.putAll(chosen);
+        // The state already has the records below a saved offset that still applies.
+        inputOffsets.putAll(isSameTopic ? Maps.difference(available, saved).entriesInCommon() : Map.of());
+        lines.add("start input " + name + " at the offsets "
+                + IntStream.range(0, saved.size())
+                        .mapToObj(number -> inputOffsets.get(new TopicPartition(name, number)))
+                        .toList());
+    }
+
+    /** Returns the nearest offsets that the partitions have. */
+    private Map<TopicPartition, Long> shifted(Map<TopicPartition, Long> saved, long by) {
+        Map<TopicPartition, Long> starts = topics.startOffsets(saved.keySet());
+        Map<TopicPartition, Long> ends = topics.endOffsets(saved.keySet());
+        return Map.copyOf(Maps.transformEntries(
+                saved,
+                (partition, offset) -> Longs.constrainToRange(
+                        offset + by, requireNonNull(starts.get(partition)), requireNonNull(ends.get(partition)))));
+    }
+
+    private StartingPoint requireStart(String input, String reason) {
+        return options.start.orElseThrow(
+                () -> new SavepointException(
+                        "input topic " + input + " " + reason
+                                + ". Choose where to start: --to-earliest if it has only records that the state lacks, --to-datetime or --to-latest otherwise"));
+    }
+
+    /** The savepoint has no record of a topic that the application began to read afterwards. */
+    private void planLaterInputs() {
+        Set<String> later = target.offsets().keySet().stream()
+                .filter(partition -> !inputOffsets.containsKey(partition))
+                .map(TopicPartition::topic)
+                .filter(topic -> !deletedTopics.contains(topic) && !newNames.containsValue(topic))
+                .collect(Collectors.toCollection(TreeSet::new));
+        if (!later.isEmpty()) {
+            inputOffsets.putAll(topics.startOffsets(target.partitionsOf(later)));
+            lines.add("start inputs " + later + " at their beginning, since the savepoint has no offsets for them");
+        }
+    }
+
+    private void planInternalTopic(SavedTopic topic) {
+        lines.add("write " + topic.records() + " records to topic " + newNames.get(topic.name()));
+        if (topic.records() == 0 || target.id().equals(manifest.applicationId())) {
+            return;
+        }
+        if (topic.name().endsWith(SinkDefinition.TOPIC_SUFFIX)) {
+            lines.add(
+                    "under another application id a sink writes all of these, also any that the former one has written since its last commit");
+        } else if (topic.name().endsWith("-pending-changelog")) {
+            lines.add("under another application id, pending calls get other idempotency keys");
+        }
+    }
+}

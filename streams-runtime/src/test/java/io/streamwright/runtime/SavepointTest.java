@@ -1,0 +1,450 @@
+package io.streamwright.runtime;
+
+import static com.google.common.base.Preconditions.checkState;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.google.common.collect.ImmutableMap;
+import com.google.common.io.MoreFiles;
+import io.streamwright.StreamsBuilder;
+import io.streamwright.Topology;
+import io.streamwright.errors.ProducerRetriableTransactionException;
+import io.streamwright.kstream.Async;
+import io.streamwright.kstream.Delayed;
+import io.streamwright.kstream.EmitStrategy;
+import io.streamwright.kstream.JoinWindows;
+import io.streamwright.kstream.Joined;
+import io.streamwright.kstream.KStream;
+import io.streamwright.kstream.KTable;
+import io.streamwright.kstream.Materialized;
+import io.streamwright.kstream.Produced;
+import io.streamwright.kstream.Repartitioned;
+import io.streamwright.kstream.SessionWindows;
+import io.streamwright.kstream.Suppressed;
+import io.streamwright.kstream.TimeWindows;
+import io.streamwright.log.KeyPartitioner;
+import io.streamwright.log.LogClient;
+import io.streamwright.log.LogProvider;
+import io.streamwright.log.LogTopics;
+import io.streamwright.log.Logs;
+import io.streamwright.log.TransactionalWriter;
+import io.streamwright.log.simulated.Proxies;
+import io.streamwright.processor.api.Record;
+import io.streamwright.reset.StartingPoint;
+import io.streamwright.savepoint.RestoreOptions;
+import io.streamwright.savepoint.SavedStore;
+import io.streamwright.savepoint.Savepoint;
+import io.streamwright.savepoint.SavepointEdit;
+import io.streamwright.savepoint.SavepointException;
+import io.streamwright.savepoint.Savepoints;
+import io.streamwright.sink.SinkPosition;
+import io.streamwright.sink.SinkWriter;
+import io.streamwright.sink.TransactionalSink;
+import io.streamwright.state.Stores;
+import io.streamwright.state.WindowStore;
+import io.streamwright.testing.InMemorySink;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.Serdes;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.kafka.common.utils.Bytes;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Applications continue from savepoints. The simulation of the engine does that with generated topologies. */
+final class SavepointTest {
+    private static final Duration MINUTE = Duration.ofMinutes(1);
+    private static final RestoreOptions OVERWRITING = RestoreOptions.defaults().overwriting();
+    private static final RestoreOptions FROM_THE_START =
+            RestoreOptions.defaults().startingAt(StartingPoint.earliest());
+    private static final SavedStore<String, String> TEXTS = new SavedStore<>("texts", Serdes.String(), Serdes.String());
+
+    @TempDir(factory = InMemoryTempDir.class)
+    private Path directory;
+
+    private AppHarness harness;
+
+    @BeforeEach
+    void writeInput() {
+        harness = new AppHarness(directory.resolve("state"));
+        harness.createTopic("in", 3);
+        harness.createTopic("out", 1);
+        write(harness, 1_000, "ann=a", "bob=b", "ann=c");
+    }
+
+    @AfterEach
+    void closeLog() {
+        harness.close();
+    }
+
+    @Test
+    void olderSavepointIsRestored_localStateIsRebuiltAndLaterInputIsReadAgain() throws InterruptedException {
+        harness.runToEnd(concatenation());
+        Savepoint tuesday = save("tuesday");
+        write(harness, 2_000, "ann=d", "eve=e");
+        harness.runToEnd(concatenation());
+
+        assertThatThrownBy(() -> tool().restore(tuesday, RestoreOptions.defaults()))
+                .hasMessageContaining("--overwrite");
+        assertThat(tool().restore(tuesday, OVERWRITING.dryRun())).contains("delete topic app-texts-changelog");
+        assertThat(rows(save("after the dry run"))).containsEntry("ann", "acd");
+        tool().restore(tuesday, OVERWRITING);
+        assertThat(rows(save("restored"))).isEqualTo(Map.of("ann", "ac", "bob", "b"));
+        harness.runToEnd(concatenation());
+
+        assertThat(rows(save("now"))).isEqualTo(Map.of("ann", "acd", "bob", "b", "eve", "e"));
+    }
+
+    @Test
+    void restoreToAnotherLogAndId_openWindowsCloseThere_andEmittedOnesStayEmitted() throws InterruptedException {
+        Topology windows = topology(input -> input.groupBy((key, value) -> key)
+                .windowedBy(TimeWindows.ofSizeWithNoGrace(MINUTE))
+                .emitStrategy(EmitStrategy.onWindowClose())
+                .reduce(
+                        String::concat,
+                        Materialized.<String, String, WindowStore<Bytes, byte[]>>as("texts")
+                                .withRetention(Duration.ofDays(1)))
+                .toStream((window, text) -> window.key())
+                .to("out", Produced.with(Serdes.String(), null)));
+        write(harness, 61_000, "ann=d");
+        runUntil(harness, windows, "app", () -> harness.read("out").size() == 2);
+        Savepoint savepoint = save("saved");
+        assertThat(savepoint.get(TEXTS, "ann"))
+                .extracting(row -> row.windowStart().orElseThrow().toEpochMilli() + " " + row.value())
+                .containsExactly("0 ac", "60000 d");
+
+        try (var laptop = new AppHarness(directory.resolve("laptop"))) {
+            laptop.createTopic("out", 1);
+            Savepoints copy = Savepoints.of(laptop.settings("application.id", "copy"));
+            assertThatThrownBy(() -> copy.restore(savepoint, RestoreOptions.defaults()))
+                    .hasMessageContaining("Choose where to start");
+            copy.restore(savepoint, FROM_THE_START);
+            write(laptop, 2_000, "bob=late");
+            write(laptop, 62_000, "ann=e");
+            write(laptop, 130_000, "ann=f");
+            runUntil(laptop, windows, "copy", () -> !laptop.read("out").isEmpty());
+
+            assertThat(laptop.read("out")).containsExactly("ann=de@62000");
+        }
+    }
+
+    @Test
+    void anotherApplicationIsNamedLikeAnInternalTopic_topicIsSaved() throws InterruptedException {
+        harness.runToEnd(topology(
+                input -> input.repartition(Repartitioned.as("orders")).writeTo("orders-db", new InMemorySink<>())));
+        harness.runToEnd(topology(input -> input.to("out")), "application.id", "app-orders");
+
+        assertThat(save("saved").describe())
+                .filteredOn(line -> line.startsWith("unread in app-orders-"))
+                .hasSize(2);
+    }
+
+    @Test
+    void inputHasOtherPartitions_restoreIsRefusedAndChangesNothing() throws InterruptedException {
+        harness.runToEnd(concatenation());
+        try (var other = new AppHarness(directory.resolve("other"))) {
+            other.createTopic("in", 4);
+
+            assertThatThrownBy(() -> Savepoints.of(other.settings()).restore(save("saved"), FROM_THE_START))
+                    .hasMessageContaining("has 4 partitions");
+
+            assertThat(other.log().topics().names()).containsExactly("in");
+        }
+    }
+
+    @Test
+    void applicationRuns_createAndRestoreAreRefused() throws InterruptedException {
+        harness.runToEnd(concatenation());
+        Savepoint savepoint = save("saved");
+        try (StreamsApp app = harness.app(concatenation(), harness.settings())) {
+            app.start();
+
+            assertThatThrownBy(() -> save("running")).hasMessageContaining("while it runs");
+            assertThatThrownBy(() -> tool().restore(savepoint, OVERWRITING)).hasMessageContaining("while it runs");
+        }
+        assertThat(directory.toFile().list()).containsExactlyInAnyOrder("saved", "state");
+    }
+
+    @Test
+    void restoreEndsBeforeAnyOfItsChanges_applicationRefusesToStartUntilItIsRepeated() throws InterruptedException {
+        harness.runToEnd(concatenation());
+        Savepoint savepoint = save("saved");
+        var all = new AtomicInteger();
+        toolThatChecks(all::incrementAndGet).restore(savepoint, OVERWRITING);
+        assertThat(all).hasValueGreaterThan(8);
+
+        for (int changes = 1; changes < all.get(); changes++) {
+            var left = new AtomicInteger(changes);
+            assertThatThrownBy(() -> toolThatChecks(() -> checkState(left.getAndDecrement() > 0, "killed"))
+                            .restore(savepoint, OVERWRITING))
+                    .hasMessage("killed");
+            try (StreamsApp app = harness.app(concatenation(), harness.settings())) {
+                assertThatThrownBy(app::start).hasMessageContaining("restore of a savepoint has not finished");
+            }
+
+            tool().restore(savepoint, RestoreOptions.defaults());
+
+            assertThat(save("after " + changes).describe()).isEqualTo(savepoint.describe());
+        }
+    }
+
+    @Test
+    void anyFileIsDamagedCutOrMissing_isRefusedByName() throws Exception {
+        harness.runToEnd(concatenation());
+        Path saved = save("saved").directory();
+        for (Path file : MoreFiles.listFiles(saved)) {
+            byte[] whole = Files.readAllBytes(file);
+            for (int index = 0; index < whole.length; index += 3) {
+                byte[] damaged = whole.clone();
+                damaged[index] ^= (byte) 0x40;
+                for (byte[] content : List.of(damaged, Arrays.copyOf(whole, index))) {
+                    Files.write(file, content);
+                    assertThatThrownBy(() -> Savepoint.open(saved))
+                            .isInstanceOf(SavepointException.class)
+                            .hasMessageContaining(saved.toString());
+                }
+            }
+            Files.delete(file);
+            assertThatThrownBy(() -> Savepoint.open(saved))
+                    .hasMessageContaining(file.getFileName().toString());
+            Files.write(file, whole);
+        }
+
+        Files.writeString(saved.resolve("manifest"), "streamwright-savepoint\n\0\0\0\2 and more");
+        assertThatThrownBy(() -> Savepoint.open(saved)).hasMessageContaining("savepoint format 2");
+    }
+
+    /** The sink commits the second batch, but its task never learns that, and the third stays unwritten. */
+    @Test
+    void sinkIsAheadOfItsCommittedOffset_eachRecordIsWrittenOnce() throws InterruptedException {
+        var database = new InMemorySink<String, String>();
+        harness.runToEnd(writingTo(database));
+        var hasWritten = new AtomicBoolean();
+        Topology failing = writingTo(partition -> {
+            if (hasWritten.get()) {
+                throw new ProducerRetriableTransactionException("the database is down");
+            }
+            SinkWriter<String, String> writer = database.open(partition);
+            return new SinkWriter<>() {
+                @Override
+                public Optional<SinkPosition> position() {
+                    return writer.position();
+                }
+
+                @Override
+                public void write(List<Record<String, String>> records, SinkPosition next) {
+                    writer.write(records, next);
+                    if (!records.isEmpty()) {
+                        hasWritten.set(true);
+                        throw new ProducerRetriableTransactionException("no response");
+                    }
+                }
+            };
+        });
+        write(harness, 2_000, "ann=d", "ann=e");
+        runUntil(harness, failing, "app", hasWritten::get);
+        write(harness, 3_000, "ann=f", "bob=g");
+        runUntil(harness, failing, "app", () -> harness.read("out").size() == 7);
+        Savepoint savepoint = save("saved");
+        assertThat(savepoint.describe()).anyMatch(line -> line.contains("to-sink") && line.contains("records=4"));
+
+        tool().restore(savepoint, OVERWRITING);
+        write(harness, 4_000, "ann=h");
+        harness.runToEnd(writingTo(database));
+        harness.runToEnd(writingTo(database));
+
+        assertThat(database.records())
+                .extracting(Record::value)
+                .containsExactlyInAnyOrder("a", "b", "c", "d", "e", "f", "g", "h");
+        assertThat(database.records()).allMatch(record -> record.headers().toArray().length == 0);
+    }
+
+    @Test
+    void sinkHasResultsFromAfterTheSavepoint_isRefused() throws InterruptedException {
+        var database = new InMemorySink<String, String>();
+        harness.runToEnd(writingTo(database));
+        Savepoint savepoint = save("saved");
+        write(harness, 2_000, "ann=d");
+        harness.runToEnd(writingTo(database));
+        tool().restore(savepoint, OVERWRITING);
+
+        try (StreamsApp app = harness.app(writingTo(database), harness.settings())) {
+            app.start();
+            assertThat(AppHarness.awaitFailure(app)).hasMessageContaining("savepoint");
+        }
+        assertThat(database.records()).hasSize(4);
+    }
+
+    @Test
+    void rowsAreEdited_applicationContinuesFromThem() throws InterruptedException {
+        harness.runToEnd(concatenation());
+        Savepoint original = save("saved");
+        try (SavepointEdit edit = original.edit(directory.resolve("edited"))) {
+            edit.putAll(TEXTS, Map.of("eve", "e", "joe", "j")::forEach);
+            edit.delete(TEXTS, "bob");
+            edit.transform(TEXTS, Serdes.String(), row -> row.key().equals("joe") ? null : row.value() + "!");
+            edit.commit();
+        }
+
+        tool().restore(Savepoint.open(directory.resolve("edited")), OVERWRITING);
+        write(harness, 2_000, "ann=1", "bob=2", "eve=3");
+        harness.runToEnd(concatenation());
+
+        assertThat(rows(save("now"))).isEqualTo(Map.of("ann", "ac!1", "bob", "2", "eve", "e!3"));
+        assertThat(rows(original)).isEqualTo(Map.of("ann", "ac", "bob", "b"));
+    }
+
+    @Test
+    void storeIsNotPartitionedByItsKeys_putIsRefused() throws InterruptedException {
+        harness.runToEnd(topology(input -> input.repartition(Repartitioned.streamPartitioner(
+                        (topic, key, value, count) -> Optional.of(
+                                Set.of((KeyPartitioner.partition(key.getBytes(UTF_8), count) + 1) % count))))
+                .toTable(Materialized.as("texts"))));
+
+        try (SavepointEdit edit = save("saved").edit(directory.resolve("edited"))) {
+            assertThatThrownBy(() -> edit.put(TEXTS, "joe", "j")).hasMessageContaining("not partitioned by the hash");
+            assertThatThrownBy(edit::commit).isInstanceOf(IllegalStateException.class);
+        }
+    }
+
+    @Test
+    void keyIsErased_noFileHasIt_andOtherKeysStayInEveryStore() throws Exception {
+        Topology everyKind = topology(input -> {
+            KTable<String, String> table = input.toTable(Materialized.as("texts"));
+            KTable<String, String> versions = input.toTable(
+                    Materialized.as(Stores.persistentVersionedKeyValueStore("versions", Duration.ofHours(1))));
+            input.groupByKey()
+                    .windowedBy(TimeWindows.ofSizeWithNoGrace(MINUTE))
+                    .count()
+                    .suppress(Suppressed.untilWindowCloses(Suppressed.BufferConfig.unbounded()));
+            input.groupByKey()
+                    .windowedBy(SessionWindows.ofInactivityGapWithNoGrace(MINUTE))
+                    .count()
+                    .suppress(Suppressed.untilWindowCloses(Suppressed.BufferConfig.unbounded()));
+            input.leftJoin(
+                    input.filter((key, value) -> false),
+                    (left, right) -> left,
+                    JoinWindows.ofTimeDifferenceWithNoGrace(MINUTE));
+            input.join(
+                    versions,
+                    (left, right) -> left,
+                    Joined.<String, String, String>as("late").withGracePeriod(MINUTE));
+            input.delay(Delayed.inEventTime(MINUTE));
+            input.mapValuesAsync((key, value) -> new CompletableFuture<String>(), Async.as("stuck"));
+            table.leftJoin(input.toTable(Materialized.as("right")), value -> value, (left, right) -> left)
+                    .toStream()
+                    .to("out");
+        });
+        write(harness, 1_000, "forgotten=x", "remembered=y");
+        runUntil(
+                harness,
+                everyKind,
+                "app",
+                () -> harness.read("out").containsAll(List.of("forgotten=x@1000", "remembered=y@1000")));
+
+        try (SavepointEdit edit = save("saved").edit(directory.resolve("edited"))) {
+            Map<String, Long> erased = edit.erase("forgotten", new StringSerializer());
+            Savepoint edited = edit.commit();
+
+            assertThat(erased).hasSizeGreaterThanOrEqualTo(13);
+            for (Path file : MoreFiles.listFiles(edited.directory())) {
+                assertThat(file).content(StandardCharsets.ISO_8859_1).doesNotContain("forgotten");
+            }
+            try (SavepointEdit next = edited.edit(directory.resolve("next"))) {
+                assertThat(next.erase("remembered", new StringSerializer())).isEqualTo(erased);
+            }
+        }
+    }
+
+    private Savepoints tool() {
+        return Savepoints.of(harness.settings());
+    }
+
+    /** Returns a tool that runs a check before each change of the log. */
+    private Savepoints toolThatChecks(Runnable check) {
+        Proxies.Interceptor checking = (method, arguments, call) -> {
+            if (Set.of("create", "createIfMissing", "delete", "commit").contains(method)) {
+                check.run();
+            }
+            return call.get();
+        };
+        return Savepoints.of(harness.settings(), new LogProvider() {
+            @Override
+            public boolean accepts(String address) {
+                return true;
+            }
+
+            @Override
+            public LogClient open(String address, Map<String, ?> config) {
+                return Proxies.around(
+                        LogClient.class, Logs.open(address, config), (method, arguments, call) -> switch (method) {
+                            case "topics" -> Proxies.around(LogTopics.class, (LogTopics) call.get(), checking);
+                            case "openWriter" ->
+                                Proxies.around(TransactionalWriter.class, (TransactionalWriter) call.get(), checking);
+                            default -> call.get();
+                        });
+            }
+        });
+    }
+
+    private Savepoint save(String name) {
+        return Savepoint.open(tool().create(directory.resolve(name)).directory());
+    }
+
+    private static Map<String, String> rows(Savepoint savepoint) {
+        ImmutableMap.Builder<String, String> rows = ImmutableMap.builder();
+        savepoint.forEach(TEXTS, row -> rows.put(row.key(), row.value()));
+        return rows.buildOrThrow();
+    }
+
+    private static Topology concatenation() {
+        return topology(input -> input.groupByKey().reduce(String::concat, Materialized.as("texts")));
+    }
+
+    private static Topology writingTo(TransactionalSink<String, String> sink) {
+        return topology(input -> {
+            input.to("out");
+            input.writeTo("db", sink);
+        });
+    }
+
+    private static Topology topology(Consumer<KStream<String, String>> operators) {
+        var builder = new StreamsBuilder();
+        operators.accept(builder.stream("in"));
+        return builder.build();
+    }
+
+    private static void write(AppHarness log, long timestamp, String... records) {
+        log.write(
+                "in",
+                Stream.of(records)
+                        .map(record -> record.split("=", 2))
+                        .map(parts -> new ProducerRecord<>("in", null, timestamp, parts[0], parts[1]))
+                        .toList());
+    }
+
+    private static void runUntil(AppHarness log, Topology topology, String id, Callable<Boolean> condition) {
+        try (StreamsApp app = log.app(topology, log.settings("application.id", id, "watermark.idle.ms", "0"))) {
+            app.start();
+            await().atMost(AppHarness.LONG).until(condition);
+        }
+    }
+}
