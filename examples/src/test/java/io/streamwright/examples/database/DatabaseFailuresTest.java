@@ -9,6 +9,7 @@ import io.streamwright.StreamsBuilder;
 import io.streamwright.errors.ErrorCategory;
 import io.streamwright.errors.LogAndContinueProductionExceptionHandler;
 import io.streamwright.jdbc.Database;
+import io.streamwright.kstream.Async;
 import io.streamwright.kstream.KStream;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.Logs;
@@ -18,14 +19,18 @@ import io.streamwright.log.TopicWriter;
 import io.streamwright.runtime.StreamsApp;
 import io.streamwright.sink.TransactionalSink;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.Serdes;
@@ -105,6 +110,46 @@ final class DatabaseFailuresTest {
 
             assertEachRecordOnce(app, sql);
         }
+    }
+
+    @Test
+    void postgresEndsASessionAndRestarts_blockingCallsAreRetried() throws Exception {
+        Sql sql = Product.POSTGRES.create(directory);
+        var isFirst = new AtomicBoolean(true);
+        Set<String> states = ConcurrentHashMap.newKeySet();
+        var builder = new StreamsBuilder();
+        builder.<String, String>stream("in")
+                .mapValuesBlocking(
+                        (key, value) -> {
+                            try {
+                                return sql.query(
+                                                isFirst.getAndSet(false)
+                                                        ? "SELECT pg_terminate_backend(pg_backend_pid())"
+                                                        : "SELECT rate FROM rates")
+                                        .get(0);
+                            } catch (IllegalStateException e) {
+                                states.add(((SQLException) e.getCause()).getSQLState());
+                                throw e;
+                            }
+                        },
+                        Async.as("rates"))
+                .to("out");
+        sql.execute("CREATE TABLE rates AS SELECT 7 AS rate");
+        try (StreamsApp app = start(builder)) {
+            write(1);
+            assertThat(app.awaitCaughtUp(LONG)).isTrue();
+            Product.postgres().kill();
+            try {
+                write(1);
+                await().atMost(LONG).until(() -> states.size() > 1);
+            } finally {
+                Product.postgres().restart();
+            }
+            assertThat(app.awaitCaughtUp(LONG)).isTrue();
+        }
+
+        assertThat(states).contains("57P01", "08001");
+        assertThat(read("out")).containsExactly("7", "7");
     }
 
     @Test
@@ -268,6 +313,10 @@ final class DatabaseFailuresTest {
         KStream<String, String> input = builder.stream("in");
         input.to("out");
         input.writeTo("db", sink);
+        return start(builder);
+    }
+
+    private StreamsApp start(StreamsBuilder builder) {
         var settings = new Properties();
         settings.put("application.id", "app");
         settings.put("bootstrap.servers", address);

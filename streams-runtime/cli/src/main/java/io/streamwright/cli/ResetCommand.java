@@ -14,10 +14,6 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.apache.kafka.common.config.ConfigException;
-import org.apache.kafka.common.errors.GroupMaxSizeReachedException;
-import org.apache.kafka.common.errors.InvalidConfigurationException;
-import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -50,7 +46,7 @@ public class ResetCommand implements Runnable {
             names = "--input-topics",
             paramLabel = "TOPIC",
             arity = "1..*",
-            description = "The input topics whose offsets are moved.")
+            description = "The input topics whose offsets are moved, by default to their beginning.")
     List<String> inputTopics = new ArrayList<>();
 
     @Option(
@@ -72,20 +68,14 @@ public class ResetCommand implements Runnable {
 
     @Override
     public void run() {
-        try {
+        ApplicationOptions.explaining(() -> {
             ApplicationReset reset = reset();
             ResetPlan plan = reset.plan();
             if (!isNew) {
                 reset.requireKnownApplication();
             }
             report(dryRun ? plan : reset.run());
-        } catch (ConfigException
-                | GroupMaxSizeReachedException
-                | InvalidConfigurationException
-                | UnknownTopicOrPartitionException
-                | IllegalArgumentException invalid) {
-            throw new UsageException(String.valueOf(invalid.getMessage()));
-        }
+        });
     }
 
     /** Adds defaults to the settings, which include {@code application.id}. */

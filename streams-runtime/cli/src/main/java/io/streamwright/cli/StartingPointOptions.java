@@ -11,9 +11,9 @@ import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
-/** The options of {@code reset} that choose the new offsets. */
+/** The options of {@code reset} and {@code savepoint restore} that choose the new offsets. */
 final class StartingPointOptions {
-    @Option(names = "--to-earliest", description = "Read from the beginning (default with --input-topics).")
+    @Option(names = "--to-earliest", description = "Read from the beginning.")
     boolean earliest;
 
     @Option(names = "--to-latest", description = "Read from the end.")

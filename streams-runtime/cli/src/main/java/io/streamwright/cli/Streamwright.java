@@ -32,6 +32,8 @@ public final class Streamwright {
                 new ConsumeCommand(streams),
                 new LagCommand(streams),
                 new TransactionsCommand(streams),
+                new SavepointCommand(streams),
+                new DeadLettersCommand(streams),
                 new BackupCommand(streams),
                 new RepairCommand(streams));
     }

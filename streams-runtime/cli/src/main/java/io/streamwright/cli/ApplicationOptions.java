@@ -1,0 +1,55 @@
+package io.streamwright.cli;
+
+import io.streamwright.StreamsConfig;
+import io.streamwright.cli.launch.UsageException;
+import io.streamwright.savepoint.SavepointException;
+import java.util.Optional;
+import java.util.Properties;
+import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.errors.GroupMaxSizeReachedException;
+import org.apache.kafka.common.errors.InvalidConfigurationException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The options that select an application in a log. */
+final class ApplicationOptions {
+    @Mixin
+    LogOptions log = new LogOptions();
+
+    @Option(names = "--application-id", paramLabel = "ID", description = "The application.")
+    Optional<String> id = Optional.empty();
+
+    /** Returns the settings of the file, with the address and the application id. */
+    Properties settings(Optional<String> defaultId) {
+        Properties settings = log.settings();
+        id.ifPresent(given -> settings.put(StreamsConfig.APPLICATION_ID_CONFIG, given));
+        settings.computeIfAbsent(
+                StreamsConfig.APPLICATION_ID_CONFIG,
+                any -> defaultId.orElseThrow(
+                        () -> new UsageException("specify --application-id, or a --config-file with application.id")));
+        settings.put(StreamsConfig.BOOTSTRAP_SERVERS_CONFIG, log.address());
+        // Handlers and serdes are classes of the application, which this process lacks.
+        StreamsConfig.configDef().configKeys().forEach((name, key) -> {
+            if (key.type == ConfigDef.Type.CLASS) {
+                settings.remove(name);
+            }
+        });
+        return settings;
+    }
+
+    /** Runs a command, and reports what it refuses as an error of its arguments. */
+    static void explaining(Runnable command) {
+        try {
+            command.run();
+        } catch (ConfigException
+                | GroupMaxSizeReachedException
+                | InvalidConfigurationException
+                | UnknownTopicOrPartitionException
+                | SavepointException
+                | IllegalArgumentException invalid) {
+            throw new UsageException(String.valueOf(invalid.getMessage()));
+        }
+    }
+}

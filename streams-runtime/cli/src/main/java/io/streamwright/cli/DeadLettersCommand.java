@@ -1,0 +1,130 @@
+package io.streamwright.cli;
+
+import com.google.common.base.CharMatcher;
+import io.streamwright.StreamsConfig;
+import io.streamwright.cli.input.Times;
+import io.streamwright.cli.launch.StandardStreams;
+import io.streamwright.cli.launch.UsageException;
+import io.streamwright.replay.DeadLetter;
+import io.streamwright.replay.DeadLetterQueue;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The command line of {@link DeadLetterQueue}. */
+@Command(name = "dead-letters", header = "Lists an application's dead letters, and replays them.")
+final class DeadLettersCommand {
+    private final StandardStreams streams;
+
+    DeadLettersCommand(StandardStreams streams) {
+        this.streams = streams;
+    }
+
+    @Command(header = "Prints status, timestamp, source, operator, key and error of each, with tabs between them.")
+    void list(@Mixin Selection selection) {
+        ApplicationOptions.explaining(() -> {
+            Predicate<DeadLetter> filter = selection.filter();
+            selection.queue().forEach(deadLetter -> {
+                if (filter.test(deadLetter)) {
+                    streams.out().println(toLine(deadLetter));
+                }
+            });
+        });
+    }
+
+    private static String toLine(DeadLetter deadLetter) {
+        return Stream.of(
+                        deadLetter.status().name(),
+                        Instant.ofEpochMilli(deadLetter.record().timestamp()).toString(),
+                        deadLetter
+                                .source()
+                                .map(source -> source + "@" + deadLetter.sourceOffset())
+                                .orElse(""),
+                        deadLetter.operator(),
+                        Objects.toString(DataType.AUTO.read(deadLetter.record().key()), ""),
+                        deadLetter.error())
+                .map(cell -> cell.isEmpty() ? "-" : CharMatcher.javaIsoControl().collapseFrom(cell, ' '))
+                .collect(Collectors.joining("\t"));
+    }
+
+    @Command(
+            header = "Appends the input records of dead letters to their partitions, each at most once.",
+            description = {
+                "The application must be stopped. Branches that had succeeded process a record a second time, as do other",
+                "readers of its topic. A window that has closed drops it as late."
+            })
+    void replay(
+            @Mixin Selection selection,
+            @Option(names = "--dry-run", description = "Count the records without writing them.") boolean isDryRun) {
+        ApplicationOptions.explaining(() -> {
+            DeadLetterQueue queue = selection.queue().withProgress(streams.err()::println);
+            streams.out()
+                    .println(
+                            isDryRun
+                                    ? "records to replay (dry run): " + queue.countReplayable(selection.filter())
+                                    : "records replayed: " + queue.replay(selection.filter()));
+        });
+    }
+
+    /** The options that select dead letters. */
+    static final class Selection {
+        @Mixin
+        ApplicationOptions application = new ApplicationOptions();
+
+        @Option(
+                names = "--topic",
+                paramLabel = "TOPIC",
+                description = "The dead letter topic (default: that of --config-file).")
+        Optional<String> topic = Optional.empty();
+
+        @Option(
+                names = "--error",
+                paramLabel = "TEXT",
+                description = "Only those with this text in the exception's class or message.")
+        String error = "";
+
+        @Option(names = "--operator", paramLabel = "NAME", description = "Only those of this node.")
+        Optional<String> operator = Optional.empty();
+
+        @Option(names = "--source-topic", paramLabel = "TOPIC", description = "Only records from this topic.")
+        Optional<String> sourceTopic = Optional.empty();
+
+        @Option(
+                names = "--since",
+                paramLabel = "TIME",
+                description =
+                        "Only records with a timestamp from this time on, such as 2026-05-31T18:30:00 (default zone: UTC).")
+        Optional<String> since = Optional.empty();
+
+        @Option(names = "--before", paramLabel = "TIME", description = "Only records with an earlier timestamp.")
+        Optional<String> before = Optional.empty();
+
+        DeadLetterQueue queue() {
+            Properties settings = application.settings(Optional.empty());
+            topic.ifPresent(name -> settings.put(StreamsConfig.ERRORS_DEAD_LETTER_QUEUE_TOPIC_NAME_CONFIG, name));
+            if (!settings.containsKey(StreamsConfig.ERRORS_DEAD_LETTER_QUEUE_TOPIC_NAME_CONFIG)) {
+                throw new UsageException("specify the dead letter topic with --topic");
+            }
+            return DeadLetterQueue.of(settings);
+        }
+
+        Predicate<DeadLetter> filter() {
+            long startMs = since.map(time -> Times.parse(time).toEpochMilli()).orElse(Long.MIN_VALUE);
+            long endMs = before.map(time -> Times.parse(time).toEpochMilli()).orElse(Long.MAX_VALUE);
+            return deadLetter -> deadLetter.error().contains(error)
+                    && operator.map(deadLetter.operator()::equals).orElse(true)
+                    && (sourceTopic.isEmpty()
+                            || sourceTopic.equals(deadLetter.source().map(TopicPartition::topic)))
+                    && deadLetter.record().timestamp() >= startMs
+                    && deadLetter.record().timestamp() < endMs;
+        }
+    }
+}

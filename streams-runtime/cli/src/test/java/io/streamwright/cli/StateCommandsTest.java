@@ -1,0 +1,180 @@
+package io.streamwright.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.base.Splitter;
+import io.streamwright.StreamsBuilder;
+import io.streamwright.cli.launch.StandardStreams;
+import io.streamwright.errors.LogAndContinueProcessingExceptionHandler;
+import io.streamwright.json.JsonSerde;
+import io.streamwright.kstream.Consumed;
+import io.streamwright.kstream.KGroupedStream;
+import io.streamwright.kstream.Materialized;
+import io.streamwright.kstream.Named;
+import io.streamwright.kstream.ValueMapper;
+import io.streamwright.runtime.StreamsApp;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.function.LongFunction;
+import java.util.function.ToLongFunction;
+import org.apache.kafka.common.serialization.Serdes;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The commands for savepoints and dead letters, on a shop that sums and counts payments. */
+@Timeout(60)
+final class StateCommandsTest {
+    private final Properties settings = new Properties();
+
+    @TempDir
+    private Path directory;
+
+    record Total(long cents) {}
+
+    record Renamed(long totalCents) {}
+
+    @BeforeEach
+    void runAndSave() throws Exception {
+        settings.putAll(Map.of(
+                "application.id",
+                "shop",
+                "bootstrap.servers",
+                "embedded:" + directory.resolve("log"),
+                "errors.dead.letter.queue.topic.name",
+                "dead",
+                "processing.exception.handler",
+                LogAndContinueProcessingExceptionHandler.class.getName()));
+        try (var out = Files.newBufferedWriter(directory.resolve("shop.properties"))) {
+            settings.store(out, null);
+            out.write("default.value.serde=com.example.OnlyInTheApplication\n");
+        }
+        succeed("topics create in --partitions 2 SHOP");
+        succeed("topics create dead SHOP");
+        Files.writeString(directory.resolve("in.txt"), "ann:500\nbob:7\nann:20c\n");
+        succeed("produce in ./in.txt --key-separator : SHOP");
+        run(Total.class, Total::new, Total::cents, Long::parseLong);
+        assertThat(succeed("savepoint create ./a SHOP"))
+                .contains("store totals: key-value store, partitions=2 records=2");
+    }
+
+    @Test
+    void fieldIsRenamedAndDeadLetterReplayed_totalIsKept() throws InterruptedException {
+        assertThat(succeed("savepoint transform ./a totals --rename cents=totalCents -o ./b"))
+                .contains("totals: 2");
+        succeed("savepoint restore ./b --overwrite SHOP");
+        assertThat(succeed("dead-letters list --error NumberFormat --operator parse SHOP"))
+                .matches("WAITING\t.*\tin-\\d@\\d\tparse\tann\t.*20c.*\\R");
+        for (String filter : List.of(
+                "--error Other",
+                "--operator other",
+                "--before 2020-01-01T00:00:00",
+                "--since 2200-01-01T00:00:00",
+                "--source-topic other")) {
+            assertThat(succeed("dead-letters list SHOP " + filter)).isEmpty();
+        }
+        assertThat(succeed("dead-letters replay --dry-run SHOP")).contains(": 1");
+        assertThat(succeed("dead-letters replay SHOP")).contains("replayed: 1");
+
+        run(Renamed.class, Renamed::new, Renamed::totalCents, text -> Long.parseLong(text.replace("c", "")));
+
+        succeed("savepoint create ./c SHOP");
+        assertThat(succeed("savepoint get ./c totals ann").lines()).containsExactly("ann\t{\"totalCents\":520}");
+    }
+
+    @Test
+    void rowsAreChanged_inTheTypesOfTheirStores() throws IOException {
+        Files.writeString(directory.resolve("limits.csv"), "\uFEFFname,limit\r\nann,5\r\nbob,6\r\nann,9\r\n");
+
+        succeed("savepoint put ./a counts eve 41 -o ./b --dry-run");
+        succeed("savepoint put ./a counts eve 42 -o ./b");
+        succeed("savepoint fill ./b limits ./limits.csv --key name --value limit --partitions 2 -o ./c");
+        succeed("savepoint transform ./c totals --key ann --set cents=450 -o ./d");
+        assertThat(succeed("savepoint erase ./d bob -o ./e")).contains("counts: 1", "limits: 1", "totals: 1");
+        succeed("savepoint delete ./e counts ann -o ./f");
+
+        assertThat(succeed("savepoint list ./f counts --value-type hex").lines())
+                .containsExactly("eve\t000000000000002a");
+        assertThat(succeed("savepoint list ./f limits").lines()).containsExactly("ann\t9");
+        assertThat(succeed("savepoint list ./f totals").lines()).containsExactly("ann\t{\"cents\":450}");
+    }
+
+    @Test
+    void invalidArguments_areExplainedAndWriteNothing() {
+        String[] before = directory.toFile().list();
+
+        Map.of(
+                        "savepoint create ./a SHOP",
+                        "already exists",
+                        "savepoint create ./b --application-id sop SHOP",
+                        "[shop",
+                        "savepoint inspect ./log",
+                        "is not a savepoint",
+                        "savepoint list ./a total",
+                        "[counts, totals]",
+                        "savepoint put ./a counts ann many -o ./b",
+                        "not of type long",
+                        "savepoint transform ./a counts --remove cents -o ./b",
+                        "is not JSON",
+                        "savepoint transform ./a totals --rename cnets=sum -o ./b",
+                        "changes no row",
+                        "savepoint fill ./a totals ./in.txt -o ./b",
+                        "needs a key",
+                        "savepoint restore ./a -b embedded:./b",
+                        "Choose where to start",
+                        "dead-letters list --topic deed SHOP",
+                        "does not exist")
+                .forEach((command, message) -> assertThat(execute(command, 2)).contains(message));
+
+        assertThat(directory.toFile().list()).containsExactlyInAnyOrder(before);
+    }
+
+    private <T> void run(Class<T> type, LongFunction<T> make, ToLongFunction<T> cents, ValueMapper<String, Long> parser)
+            throws InterruptedException {
+        var builder = new StreamsBuilder();
+        KGroupedStream<String, Long> payments = builder.stream("in", Consumed.with(Serdes.String(), Serdes.String()))
+                .mapValues(parser, Named.as("parse"))
+                .groupByKey();
+        payments.aggregate(
+                () -> make.apply(0),
+                (key, paid, total) -> make.apply(cents.applyAsLong(total) + paid),
+                Materialized.as("totals", Serdes.String(), new JsonSerde<>(type)));
+        payments.count(Materialized.as("counts"));
+        try (var app = new StreamsApp(builder.build(), settings)) {
+            app.start();
+            assertThat(app.awaitCaughtUp(Duration.ofSeconds(30))).isTrue();
+        }
+    }
+
+    private String succeed(String command) {
+        return execute(command, 0);
+    }
+
+    /** Returns the standard output of a command that succeeds, and the standard error of any other. */
+    private String execute(String command, int expectedExitCode) {
+        var out = new ByteArrayOutputStream();
+        var err = new ByteArrayOutputStream();
+        String[] arguments = Splitter.on(' ')
+                .splitToStream(command.replace("SHOP", "--config-file ./shop.properties"))
+                .map(argument -> argument.replace("./", directory + "/"))
+                .toArray(String[]::new);
+        int exitCode = Streamwright.run(
+                new StandardStreams(
+                        InputStream.nullInputStream(),
+                        new PrintStream(out, true, UTF_8),
+                        new PrintStream(err, true, UTF_8)),
+                arguments);
+        assertThat(exitCode).as("%s: %s", command, err.toString(UTF_8)).isEqualTo(expectedExitCode);
+        return (exitCode == 0 ? out : err).toString(UTF_8);
+    }
+}
