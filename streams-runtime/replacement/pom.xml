@@ -97,7 +97,15 @@
                                 <pattern>io.streamwright.store.rocksdb.StoreTableConfig</pattern>
                                 <shadedPattern>org.apache.kafka.streams.state.internals.BlockBasedTableConfigWithAccessibleCache</shadedPattern>
                             </relocation>
+                            <relocation>
+                                <pattern>io.streamwright.dsl.TableWithSerdes</pattern>
+                                <shadedPattern>org.apache.kafka.streams.kstream.internals.KTableImpl</shadedPattern>
+                            </relocation>
                             <!-- The thin layer. -->
+                            <relocation>
+                                <pattern>io.streamwright.replacement.AutoOffsetResetInternal</pattern>
+                                <shadedPattern>org.apache.kafka.streams.internals.AutoOffsetResetInternal</shadedPattern>
+                            </relocation>
                             <relocation>
                                 <pattern>io.streamwright.replacement.EnumTopology</pattern>
                                 <shadedPattern>org.apache.kafka.streams.Topology</shadedPattern>
@@ -109,6 +117,14 @@
                             <relocation>
                                 <pattern>io.streamwright.replacement.processor.</pattern>
                                 <shadedPattern>org.apache.kafka.streams.processor.internals.</shadedPattern>
+                            </relocation>
+                            <relocation>
+                                <pattern>io.streamwright.replacement.kstream.</pattern>
+                                <shadedPattern>org.apache.kafka.streams.kstream.internals.</shadedPattern>
+                            </relocation>
+                            <relocation>
+                                <pattern>io.streamwright.replacement.errors.</pattern>
+                                <shadedPattern>org.apache.kafka.streams.errors.internals.</shadedPattern>
                             </relocation>
                             <!-- KafkaStreams and the test driver take their packages with them, which keeps package-private access. -->
                             <relocation>

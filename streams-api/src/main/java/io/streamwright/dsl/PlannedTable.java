@@ -58,26 +58,49 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Implements {@link KTable} by recording each call in the plan.
- *
- * @param origin the id of the node that produces the table
- * @param serdes the serdes that downstream operators inherit
- * @param queryableStoreName null if the table cannot be queried
- */
-record PlannedTable<K extends @Nullable Object, V extends @Nullable Object>(
-        PlanRecorder recorder,
-        int origin,
-        SerdePair<K, V> serdes,
-        @Nullable String queryableStoreName) implements KTable<K, V> {
+/** Implements {@link KTable} by recording each call in the plan. */
+final class PlannedTable<K extends @Nullable Object, V extends @Nullable Object> extends TableWithSerdes<K, Object, V> {
     private static final String FILTER = "KTABLE-FILTER-";
     private static final String MERGE = "KTABLE-MERGE-";
     private static final String SUPPRESS = "KTABLE-SUPPRESS-";
     private static final String MAP_VALUES = "KTABLE-MAPVALUES-";
     private static final String TRANSFORM_VALUES = "KTABLE-TRANSFORMVALUES-";
+
+    private final PlanRecorder recorder;
+    private final int origin;
+    private final SerdePair<K, V> serdes;
+    private final @Nullable String queryableStoreName;
+
+    PlannedTable(PlanRecorder recorder, int origin, SerdePair<K, V> serdes, @Nullable String queryableStoreName) {
+        this.recorder = recorder;
+        this.origin = origin;
+        this.serdes = serdes;
+        this.queryableStoreName = queryableStoreName;
+    }
+
+    /** Returns the id of the node that produces the table. */
+    int origin() {
+        return origin;
+    }
+
+    @Override
+    public @Nullable Serde<K> keySerde() {
+        return serdes.key();
+    }
+
+    @Override
+    public @Nullable Serde<V> valueSerde() {
+        return serdes.value();
+    }
+
+    @Override
+    public @Nullable String queryableStoreName() {
+        return queryableStoreName;
+    }
 
     /** Returns the user-provided store name, or generates one. */
     static String storeName(PlanRecorder recorder, MaterializedSettings<?, ?> settings, String prefix) {

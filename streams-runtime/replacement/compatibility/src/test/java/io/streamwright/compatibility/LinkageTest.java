@@ -85,7 +85,11 @@ final class LinkageTest {
                         .distinct())
                 .as("the classes with another name, and the port command")
                 .containsExactlyInAnyOrder(
-                        "StreamsApp", "LegacyMockProcessorContext", "StoreTableConfig", "PortSources");
+                        "StreamsApp",
+                        "LegacyMockProcessorContext",
+                        "StoreTableConfig",
+                        "TableWithSerdes",
+                        "PortSources");
     }
 
     private static Stream<String> originalClasses() throws IOException {
