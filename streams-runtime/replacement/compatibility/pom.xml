@@ -155,6 +155,7 @@
                         <repository>${settings.localRepository}</repository>
                         <kafka.library>${org.apache.kafka:kafka-streams:jar}</kafka.library>
                         <kafka.test-utils>${org.apache.kafka:kafka-streams-test-utils:jar}</kafka.test-utils>
+                        <replacement.version>${project.version}</replacement.version>
                         <replacement.library>${io.streamwright:streamwright-kafka-streams:jar}</replacement.library>
                         <replacement.test-utils>${io.streamwright:streamwright-kafka-streams-test-utils:jar}</replacement.test-utils>
                         <replacement.inspector>${io.streamwright:streamwright-kafka-streams-inspector:jar}</replacement.inspector>

@@ -24,6 +24,7 @@
             <artifactId>streams-runtime</artifactId>
             <optional>true</optional>
         </dependency>
+        <!-- It brings slf4j-api. A version declared here would override the one that the application's logger needs. -->
         <dependency>
             <groupId>org.apache.kafka</groupId>
             <artifactId>kafka-clients</artifactId>
@@ -31,11 +32,6 @@
         <dependency>
             <groupId>org.rocksdb</groupId>
             <artifactId>rocksdbjni</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>org.slf4j</groupId>
-            <artifactId>slf4j-api</artifactId>
-            <scope>runtime</scope>
         </dependency>
         <dependency>
             <groupId>com.google.guava</groupId>
