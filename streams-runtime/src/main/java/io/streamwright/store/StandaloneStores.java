@@ -1,5 +1,6 @@
 package io.streamwright.store;
 
+import com.google.common.reflect.Reflection;
 import io.streamwright.DslStoreFormat;
 import io.streamwright.processor.StateStore;
 import io.streamwright.processor.StateStoreContext;
@@ -32,6 +33,8 @@ import io.streamwright.store.records.WaitingRecords;
 import io.streamwright.store.versioned.VersionedBytes;
 import io.streamwright.store.versioned.VersionedStore;
 import io.streamwright.store.view.StoreBytes;
+import io.streamwright.store.view.StoreIterator;
+import java.lang.reflect.InvocationTargetException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -163,7 +166,7 @@ public final class StandaloneStores implements StoreProvider {
         return store;
     }
 
-    /** Holds one store, without a changelog, in a directory of its own. */
+    /** Holds one store, without a changelog, in a directory of its own. Its monitor guards all access to the entries. */
     private static final class OwnStorage implements TypedStore.Standalone {
         private final StoreBuilder<?> builder;
         private @Nullable TaskStores stores;
@@ -181,11 +184,25 @@ public final class StandaloneStores implements StoreProvider {
                     () -> UNKNOWN_TIMESTAMP,
                     context,
                     0));
-            return stores.bytes(builder.name());
+            return locked(StoreBytes.class, stores.bytes(builder.name()));
+        }
+
+        /** Tests share a store among threads, which the stores of Kafka Streams allow. */
+        private <T> T locked(Class<T> type, T target) {
+            return Reflection.newProxy(type, (proxy, method, arguments) -> {
+                synchronized (this) {
+                    try {
+                        Object result = method.invoke(target, arguments);
+                        return result instanceof StoreIterator entries ? locked(StoreIterator.class, entries) : result;
+                    } catch (InvocationTargetException e) {
+                        throw e.getTargetException();
+                    }
+                }
+            });
         }
 
         @Override
-        public void commit() {
+        public synchronized void commit() {
             TaskStores opened = Objects.requireNonNull(stores);
             opened.writeChanges((changelog, timestamp, key, value, headers) -> {});
             opened.seal();
@@ -193,7 +210,7 @@ public final class StandaloneStores implements StoreProvider {
         }
 
         @Override
-        public void close() {
+        public synchronized void close() {
             Objects.requireNonNull(stores).close();
         }
     }

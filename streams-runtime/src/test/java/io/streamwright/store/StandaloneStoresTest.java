@@ -10,7 +10,15 @@ import io.streamwright.state.TimestampedKeyValueStore;
 import io.streamwright.state.ValueAndTimestamp;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.utils.Bytes;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,6 +50,34 @@ final class StandaloneStoresTest {
         assertThat(store.persistent()).isEqualTo(location == StoreLocation.PERSISTENT);
         store.close();
         assertThat(store.isOpen()).isFalse();
+    }
+
+    @Test
+    void threadsShareAStore_noWriteIsLost() throws Exception {
+        KeyValueStore<String, String> store =
+                TaskSetup.strings(StoreLocation.IN_MEMORY, "alone").build();
+        store.init(TestContext.in(directory), store);
+        var next = new AtomicInteger();
+        Callable<Boolean> writer = () -> {
+            for (int i = 0; i < 20_000; i++) {
+                store.put("key-" + next.incrementAndGet(), "value");
+            }
+            return true;
+        };
+        ExecutorService threads = Executors.newCachedThreadPool();
+        try {
+            for (Future<Boolean> done : threads.invokeAll(Collections.nCopies(8, writer), 2, TimeUnit.MINUTES)) {
+                done.get();
+            }
+
+            assertThat(IntStream.rangeClosed(1, next.get())
+                            .filter(i -> store.get("key-" + i) == null)
+                            .count())
+                    .isZero();
+        } finally {
+            threads.shutdownNow();
+            store.close();
+        }
     }
 
     @Test
