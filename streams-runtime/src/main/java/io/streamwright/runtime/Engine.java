@@ -1,14 +1,18 @@
 package io.streamwright.runtime;
 
+import io.streamwright.Dialect;
+import io.streamwright.StreamsConfig;
 import io.streamwright.assign.TaskLayout;
 import io.streamwright.assign.TaskSpec;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogClient;
+import io.streamwright.loop.Clock;
 import io.streamwright.processor.TaskId;
 import io.streamwright.runtime.offsets.OffsetHistory;
 import io.streamwright.runtime.topics.RecordPurge;
 import io.streamwright.runtime.topics.TopicSetup;
 import io.streamwright.store.Restorer;
+import io.streamwright.store.view.PendingWrites;
 import io.streamwright.task.GlobalTask;
 import io.streamwright.task.InstanceServices;
 import io.streamwright.task.StandbyTask;
@@ -161,7 +165,7 @@ final class Engine {
         TaskId id = spec.id();
         var resources = new TransactionResources(
                 id, log, writers.writerFor(spec), restorer, settings.workers().errors(), commits);
-        return new Task(
+        var task = new Task(
                 definitions.definition(spec, globalStores()),
                 definitions.environment(id),
                 settings.task().sharedBy(initialTasks),
@@ -170,6 +174,20 @@ final class Engine {
                 forTasks,
                 events,
                 topics.outputLookup());
+        if (queriesAwaitWrites() && !task.view().stores().isEmpty()) {
+            TransactionEvent commit = nowMs -> {
+                if (task.isRunning()) {
+                    task.requestCommit(nowMs);
+                }
+            };
+            task.view().awaitInQueries(new PendingWrites(Clock.system(), () -> events.accept(commit)));
+        }
+        return task;
+    }
+
+    private boolean queriesAwaitWrites() {
+        Object level = settings.configs().get(StreamsConfig.DEFAULT_INTERACTIVE_QUERY_ISOLATION_LEVEL_CONFIG);
+        return Dialect.CURRENT.queriesAwaitWrites() && !"READ_COMMITTED".equalsIgnoreCase(String.valueOf(level));
     }
 
     /**

@@ -17,6 +17,7 @@ import io.streamwright.store.committed.CommittedStorage;
 import io.streamwright.store.committed.StoreInvariantException;
 import io.streamwright.store.committed.StoreUpdate;
 import io.streamwright.store.view.Catchup;
+import io.streamwright.store.view.PendingWrites;
 import io.streamwright.store.view.StoreBytes;
 import io.streamwright.store.view.TaskView;
 import java.util.ArrayList;
@@ -99,6 +100,7 @@ public final class TaskStores implements AutoCloseable {
         try {
             StoreAssembly.assemble(options, opened.owner, opened.storages, opened.stores, opened.customs, opened.view);
             opened.stores.values().forEach(store -> {
+                store.bytes().reportWritesTo(opened.view);
                 if (store.typed() instanceof SuppressionBuffer<?, ?> buffer) {
                     opened.buffers.add(buffer);
                 }
@@ -473,6 +475,7 @@ public final class TaskStores implements AutoCloseable {
         stores.values().forEach(OpenStore::checkWritten);
         stores.values().forEach(store -> store.bytes().seal());
         stores.values().forEach(store -> store.checkpoints().seal());
+        view.pending().ifPresent(PendingWrites::sealed);
         sealedAtMs = options.clock().nowMs();
         sealed = true;
     }
@@ -550,6 +553,7 @@ public final class TaskStores implements AutoCloseable {
     public void rollback() {
         owner.check();
         stores.values().forEach(store -> store.bytes().rollback());
+        view.pending().ifPresent(PendingWrites::discarded);
         sealed = false;
     }
 

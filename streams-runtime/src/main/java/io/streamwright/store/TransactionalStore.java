@@ -14,6 +14,7 @@ import io.streamwright.store.committed.KeyRange;
 import io.streamwright.store.committed.StoreUpdate;
 import io.streamwright.store.view.CurrentRecord;
 import io.streamwright.store.view.StoreBytes;
+import io.streamwright.store.view.TaskView;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -48,6 +49,7 @@ public class TransactionalStore implements StoreBytes {
     private @Nullable Overlay committing;
 
     private @Nullable Follower follower;
+    private @Nullable TaskView view;
     /** The key of the last {@link #getOften}, while {@code oftenValue} is its value. */
     private @Nullable Bytes oftenKey;
 
@@ -116,6 +118,10 @@ public class TransactionalStore implements StoreBytes {
         follower = derived;
     }
 
+    void reportWritesTo(TaskView queried) {
+        view = queried;
+    }
+
     /** Returns the committed value of a key, ignoring uncommitted writes; null if there is none. */
     public byte @Nullable [] committedValue(Bytes key) {
         return committed.get(key);
@@ -160,6 +166,9 @@ public class TransactionalStore implements StoreBytes {
         }
         boolean undoesInsert = value == null && open.scansVisit(key) && valueBeforeOpen(key) == null;
         open.put(key, value, current.timestamp(), headersOfDeletion);
+        if (view != null) {
+            view.written(name, key);
+        }
         if (oftenKey != null && Arrays.equals(oftenKey.get(), key.get())) {
             oftenValue = value;
         }

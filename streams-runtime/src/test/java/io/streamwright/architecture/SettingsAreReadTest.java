@@ -32,15 +32,22 @@ final class SettingsAreReadTest {
 
     /** The settings that this library does not read, each with the reason. */
     private static final Map<String, String> UNREAD = Map.of(
-            "default.list.key.serde.type", READ_BY_LIST_SERDE,
-            "default.list.key.serde.inner", READ_BY_LIST_SERDE,
-            "default.list.value.serde.type", READ_BY_LIST_SERDE,
-            "default.list.value.serde.inner", READ_BY_LIST_SERDE,
-            "built.in.metrics.version", "it has only one valid value",
-            "default.interactive.query.isolation.level", "queries see only committed data at either level",
-            "processing.exception.handler.global.enabled", "the handler always covers global stores",
-            "enable.transactional.statestores", "stores always take part in transactions",
-            "topology.description.push.enabled", "it belongs to a group protocol that is not used");
+            "default.list.key.serde.type",
+            READ_BY_LIST_SERDE,
+            "default.list.key.serde.inner",
+            READ_BY_LIST_SERDE,
+            "default.list.value.serde.type",
+            READ_BY_LIST_SERDE,
+            "default.list.value.serde.inner",
+            READ_BY_LIST_SERDE,
+            "built.in.metrics.version",
+            "it has only one valid value",
+            "processing.exception.handler.global.enabled",
+            "the handler always covers global stores",
+            "enable.transactional.statestores",
+            "stores always take part in transactions",
+            "topology.description.push.enabled",
+            "it belongs to a group protocol that is not used");
 
     /** These files list settings without reading them. */
     private static final Set<String> LISTS = Set.of("UnknownSettings.java", "OlderNames.java");

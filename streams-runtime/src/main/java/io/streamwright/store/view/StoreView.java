@@ -35,6 +35,9 @@ final class StoreView implements StoreBytes, AutoCloseable {
     /** Whether the store's task was closed, after which reads throw {@code StateStoreMigratedException}. */
     private boolean shut;
 
+    private @Nullable PendingWrites pending;
+    private long lastWriter;
+
     /**
      * Creates a view.
      *
@@ -55,15 +58,33 @@ final class StoreView implements StoreBytes, AutoCloseable {
         this.onRelease = onRelease;
     }
 
+    /** Makes the following reads count for {@link #lastWriter}. */
+    synchronized void watch(PendingWrites writes) {
+        pending = writes;
+    }
+
+    /** Returns the last transaction that may have written an entry that was read. */
+    synchronized long lastWriter() {
+        return lastWriter;
+    }
+
+    /** Begins a read of one key, or of any number if it is null. */
+    private void beginRead(@Nullable Bytes key) {
+        requireUsable();
+        if (pending != null) {
+            lastWriter = Math.max(lastWriter, pending.lastWriter(store, key));
+        }
+    }
+
     @Override
     public synchronized byte @Nullable [] get(Bytes key) {
-        requireUsable();
+        beginRead(key);
         return snapshot.get(key);
     }
 
     @Override
     public synchronized StoreIterator iterate(KeyRange range, boolean forward) {
-        requireUsable();
+        beginRead(null);
         ViewIterator iterator = new ViewIterator(this, snapshot.iterate(range, forward), IteratorCallSite.find());
         iterators.add(iterator);
         return iterator;
@@ -71,7 +92,7 @@ final class StoreView implements StoreBytes, AutoCloseable {
 
     @Override
     public synchronized long approximateEntries() {
-        requireUsable();
+        beginRead(null);
         return snapshot.approximateEntries();
     }
 
@@ -103,7 +124,7 @@ final class StoreView implements StoreBytes, AutoCloseable {
         return openedMs;
     }
 
-    /** Closes the iterators of a failed query. */
+    /** Closes the iterators of a query whose result is not used. */
     void abandon() {
         List<ViewIterator> opened;
         synchronized (this) {

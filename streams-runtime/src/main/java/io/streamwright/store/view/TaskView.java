@@ -11,6 +11,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -18,6 +19,7 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +35,8 @@ public final class TaskView {
     private final Map<String, Catchup> restoring = new ConcurrentHashMap<>();
     private final Set<StoreView> views = ConcurrentHashMap.newKeySet();
     private final Set<FollowedStore> followed = ConcurrentHashMap.newKeySet();
+    // Set before the view is available to queries.
+    private Optional<PendingWrites> pending = Optional.empty();
     // Guarded by the lock, all three.
     private Status status = Status.OPENING;
     private Map<TopicPartition, Long> consumed = Map.of();
@@ -69,6 +73,23 @@ public final class TaskView {
         stores.put(store.name(), store);
     }
 
+    /** Makes queries wait for these writes. Must be called before the view is available to queries. */
+    public void awaitInQueries(PendingWrites writes) {
+        pending = Optional.of(writes);
+    }
+
+    /** Records a write of the open transaction. */
+    public void written(String store, Bytes key) {
+        if (pending.isPresent()) {
+            pending.get().written(store, key);
+        }
+    }
+
+    /** Returns the writes for which queries wait; empty if they wait for none. */
+    public Optional<PendingWrites> pending() {
+        return pending;
+    }
+
     /**
      * Runs {@code change}, which modifies committed store entries as a restore does, under the write lock so that no
      * query sees part of it. The input offsets that queries report stay the same.
@@ -94,6 +115,7 @@ public final class TaskView {
             change.run();
             consumed = next;
         });
+        pending.ifPresent(PendingWrites::committed);
     }
 
     /**
@@ -136,6 +158,7 @@ public final class TaskView {
      */
     public Map<String, List<String>> close() {
         write(() -> status = Status.CLOSED);
+        pending.ifPresent(PendingWrites::discarded);
         // No view can be added from here on.
         Map<String, List<String>> forgotten = new TreeMap<>();
         for (StoreView view : views) {
@@ -219,7 +242,8 @@ public final class TaskView {
     }
 
     /**
-     * Runs a query on a committed snapshot of a store.
+     * Runs a query on a committed snapshot of a store. If it has read entries with {@link #pending} writes, it runs once
+     * more when those are decided.
      *
      * @param stale whether to allow a store that is opening or restoring, which may reflect part of a transaction
      * @param query the query. Its store argument is valid only during the call; iterators that it returns keep the
@@ -249,7 +273,23 @@ public final class TaskView {
         if (asked == null) {
             throw new IllegalArgumentException("task " + task + " has no store " + store);
         }
-        StoreView taken = take(asked, stale);
+        if (pending.isEmpty()) {
+            return TaskView.<R>run(take(asked, stale), query);
+        }
+        PendingWrites writes = pending.get();
+        long visible = writes.lastDecided();
+        StoreView first = take(asked, stale);
+        first.watch(writes);
+        PositionedResult<R> result = TaskView.<R>run(first, query);
+        if (first.lastWriter() <= visible || !writes.await(first.lastWriter())) {
+            return result;
+        }
+        first.abandon();
+        return TaskView.<R>run(take(asked, stale), query);
+    }
+
+    private static <R extends @Nullable Object> PositionedResult<R> run(
+            StoreView taken, Function<StoreBytes, R> query) {
         boolean succeeded = false;
         try (StoreView view = taken) {
             R value = query.apply(view);
