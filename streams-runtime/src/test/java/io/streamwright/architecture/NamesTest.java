@@ -17,7 +17,12 @@ final class NamesTest {
             List.of("Manager", "Helper", "Helpers", "Util", "Utils", "Impl");
 
     /** Named by users of Kafka Streams' API, which ours keeps. */
-    private static final Set<String> OF_KAFKA_STREAMS = Set.of("TaskAssignmentUtils");
+    private static final Set<String> OF_KAFKA_STREAMS = Set.of(
+            "TaskAssignmentUtils",
+            "ExceptionHandlerUtils",
+            "StreamsMetadataImpl",
+            "TaskMetadataImpl",
+            "ThreadMetadataImpl");
 
     @Test
     void everyPackage_isNamedAfterAConcept() {
