@@ -1,5 +1,6 @@
 package io.streamwright;
 
+import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -53,15 +54,22 @@ record LogAddress(String text) {
     }
 
     /** Returns the state directory to use with this address if {@code state.dir} is not set. */
-    Path defaultStateDirectory() {
+    Path defaultStateDirectory(Strictness strictness) {
         if (text.startsWith(EMBEDDED)) {
             return siblingOf(Path.of(text.substring(EMBEDDED.length())));
         }
         if (text.startsWith(MEMORY)) {
-            return Path.of(property("java.io.tmpdir"), "streamwright-" + property("user.name"), processName())
-                    .resolve(text.substring(MEMORY.length()));
+            return temporaryDirectory().resolve(processName()).resolve(text.substring(MEMORY.length()));
         }
-        return Path.of(property("user.home"), ".streamwright", "state");
+        Path home = Path.of(property("user.home"));
+        Path usual = home.resolve(".streamwright");
+        // Kafka Streams needs only a temporary directory, and many containers have no other that is writable.
+        boolean isUsable = strictness == Strictness.STRICT || Files.exists(usual) || Files.isWritable(home);
+        return (isUsable ? usual : temporaryDirectory()).resolve("state");
+    }
+
+    private static Path temporaryDirectory() {
+        return Path.of(property("java.io.tmpdir"), "streamwright-" + property("user.name"));
     }
 
     /**

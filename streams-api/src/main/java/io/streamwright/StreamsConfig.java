@@ -938,7 +938,7 @@ public class StreamsConfig extends AbstractConfig {
      */
     public Path stateDirectory() {
         String configured = getString(STATE_DIR_CONFIG);
-        return configured == null ? address().defaultStateDirectory() : Path.of(configured);
+        return configured == null ? address().defaultStateDirectory(Strictness.of(originals())) : Path.of(configured);
     }
 
     /** Returns the sampling configuration and recording level of metrics. */

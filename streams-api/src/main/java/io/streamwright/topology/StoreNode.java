@@ -2,7 +2,9 @@ package io.streamwright.topology;
 
 import io.streamwright.state.DefaultedStoreBuilder;
 import io.streamwright.state.DslStoreSuppliers;
+import io.streamwright.state.SpecifiedStoreBuilder;
 import io.streamwright.state.StoreBuilder;
+import io.streamwright.state.StoreLocation;
 import java.util.Optional;
 import java.util.Set;
 
@@ -47,5 +49,11 @@ public record StoreNode(
             return sourceAsChangelog;
         }
         return builder.loggingEnabled() ? Optional.of(TopicRef.internal(name() + "-changelog")) : Optional.empty();
+    }
+
+    /** Returns whether the store may need a directory: unless it is a built-in store in memory. */
+    public boolean mayBePersistent() {
+        return !(builder instanceof SpecifiedStoreBuilder<?> builtIn
+                && builtIn.spec().location().equals(Optional.of(StoreLocation.IN_MEMORY)));
     }
 }

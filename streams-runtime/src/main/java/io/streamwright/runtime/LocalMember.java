@@ -2,6 +2,7 @@ package io.streamwright.runtime;
 
 import com.google.common.collect.Sets;
 import io.streamwright.StreamsConfig;
+import io.streamwright.Strictness;
 import io.streamwright.assign.AssignorPlacement;
 import io.streamwright.assign.GroupLeader;
 import io.streamwright.assign.Instance;
@@ -9,6 +10,7 @@ import io.streamwright.assign.MemberAssignment;
 import io.streamwright.assign.TaskInfos;
 import io.streamwright.assign.TaskSpec;
 import io.streamwright.assign.TopologyAgreement;
+import io.streamwright.errors.StreamsException;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.MemberOptions;
 import io.streamwright.processor.TaskId;
@@ -25,6 +27,7 @@ import io.streamwright.runtime.topics.ReplicaRacks;
 import io.streamwright.store.changelog.ChangelogEnds;
 import io.streamwright.task.StandbyTask;
 import io.streamwright.task.TaskDefinition;
+import io.streamwright.topology.StoreNode;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -81,7 +84,13 @@ final class LocalMember implements RebalanceParticipant.Member {
                 });
         StateDirectory directory = new StateDirectory(settings.stateDirectory());
         if (!services.topology().stores().isEmpty()) {
-            directory.prepare(config.getBoolean(StreamsConfig.ALLOW_OS_GROUP_WRITE_ACCESS_CONFIG));
+            try {
+                directory.prepare(config.getBoolean(StreamsConfig.ALLOW_OS_GROUP_WRITE_ACCESS_CONFIG));
+            } catch (StreamsException unusable) {
+                boolean isNeeded =
+                        services.topology().stores().values().stream().anyMatch(StoreNode::mayBePersistent);
+                (isNeeded ? Strictness.STRICT : settings.strictness()).reject(unusable);
+            }
         }
         long maxAgeMs = config.getLong(StreamsConfig.STATE_CLEANUP_DIR_MAX_AGE_MS_CONFIG);
         if (maxAgeMs != StreamsConfig.STATE_CLEANUP_DIR_MAX_AGE_MS_DISABLED) {

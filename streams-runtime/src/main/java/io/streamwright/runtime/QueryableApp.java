@@ -6,6 +6,7 @@ import io.streamwright.LagInfo;
 import io.streamwright.StoreQueryParameters;
 import io.streamwright.StreamsConfig;
 import io.streamwright.StreamsMetadata;
+import io.streamwright.Strictness;
 import io.streamwright.ThreadMetadata;
 import io.streamwright.loop.Clock;
 import io.streamwright.processor.StandbyUpdateListener;
@@ -46,7 +47,7 @@ public abstract class QueryableApp {
         HostInfo configured = HostInfo.buildFromEndpoint(config.getString(StreamsConfig.APPLICATION_SERVER_CONFIG));
         HostInfo host = configured == null ? HostInfo.unavailable() : configured;
         String owner = configured == null ? "this instance" : "this instance, " + configured;
-        this.queries = new StoreQueries(topology, tasks, status, owner);
+        this.queries = new StoreQueries(topology, tasks, status, owner, Strictness.of(config.originals()));
         this.metadata = new MetadataQueries(queries, tasks, status, config.applicationId(), host);
     }
 

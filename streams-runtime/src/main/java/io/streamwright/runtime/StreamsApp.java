@@ -23,6 +23,7 @@ import io.streamwright.runtime.status.StatusBoard;
 import io.streamwright.runtime.status.TaskReports;
 import io.streamwright.task.TaskStatus;
 import io.streamwright.topology.Blueprint;
+import io.streamwright.topology.StoreNode;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -196,7 +197,7 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
     /** Programs for Kafka Streams put files there. The start reports a directory that is needed and cannot be created. */
     private void offerStateDirectory() {
         if (Dialect.CURRENT.createsResourcesEarly()
-                && !blueprint.stores().isEmpty()
+                && blueprint.stores().values().stream().anyMatch(StoreNode::mayBePersistent)
                 && config.getString(StreamsConfig.STATE_DIR_CONFIG) != null
                 && settings.stateDirectory().toFile().mkdirs()) {
             LOG.debug("state directory {} was created", settings.stateDirectory());

@@ -3,6 +3,7 @@ package io.streamwright.testing;
 import io.streamwright.RawSettings;
 import io.streamwright.StreamsConfig;
 import io.streamwright.StreamsMetrics;
+import io.streamwright.Strictness;
 import io.streamwright.metrics.AppMetrics;
 import io.streamwright.processor.CommitCallback;
 import io.streamwright.processor.ProcessorContext;
@@ -11,6 +12,7 @@ import io.streamwright.processor.StateStore;
 import io.streamwright.processor.StateStoreContext;
 import io.streamwright.processor.TaskId;
 import io.streamwright.processor.To;
+import io.streamwright.processor.api.ProcessingContext;
 import io.streamwright.processor.api.RecordMetadata;
 import java.io.File;
 import java.io.IOException;
@@ -19,7 +21,6 @@ import java.nio.file.Files;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
 import org.apache.kafka.common.config.ConfigException;
@@ -152,10 +153,15 @@ public abstract class MockContext implements ProcessorContext {
      * @throws NullPointerException if none was given
      */
     @Override
+    @SuppressWarnings("NullAway") // null in the older mock context of Kafka Streams
     public File stateDir() {
-        return Objects.requireNonNull(
-                stateDir,
-                "The stateDir constructor argument was needed (probably for a state store) but not supplied.");
+        if (stateDir == null) {
+            Strictness strictness =
+                    this instanceof ProcessingContext ? Strictness.STRICT : Strictness.of(config.originals());
+            strictness.reject(new NullPointerException(
+                    "The stateDir constructor argument was needed (probably for a state store) but not supplied."));
+        }
+        return stateDir;
     }
 
     /** Returns a store that was {@linkplain #addStateStore added}; null if there is none of that name. */

@@ -11,7 +11,12 @@ import io.streamwright.StoreQueryParameters;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.StreamsConfig;
 import io.streamwright.Strictness;
+import io.streamwright.errors.ErrorHandlerContext;
+import io.streamwright.errors.IncompatibleDeploymentException;
+import io.streamwright.errors.InvalidStateStoreException;
+import io.streamwright.errors.InvalidStateStorePartitionException;
 import io.streamwright.errors.LogAndContinueExceptionHandler;
+import io.streamwright.errors.ProductionExceptionHandler;
 import io.streamwright.errors.StreamsException;
 import io.streamwright.errors.StreamsUncaughtExceptionHandler;
 import io.streamwright.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
@@ -29,7 +34,10 @@ import io.streamwright.processor.TaskId;
 import io.streamwright.processor.api.ContextualFixedKeyProcessor;
 import io.streamwright.processor.api.FixedKeyRecord;
 import io.streamwright.runtime.StreamsApp.State;
+import io.streamwright.state.BuiltInDslStoreSuppliers;
 import io.streamwright.state.QueryableStoreTypes;
+import io.streamwright.state.ReadOnlyKeyValueStore;
+import io.streamwright.state.ReadOnlyWindowStore;
 import io.streamwright.state.RocksDBConfigSetter;
 import io.streamwright.testing.KafkaNames;
 import io.streamwright.testing.LongRuns;
@@ -47,7 +55,10 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.serialization.Serdes;
@@ -448,6 +459,110 @@ final class UnderKafkaNamesTest {
             app.cleanUp();
 
             assertThat(directory.resolve("app")).isEmptyDirectory();
+        }
+    }
+
+    @Test
+    void storeOfAWrongTypeOrPartition_failsOnlyWhenItIsRead(@TempDir Path directory) throws InterruptedException {
+        builder.table("in", Materialized.as("rows"));
+        try (var harness = withInput(directory);
+                StreamsApp app = harness.app(builder.build(), harness.settings())) {
+            app.start();
+            assertThat(app.awaitCaughtUp(LONG)).isTrue();
+
+            ReadOnlyKeyValueStore<Object, Object> elsewhere =
+                    app.store(StoreQueryParameters.fromNameAndType("rows", QueryableStoreTypes.keyValueStore())
+                            .withPartition(5));
+            ReadOnlyWindowStore<Object, Object> windows =
+                    app.store(StoreQueryParameters.fromNameAndType("rows", QueryableStoreTypes.windowStore()));
+
+            assertThatThrownBy(() -> elsewhere.get("a")).isInstanceOf(InvalidStateStorePartitionException.class);
+            assertThatThrownBy(windows::all).isInstanceOf(InvalidStateStoreException.class);
+        }
+    }
+
+    @Test
+    void renamedTable_startsUnlessStrict(@TempDir Path directory) throws InterruptedException {
+        builder.table("in", Materialized.as("rows"));
+        var next = new StreamsBuilder();
+        next.table("in", Materialized.as("renamed"));
+        try (var harness = withInput(directory)) {
+            harness.runToEnd(builder.build());
+
+            assertThatThrownBy(() -> harness.runToEnd(next.build(), StreamsConfig.STRICT_CONFIG, "true"))
+                    .hasCauseInstanceOf(IncompatibleDeploymentException.class);
+            harness.runToEnd(next.build());
+        }
+    }
+
+    @Test
+    @Tag("broker")
+    @LongRuns.Only
+    void brokerCreatesNoTopics_aLateTopicIsWrittenAndAMissingOneGoesToTheHandler(@TempDir Path directory)
+            throws IOException, InterruptedException {
+        var reached = new CountDownLatch(1);
+        builder.<String, String>stream("in")
+                .peek((key, value) -> reached.countDown())
+                .to((key, value, context) -> key);
+        try (var broker = KafkaBroker.start(Map.of());
+                var harness = new AppHarness(directory, Logs.installed(), broker.address());
+                StreamsApp app = harness.app(
+                        builder.build(),
+                        harness.settings(
+                                "max.block.ms",
+                                "15000",
+                                "state.dir",
+                                Files.createFile(directory.resolve("unusable")).toString(),
+                                "num.stream.threads",
+                                "2",
+                                "production.exception.handler",
+                                Skipping.class.getName()))) {
+            harness.createTopic("in", 1);
+            harness.write("in", "late", "1", "never", "2", "never", "3", "late", "4");
+            app.start();
+            assertThat(app.removeStreamThread()).isPresent();
+            assertThat(reached.await(2, TimeUnit.MINUTES)).isTrue();
+
+            harness.createTopic("late", 1);
+
+            assertThat(app.awaitCaughtUp(LONG.multipliedBy(3))).isTrue();
+            assertThat(harness.read("late")).containsExactly("late=1@0", "late=4@3");
+        }
+    }
+
+    public static final class Skipping implements ProductionExceptionHandler {
+        @Override
+        public ProductionExceptionHandler.Response handleError(
+                ErrorHandlerContext context, ProducerRecord<byte[], byte[]> record, Exception error) {
+            return ProductionExceptionHandler.Response.resume();
+        }
+    }
+
+    @Test
+    void storesInMemory_needNoDirectory(@TempDir Path directory) throws IOException, InterruptedException {
+        builder.stream("in").groupByKey().count(Materialized.as(BuiltInDslStoreSuppliers.IN_MEMORY));
+        try (var harness = withInput(directory)) {
+            harness.app(builder.build(), harness.settings()).close();
+            assertThat(directory).isEmptyDirectory();
+
+            harness.runToEnd(
+                    builder.build(),
+                    "state.dir",
+                    Files.createFile(directory.resolve("file")).toString());
+        }
+    }
+
+    @Test
+    void homeIsNotWritable_theDefaultStateDirectoryIsTemporary(@TempDir Path directory) {
+        var config = new StreamsConfig(Map.of("application.id", "app", "bootstrap.servers", "localhost:1"));
+        String home = System.setProperty("user.home", directory.toString());
+        try {
+            assertThat(config.stateDirectory()).startsWithRaw(directory);
+
+            System.setProperty("user.home", directory.resolve("missing").toString());
+            assertThat(config.stateDirectory().getParent()).hasParentRaw(Path.of(System.getProperty("java.io.tmpdir")));
+        } finally {
+            System.setProperty("user.home", home);
         }
     }
 

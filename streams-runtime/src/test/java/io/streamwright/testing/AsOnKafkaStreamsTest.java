@@ -366,6 +366,12 @@ final class AsOnKafkaStreamsTest {
         }
     }
 
+    @Test
+    @SuppressWarnings("deprecation") // tests still use it
+    void olderMockContextWithoutDirectory_hasNone() {
+        assertThat(new LegacyMockProcessorContext().stateDir()).isNull();
+    }
+
     private void process(Consumer<ProcessorContext<String, String>> action) {
         step(action).to("out");
     }

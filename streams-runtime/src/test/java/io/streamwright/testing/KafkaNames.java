@@ -86,6 +86,7 @@ public final class KafkaNames implements InvocationInterceptor {
     private static String inKafkaStreams(String constant) {
         return constant.replace("runtime/StreamsApp", "KafkaStreams")
                 .replace("testing/TestRecord", "test/TestRecord")
+                .replace("testing/LegacyMockProcessorContext", "processor/MockProcessorContext")
                 .replace("testing/MockProcessorContext", "processor/api/MockProcessorContext")
                 .replace("store/rocksdb/StoreTableConfig", "state/internals/BlockBasedTableConfigWithAccessibleCache")
                 .replaceAll("io/streamwright/(?!\\w+/\\w+Test(\\W|$))(testing/)?", "org/apache/kafka/streams/");

@@ -1,11 +1,13 @@
 package io.streamwright.log.kafka;
 
 import io.streamwright.KafkaClientSupplier;
+import io.streamwright.Strictness;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.GroupParticipant;
 import io.streamwright.log.MemberOptions;
 import io.streamwright.log.kafka.access.AclFailures;
 import io.streamwright.loop.Clock;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,6 +22,7 @@ import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.GroupAuthorizationException;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.GroupMaxSizeReachedException;
+import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.InvalidGroupIdException;
 
 /**
@@ -71,7 +74,7 @@ final class GroupMemberships implements AutoCloseable {
         }
         boolean done = false;
         try {
-            entry.identity = Optional.ofNullable(options.home()).flatMap(MemberIdentity::in);
+            entry.identity = Optional.ofNullable(options.home()).flatMap(this::identityIn);
             Optional<String> instanceId = instanceId(entry);
             if (exclusive) {
                 requireFree(groupId, instanceId);
@@ -103,6 +106,16 @@ final class GroupMemberships implements AutoCloseable {
         return configured == null
                 ? entry.identity.map(MemberIdentity::instanceId)
                 : Optional.of(String.valueOf(configured));
+    }
+
+    /** Without persistent stores Kafka Streams needs no directory, and a member without an identity is a dynamic one. */
+    private Optional<MemberIdentity> identityIn(Path home) {
+        try {
+            return MemberIdentity.in(home);
+        } catch (InvalidConfigurationException unusable) {
+            Strictness.of(settings.config()).reject(unusable);
+            return Optional.empty();
+        }
     }
 
     private String membersOf(String groupId) {

@@ -30,7 +30,7 @@ final class LiveStores implements StateStoreProvider {
     @Override
     @SuppressWarnings("unchecked") // The type accepted this store, so the view implements T.
     public <T> List<T> stores(String storeName, QueryableStoreType<T> type) {
-        StateStore example = queries.example(storeName);
+        StateStore example = queries.exampleOfType(storeName, type);
         // A custom type expects the custom store itself.
         boolean isCustom = !(queries.required(storeName).builder() instanceof SpecifiedStoreBuilder)
                 && type.getClass().getNestHost() != QueryableStoreTypes.class;

@@ -2,6 +2,7 @@ package io.streamwright.runtime.query;
 
 import io.streamwright.Dialect;
 import io.streamwright.StoreQueryParameters;
+import io.streamwright.Strictness;
 import io.streamwright.assign.TaskSpec;
 import io.streamwright.errors.InvalidStateStoreException;
 import io.streamwright.errors.InvalidStateStorePartitionException;
@@ -36,6 +37,7 @@ public final class StoreQueries {
     private final LocalTasks tasks;
     private final AppStatus status;
     private final String owner;
+    private final Strictness strictness;
     /** An unopened instance of each store, used to check its type. */
     private final Map<String, StateStore> examples = new ConcurrentHashMap<>();
 
@@ -44,7 +46,8 @@ public final class StoreQueries {
      *
      * @param owner describes this instance in messages
      */
-    public StoreQueries(Blueprint topology, LocalTasks tasks, AppStatus status, String owner) {
+    public StoreQueries(Blueprint topology, LocalTasks tasks, AppStatus status, String owner, Strictness strictness) {
+        this.strictness = strictness;
         this.topology = topology;
         this.tasks = tasks;
         this.status = status;
@@ -60,17 +63,25 @@ public final class StoreQueries {
             Dialect.CURRENT.rejectStoreAfterEnd(status.describe());
         }
         requireRunning(wanted.storeName());
-        StateStore example = example(wanted.storeName());
+        required(wanted.storeName());
         QueryableStoreType<T> type = wanted.queryableStoreType();
-        if (!type.accepts(example)) {
-            throw new InvalidStateStoreException("store " + wanted.storeName() + " is a "
-                    + example.getClass().getSimpleName() + ", which " + type
-                    + " does not accept: use the QueryableStoreTypes method for its kind");
-        }
-        if (tasks.allTasks().isPresent() && !isGlobal(wanted.storeName())) {
-            localTasksOf(wanted.storeName(), wanted.partition(), wanted.staleStoresEnabled());
+        if (strictness == Strictness.STRICT) { // otherwise each read reports these, as in Kafka Streams
+            exampleOfType(wanted.storeName(), type);
+            if (tasks.allTasks().isPresent() && !isGlobal(wanted.storeName())) {
+                localTasksOf(wanted.storeName(), wanted.partition(), wanted.staleStoresEnabled());
+            }
         }
         return type.create(new LiveStores(this, wanted), wanted.storeName());
+    }
+
+    StateStore exampleOfType(String store, QueryableStoreType<?> type) {
+        StateStore example = example(store);
+        if (!type.accepts(example)) {
+            throw new InvalidStateStoreException(
+                    "store " + store + " is a " + example.getClass().getSimpleName() + ", which " + type
+                            + " does not accept: use the QueryableStoreTypes method for its kind");
+        }
+        return example;
     }
 
     /**
