@@ -30,13 +30,17 @@ final class ApplicationOptions {
                 any -> defaultId.orElseThrow(
                         () -> new UsageException("specify --application-id, or a --config-file with application.id")));
         settings.put(StreamsConfig.BOOTSTRAP_SERVERS_CONFIG, log.address());
-        // Handlers and serdes are classes of the application, which this process lacks.
+        removeClasses(settings);
+        return settings;
+    }
+
+    /** Removes handlers and serdes, which are classes of the application that this process lacks. */
+    static void removeClasses(Properties settings) {
         StreamsConfig.configDef().configKeys().forEach((name, key) -> {
-            if (key.type == ConfigDef.Type.CLASS) {
+            if (key.type == ConfigDef.Type.CLASS && !name.equals(StreamsConfig.DEFAULT_CLIENT_SUPPLIER_CONFIG)) {
                 settings.remove(name);
             }
         });
-        return settings;
     }
 
     /** Runs a command, and reports what it refuses as an error of its arguments. */

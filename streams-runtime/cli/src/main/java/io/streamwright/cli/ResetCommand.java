@@ -90,6 +90,7 @@ public class ResetCommand implements Runnable {
         if (!settings.containsKey(StreamsConfig.APPLICATION_ID_CONFIG)) {
             throw new UsageException("specify --application-id, or a --config-file with application.id");
         }
+        ApplicationOptions.removeClasses(settings);
         addDefaults(settings);
         Optional<StartingPoint> point = start.point();
         ApplicationReset reset = inputTopics.isEmpty() && point.isPresent()

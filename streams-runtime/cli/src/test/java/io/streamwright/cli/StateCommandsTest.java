@@ -110,6 +110,11 @@ final class StateCommandsTest {
     }
 
     @Test
+    void configFileNamesClassesOfTheApplication_resetIgnoresThem() {
+        assertThat(succeed("reset --to-earliest --dry-run SHOP")).contains("shop-totals-changelog");
+    }
+
+    @Test
     void invalidArguments_areExplainedAndWriteNothing() {
         String[] before = directory.toFile().list();
 
