@@ -132,6 +132,11 @@ final class PlainWriters implements GroupCommitSupport {
         }
 
         @Override
+        public long throttleTimeMs() {
+            return writer.throttleTimeMs();
+        }
+
+        @Override
         public CompletableFuture<CommitResult> commit() {
             return writer.commit();
         }

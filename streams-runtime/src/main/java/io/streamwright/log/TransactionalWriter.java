@@ -73,6 +73,11 @@ public interface TransactionalWriter extends AutoCloseable {
         return Map.of();
     }
 
+    /** Returns the longest time for which a broker has lately delayed this writer because of a quota; 0 if none has. */
+    default long throttleTimeMs() {
+        return 0;
+    }
+
     /**
      * Commits the open transaction. The future completes when the commit is durable and, depending on {@link
      * WriterOptions#completion}, visible. An empty transaction completes immediately and writes nothing.

@@ -191,6 +191,11 @@ final class FaultyWriter implements GroupCommitSupport.Writer {
     }
 
     @Override
+    public long throttleTimeMs() {
+        return writer.throttleTimeMs();
+    }
+
+    @Override
     public CompletableFuture<CommitResult> commit() {
         settle();
         if (failure != null) {

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Slow work on a real broker with default settings. It takes minutes, so {@link SlowTransactionsTest} stands in for it
@@ -43,6 +43,7 @@ final class SlowTransactionsOnKafkaTest {
     private final KStream<String, String> input = builder.stream(id + "-in");
     private AppHarness harness;
     private String scope = "instance";
+    private String commitIntervalMs = "100";
 
     @BeforeEach
     void open(@TempDir Path directory) {
@@ -57,11 +58,14 @@ final class SlowTransactionsOnKafkaTest {
         harness.close();
     }
 
+    /** The small commit fits into one request. The broker acknowledges that at once, and delays the offsets behind it. */
     @ParameterizedTest
-    @ValueSource(strings = {"instance", "task"})
-    void quotaThatMakesACommitOutlastTheTimeout_shrinksTransactions(String transactionScope) throws Exception {
+    @CsvSource({"instance, 500, 100, 130", "instance, 50000, 5000, 600", "task, 50000, 5000, 600"})
+    void quotaThatMakesACommitOutlastTheTimeout_shrinksTransactions(
+            String transactionScope, double bytesPerSecond, int recordBytes, int records) throws Exception {
         scope = transactionScope;
-        var quota = List.of(new ClientQuotaAlteration.Op("producer_byte_rate", 50_000.0));
+        commitIntervalMs = "3000"; // the first transaction gets all records
+        var quota = List.of(new ClientQuotaAlteration.Op("producer_byte_rate", bytesPerSecond));
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", harness.address()))) {
             admin.alterClientQuotas(Stream.of("0_0", "i-committer-0", "i-committer-1", "i-committer-2", "i-committer-3")
                             .map(writer ->
@@ -71,9 +75,9 @@ final class SlowTransactionsOnKafkaTest {
                     .all()
                     .get();
         }
-        input.mapValues(value -> value.repeat(5_000)).to(id + "-out");
+        input.mapValues(value -> value.repeat(recordBytes)).to(id + "-out");
 
-        assertThat(processOnce(600).errors()).isNotEmpty();
+        assertThat(processOnce(records).errors()).isNotEmpty();
     }
 
     @Test
@@ -114,7 +118,7 @@ final class SlowTransactionsOnKafkaTest {
                         "transaction.scope",
                         scope,
                         "commit.interval.ms",
-                        "100"))) {
+                        commitIntervalMs))) {
             app.start();
             assertThat(app.awaitCaughtUp(Duration.ofMinutes(4))).isTrue();
             progress = app.progress();

@@ -348,6 +348,15 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
     }
 
     @Override
+    public long throttleTimeMs() {
+        return producer.metrics().values().stream()
+                .filter(metric -> metric.metricName().name().equals("produce-throttle-time-max"))
+                .mapToLong(metric -> ((Number) metric.metricValue()).longValue())
+                .max()
+                .orElse(0);
+    }
+
+    @Override
     public CompletableFuture<CommitResult> commit() {
         OpenTransaction open = order.current();
         failIfTooOld(open);

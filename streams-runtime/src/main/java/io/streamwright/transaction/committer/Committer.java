@@ -45,7 +45,7 @@ import org.slf4j.LoggerFactory;
  * acknowledgement for the {@link StallLimit}, it is given up if it {@linkplain #holdsUpACommit holds up a commit}, and
  * otherwise waits on, until its timeout. Silence does not tell an unavailable partition from a slow one, so the next
  * attempt tests that: it waits twice as long, and writes to the silent partitions first. If they respond and it still
- * times out, it is too large.
+ * times out, it is too large. A broker that throttles the producer says so itself, and that needs no test.
  *
  * <p>Likewise, a task hears of a failure only if it concerns that task:
  *
@@ -297,7 +297,8 @@ final class Committer implements SteppedLoop {
                 + timeoutMs);
         long waiting =
                 unacknowledged.values().stream().mapToLong(Long::longValue).sum();
-        boolean isTooLarge = !current.group.stalled().isEmpty() && waiting > 0 && waiting < current.records;
+        boolean isTooLarge = writer().throttleTimeMs() >= stallLimit.msAfter(0)
+                || (!current.group.stalled().isEmpty() && waiting > 0 && waiting < current.records);
         closeWriter();
         if (isTooLarge) {
             isolate(tooSlow(timeout));
