@@ -48,7 +48,8 @@ public final class TaskFailure extends StreamsException {
         Throwable cause = Objects.requireNonNull(getCause());
         String message = String.valueOf(getMessage());
         StreamsException shown = switch (wrapper) {
-            case STREAMS -> new StreamsException(message, cause);
+            // Tests and alerts that were written for Kafka Streams look for these words.
+            case STREAMS -> new StreamsException("Exception caught in process: " + message, cause);
             case PROCESSOR_STATE -> new ProcessorStateException(message, cause);
             case NONE -> cause instanceof StreamsException own ? own : new StreamsException(message, cause);
         };

@@ -1,6 +1,7 @@
 package io.streamwright.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.streamwright.StreamsBuilder;
 import io.streamwright.errors.StreamsException;
@@ -370,6 +371,15 @@ final class AsOnKafkaStreamsTest {
     @SuppressWarnings("deprecation") // tests still use it
     void olderMockContextWithoutDirectory_hasNone() {
         assertThat(new LegacyMockProcessorContext().stateDir()).isNull();
+    }
+
+    @Test
+    void processorThrows_theMessageHasTheWordsThatAlertsMatch() {
+        process(context -> {
+            throw new IllegalStateException();
+        });
+
+        assertThatThrownBy(this::run).hasMessageStartingWith("Exception caught in process");
     }
 
     private void process(Consumer<ProcessorContext<String, String>> action) {
