@@ -100,6 +100,13 @@ final class RestorePlan {
                         partition.committed().offset()));
         Set<TopicPartition> present = target.partitionsOf(Set.of(name));
         if (present.isEmpty()) {
+            Set<String> tables = Maps.filterValues(
+                            manifest.deployment(), store -> store.topic().equals(name))
+                    .keySet();
+            if (!tables.isEmpty()) {
+                throw new SavepointException("stores " + tables + " have their rows only in topic " + name
+                        + ", which does not exist there. Copy that topic first");
+            }
             requireStart(name, "does not exist there");
             newInputs.add(new TopicSpec(name, saved.size(), configOf(input)));
             saved.keySet().forEach(partition -> inputOffsets.put(partition, 0L));

@@ -171,6 +171,17 @@ final class SavepointTest {
     }
 
     @Test
+    void tableIsRestoredFromASourceThatTheOtherLogLacks_restoreIsRefused() throws InterruptedException {
+        var builder = new StreamsBuilder();
+        builder.table("in", Materialized.as("texts"));
+        harness.runToEnd(builder.build(harness.settings("topology.optimization", "all")));
+        try (var other = new AppHarness(directory.resolve("other"))) {
+            assertThatThrownBy(() -> Savepoints.of(other.settings()).restore(save("saved"), FROM_THE_START))
+                    .hasMessageContaining("[texts] have their rows only in topic in");
+        }
+    }
+
+    @Test
     void applicationRuns_createAndRestoreAreRefused() throws InterruptedException {
         harness.runToEnd(concatenation());
         Savepoint savepoint = save("saved");

@@ -15,6 +15,7 @@ import io.streamwright.kstream.Grouped;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.TimeWindows;
 import io.streamwright.runtime.deployment.DeploymentTopic;
+import io.streamwright.state.KeyValueStore;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -24,6 +25,7 @@ import java.util.function.ToLongFunction;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.utils.Bytes;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -135,6 +137,28 @@ final class SerdeChangeTest {
         harness.runToEnd(windowsBy(new Total(1), Total.class));
 
         assertRefused(windowsBy(new Extended(1, null), Extended.class), "store windows", "would not be found");
+    }
+
+    @Test
+    void keySerdeCannotDeserialize_unchangedApplicationStartsAgain() throws InterruptedException {
+        Serde<String> writeOnly = Serdes.serdeFrom((topic, key) -> key.getBytes(UTF_8), (topic, bytes) -> {
+            throw new AssertionError("not implemented");
+        });
+        var builder = new StreamsBuilder();
+        builder.<String, String>stream("in")
+                .groupByKey()
+                .reduce(
+                        String::concat,
+                        Materialized.<String, String, KeyValueStore<Bytes, byte[]>>with(writeOnly, null)
+                                .withCachingDisabled())
+                .toStream()
+                .to("out");
+        harness.runToEnd(builder.build());
+        harness.write("in", "ann", "20");
+
+        harness.runToEnd(builder.build());
+
+        assertThat(lastTotal()).isEqualTo("50020");
     }
 
     @Test

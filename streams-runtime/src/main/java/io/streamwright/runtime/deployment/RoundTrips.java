@@ -113,7 +113,8 @@ final class RoundTrips {
     private Optional<byte[]> attempt(String subject, Serde<?> serde, byte[] stored, Header[] headers) {
         try {
             return Optional.ofNullable(roundTrip(serde, stored, headers));
-        } catch (Exception e) { // also checked ones, which other languages throw undeclared
+        } catch (Throwable e) { // other languages throw checked exceptions undeclared, and errors for missing code
+            Throwables.throwIfInstanceOf(e, VirtualMachineError.class);
             add(
                     Throwables.getCausalChain(e).stream().anyMatch(RoundTrips::saysNothingOfTheRow)
                             ? new Finding(
@@ -130,6 +131,7 @@ final class RoundTrips {
     /** Returns whether a serde works in one direction only, or cannot reach its schema registry. */
     private static boolean saysNothingOfTheRow(Throwable error) {
         return error instanceof UnsupportedOperationException
+                || error instanceof Error
                 || error instanceof RetriableException
                 || error.getClass().getName().startsWith("java.net.");
     }
