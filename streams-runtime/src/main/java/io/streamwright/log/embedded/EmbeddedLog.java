@@ -102,7 +102,7 @@ public final class EmbeddedLog implements AutoCloseable {
         waiting = Thread.currentThread();
         try {
             while (!stopping) {
-                if (!loop.step(clock.nowMs())) {
+                if (!loop.step(clock::nowMs)) {
                     LockSupport.parkNanos(this, PARK_NANOS);
                 }
             }
@@ -119,7 +119,7 @@ public final class EmbeddedLog implements AutoCloseable {
     public void step() {
         boolean more = true;
         while (more) {
-            more = loop.step(clock.nowMs());
+            more = loop.step(clock::nowMs);
         }
     }
 

@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
+import java.util.function.LongSupplier;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.InterruptException;
 import org.jspecify.annotations.Nullable;
@@ -121,6 +122,11 @@ public final class LogLoop {
      * @return whether there were any requests
      */
     public boolean step(long nowMs) {
+        return step(() -> nowMs);
+    }
+
+    /** The same, but reads the clock after taking the requests, so that none is judged at a time before it was sent. */
+    public boolean step(LongSupplier clock) {
         if (stepping) {
             return false; // reentered from a response callback: the next iteration handles the request
         }
@@ -129,6 +135,7 @@ public final class LogLoop {
         try {
             List<LogRequest> requests = new ArrayList<>();
             mailbox.drain(requests::add);
+            long nowMs = clock.getAsLong();
             if (closed || (requests.isEmpty() && !housekeeping.isDue(nowMs))) {
                 return false;
             }
