@@ -31,6 +31,12 @@ public final class Main {
     }
 
     static int run(Console console, String... args) {
+        // A job and a command of the tool have this name. Only the command has subcommands.
+        if (args.length > 1
+                && args[0].equals("dead-letters")
+                && List.of("list", "replay").contains(args[1])) {
+            return Streamwright.run(console.streams(), args);
+        }
         List<Object> commands = new ArrayList<>(List.of(
                 new WordCountJob(console),
                 new LedgerJob(console),

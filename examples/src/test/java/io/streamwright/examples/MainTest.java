@@ -41,6 +41,12 @@ final class MainTest {
     }
 
     @Test
+    void deadLettersWithASubcommand_isTheToolAndNotTheJob() {
+        assertThat(CommandLine.run(home, "dead-letters", "replay", "--help").out())
+                .contains("--source-topic");
+    }
+
+    @Test
     void mistypedJob_getsASuggestion() {
         Outcome outcome = CommandLine.run(home, "wordcount");
 

@@ -21,10 +21,11 @@ public final class Streamwright {
     public static int run(StandardStreams streams, String... args) {
         CommandLine root = new CommandLine(new Streamwright());
         logCommands(streams).forEach(root::addSubcommand);
+        root.addSubcommand(new DeadLettersCommand(streams));
         return Launcher.run(root.addSubcommand(new ResetCommand(streams)), streams, args);
     }
 
-    /** Returns all commands except {@link ResetCommand}, which the examples extend. */
+    /** Returns all commands except {@code reset} and {@code dead-letters}, for which the examples have jobs of their own. */
     public static List<Object> logCommands(StandardStreams streams) {
         return List.of(
                 new TopicsCommand(streams),
@@ -33,7 +34,6 @@ public final class Streamwright {
                 new LagCommand(streams),
                 new TransactionsCommand(streams),
                 new SavepointCommand(streams),
-                new DeadLettersCommand(streams),
                 new BackupCommand(streams),
                 new RepairCommand(streams));
     }
