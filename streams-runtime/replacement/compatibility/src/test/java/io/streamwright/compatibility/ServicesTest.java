@@ -1,6 +1,7 @@
 package io.streamwright.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.google.common.collect.Maps;
 import io.streamwright.log.LogClient;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
@@ -116,6 +118,9 @@ final class ServicesTest {
             }
             service.stop();
             assertThat(service.log().contains(STREAMWRIGHT_RUNS)).isEqualTo(turn == 1);
+            if (turn == 1) {
+                awaitEmptyGroup();
+            }
         }
 
         // Without a cache, each record has one result, which exceeds the previous one by the player's points.
@@ -127,6 +132,15 @@ final class ServicesTest {
             });
         }
         assertThat(sums).isEqualTo(expected);
+    }
+
+    /** Spring closes with {@code REMAIN_IN_GROUP}, and Kafka Streams does not wait for a member of another protocol. */
+    private void awaitEmptyGroup() {
+        try (Admin admin = Admin.create(Map.of("bootstrap.servers", address))) {
+            await().atMost(Child.PATIENCE)
+                    .until(() -> admin.describeConsumerGroups(List.of("score-service")).all().get().values().stream()
+                            .allMatch(group -> group.members().isEmpty()));
+        }
     }
 
     @Test
