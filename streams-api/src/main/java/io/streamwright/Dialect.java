@@ -5,6 +5,7 @@ import io.streamwright.errors.StreamsException;
 import io.streamwright.processor.api.RecordMetadata;
 import java.net.URL;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -79,6 +80,11 @@ public class Dialect {
     /** Returns the object that a method of {@code To} changes. */
     public <T> T destinationToChange(T itself, Supplier<T> copy) {
         return copy.get();
+    }
+
+    /** Returns the map for the branches of a split. Spring Cloud Stream programs bind their outputs by its order. */
+    public <T> Map<String, T> newBranchMap() {
+        return new LinkedHashMap<>();
     }
 
     /** Returns the settings that processors see. */
@@ -178,6 +184,11 @@ public class Dialect {
         @Override
         public <T> T destinationToChange(T itself, Supplier<T> copy) {
             return itself;
+        }
+
+        @Override
+        public <T> Map<String, T> newBranchMap() {
+            return new HashMap<>();
         }
 
         @Override

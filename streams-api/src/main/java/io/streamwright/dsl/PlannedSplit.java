@@ -2,6 +2,7 @@ package io.streamwright.dsl;
 
 import static java.util.Objects.requireNonNull;
 
+import io.streamwright.Dialect;
 import io.streamwright.dsl.operator.stateless.PassRecords;
 import io.streamwright.dsl.operator.stateless.SplitRecords;
 import io.streamwright.dsl.operator.stateless.SplitRecords.Branch;
@@ -14,7 +15,6 @@ import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.Predicate;
 import io.streamwright.processor.api.ProcessorSupplier;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,7 +29,7 @@ final class PlannedSplit<K extends @Nullable Object, V extends @Nullable Object>
     private final PlannedStream<K, V> source;
     private final String name;
     private final PlannedStream<K, V> splitter;
-    private final Map<String, KStream<K, V>> results = new LinkedHashMap<>();
+    private final Map<String, KStream<K, V>> results = Dialect.CURRENT.newBranchMap();
     private final List<Branch<K, V>> branches = new ArrayList<>();
     private Optional<String> defaultChild = Optional.empty();
 

@@ -25,6 +25,7 @@ import org.apache.kafka.streams.errors.ErrorHandlerContext;
 import org.apache.kafka.streams.kstream.Consumed;
 import org.apache.kafka.streams.kstream.KStream;
 import org.apache.kafka.streams.kstream.Materialized;
+import org.apache.kafka.streams.kstream.Named;
 import org.apache.kafka.streams.kstream.Produced;
 import org.apache.kafka.streams.kstream.internals.SessionWindow;
 import org.apache.kafka.streams.kstream.internals.TimeWindow;
@@ -64,6 +65,16 @@ final class KafkaStreamsProgramTest {
         settings.put("state.dir", directory.toString());
         settings.put("default.key.serde", Serdes.StringSerde.class);
         settings.put("default.value.serde", Serdes.StringSerde.class);
+    }
+
+    @Test
+    void branchesOfASplit_areInHashOrder() {
+        assertThat(builder.stream("in")
+                        .split(Named.as("x-"))
+                        .branch((key, value) -> true)
+                        .defaultBranch()
+                        .keySet())
+                .containsExactly("x-0", "x-1");
     }
 
     private TopologyTestDriver driver() {
