@@ -2,7 +2,14 @@ package io.streamwright;
 
 import java.util.Locale;
 
-/** The metadata that DSL stores keep with each value (KIP-1285). */
+/**
+ * The metadata that DSL stores keep with each value (KIP-1285).
+ *
+ * <p>The format changes no result. A row has only the headers that its serializers add, such as a schema id; stream
+ * joins and foreign-key subscriptions store their records' headers. In-memory stores keep headers only when built with
+ * a {@code ...WithHeadersBuilder}. After a switch in either direction, the stores are restored from their changelogs,
+ * and a store without one is rejected.
+ */
 public enum DslStoreFormat {
     /** Only the value, without timestamp or headers. */
     PLAIN("PLAIN"),

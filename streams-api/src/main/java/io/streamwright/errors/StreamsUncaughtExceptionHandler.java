@@ -4,6 +4,11 @@ package io.streamwright.errors;
  * Decides what happens when a stream thread fails with an uncaught exception.
  *
  * <p>Called on the failing thread; one handler serves all threads, so it must be thread-safe.
+ *
+ * <p>The application stops regardless of the response after an {@code OutOfMemoryError} in a task, after a failure
+ * while a task is created, as in a {@code RocksDBConfigSetter}, and if this handler throws. It is not called for a
+ * {@code RuntimeException} of a listener, metrics reporter or client interceptor, which is only logged. If a processor
+ * or store fails while the application closes, {@code StreamsApp.failure()} returns that exception.
  */
 @FunctionalInterface
 public interface StreamsUncaughtExceptionHandler {

@@ -73,6 +73,9 @@ public final class Async<K extends @Nullable Object, V extends @Nullable Object>
     /**
      * Sets how many records may wait for a result, divided among the tasks of an instance. A task that has its share takes
      * no more input. The default is 100,000.
+     *
+     * <p>All records of one {@code flatMap}, punctuation or closing of windows are accepted, even beyond the limit. Of
+     * a record that is still pending at a commit, only the key stays on the heap.
      */
     public Async<K, V> withMaxPending(int records) {
         require(records >= 1, "the number of pending records must be at least 1", records);

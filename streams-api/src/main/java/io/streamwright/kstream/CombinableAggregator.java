@@ -14,6 +14,11 @@ import org.jspecify.annotations.Nullable;
  * <p>The topic's name ends in {@code -combined-repartition}, and Kafka Streams cannot read it. Switching combining on or
  * off is refused at startup until the former topic is drained.
  *
+ * <p>Cogroups and tables are not combined, and {@code merge.repartition.topics} can prevent combining by sharing or
+ * moving the topic. A task holds about 2 MiB for each aggregation, and pauses combining while it saves few records.
+ * Numbers, strings and Java records of those are fastest; other aggregates are serialized after each record. A late
+ * partial aggregate counts as one late record.
+ *
  * @param <K> the keys
  * @param <V> the values
  * @param <VAgg> the aggregates

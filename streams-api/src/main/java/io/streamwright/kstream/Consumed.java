@@ -192,6 +192,9 @@ public class Consumed<K extends @Nullable Object, V extends @Nullable Object>
      * <p>An application refuses this option on a source whose table no stream can wait for. It has no effect on a
      * global table or store, which is always loaded first.
      *
+     * <p>Behind a repartition it needs watermarks. The loaded rows advance the task's stream time, for punctuations,
+     * time to live and the history of a versioned table.
+     *
      * @return this
      */
     public Consumed<K, V> withLoadFirst() {

@@ -207,6 +207,10 @@ public class Materialized<K extends @Nullable Object, V extends @Nullable Object
      * <p>A TTL can be added to an existing store, which is then scanned once at startup. A source table with a TTL has
      * its own changelog even with {@code reuse.ktable.source.topics}, because the source topic lacks the deletions.
      *
+     * <p>If another input of the task lags, the tombstones can be late downstream. Behind a repartition, rows expire
+     * with the watermark, so during a backlog an aggregate can span a gap longer than the TTL. A record that arrives
+     * alone after a pause expires rows at once, even if a backlog follows it.
+     *
      * @param timeToLive at least one millisecond
      * @return this object
      * @throws IllegalArgumentException if it is shorter

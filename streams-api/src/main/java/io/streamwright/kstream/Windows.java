@@ -5,6 +5,9 @@ import java.util.Map;
 /**
  * Defines windows, possibly overlapping, whose bounds do not depend on the records. Immutable.
  *
+ * <p>In a subclass, lengths may vary, and the start identifies a window. Store queries report the start plus
+ * {@code size()} as its end.
+ *
  * @param <W> the windows
  */
 public abstract class Windows<W extends Window> {

@@ -19,6 +19,9 @@ import org.slf4j.LoggerFactory;
  * block-based, hash indexes, memtables other than skip lists, and paths outside the task's directory.
  *
  * <p>A new instance is created whenever a store is opened. It is called by the worker that opens or closes the store.
+ *
+ * <p>All stores share one block cache, unless the setter sets another. The table format's {@code blockCache()} returns
+ * a spare one, which the setter may close.
  */
 public interface RocksDBConfigSetter {
     /** A logger for implementations. */

@@ -5,8 +5,10 @@ import org.apache.kafka.common.utils.Bytes;
 /**
  * Supplies window bytes stores, which the engine wraps with serdes and transactions. Must be thread-safe.
  *
- * <p>Use the built-in suppliers in {@link Stores}. Custom suppliers are rejected at startup, because their stores
- * cannot be rolled back on an abort.
+ * <p>{@link Stores} has the built-in suppliers. The store of a custom one receives only committed writes, and is cleared
+ * and restored from its changelog at each start.
+ *
+ * <p>Scans of a custom store are copied to the heap, as are windows that a lagging input needs beyond the retention.
  */
 public interface WindowBytesStoreSupplier extends StoreSupplier<WindowStore<Bytes, byte[]>> {
 

@@ -35,6 +35,9 @@ public interface ProcessingContext {
      * TransactionId} consists of the task id and the input offsets at which the transaction began. A retried
      * transaction therefore has the same id, which lets external systems detect retries, though not deduplicate single
      * records.
+     *
+     * <p>A new id does not mean that the previous transaction has committed. A transaction without input has the id of
+     * the previous one.
      */
     default TransactionId transactionId() {
         throw new UnsupportedOperationException(getClass().getName() + " has no transactions");
@@ -78,6 +81,11 @@ public interface ProcessingContext {
      * one interval. If intervals are missed because stream time jumps or the worker is busy, the punctuator is called
      * only once for all of them.
      *
+     * <p>A rewind or restart recreates the processor. A schedule that {@code init} makes each time continues from its
+     * committed due time; after a restart, that holds for the first 64 different intervals of a task. Schedules with
+     * the same type, interval and alignment start over if their number changes, or if one was cancelled or made again.
+     * Punctuations that are due together run in the order in which they were scheduled.
+     *
      * @return a handle for cancelling the punctuation
      * @throws IllegalArgumentException if the interval is shorter than 1 ms
      */
@@ -105,7 +113,11 @@ public interface ProcessingContext {
     /** Returns the wall-clock time, or the mocked time in a test, in milliseconds since the epoch. */
     long currentSystemTimeMs();
 
-    /** Returns the highest timestamp that the task has processed, in milliseconds since the epoch; -1 before the first record. */
+    /**
+     * Returns the highest timestamp that the task has processed, in milliseconds since the epoch; -1 before the first record.
+     *
+     * <p>Behind a watermark, this is the later of the watermark and the current record's timestamp, so it can decrease.
+     */
     long currentStreamTimeMs();
 
     /**

@@ -90,6 +90,9 @@ public final class Database {
      * Returns a database that cancels a batch after this time, and tries a smaller one. It also bounds how long a paused
      * instance holds its locks.
      *
+     * <p>On PostgreSQL, the successor of a paused instance also ends its session, if both use the same role. An SQLite
+     * file stays locked while its writer is paused.
+     *
      * @param limit whole seconds, from a second to a day; by default 30 seconds
      */
     public Database withTimeout(Duration limit) {

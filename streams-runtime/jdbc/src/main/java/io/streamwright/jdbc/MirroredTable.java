@@ -6,7 +6,18 @@ import io.streamwright.sink.SinkWriter;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 
-/** A sink that keeps the latest value of each key in a table. See {@link Database#table}. Thread-safe. */
+/**
+ * A sink that keeps the latest value of each key in a table. See {@link Database#table}. Thread-safe.
+ *
+ * <p>Times keep microseconds, and a key with finer digits is rejected. Equal numbers, such as 1.0 and 1.00, are one
+ * key, and types such as {@code jsonb} store text in their normal form. To notice a column that takes two keys for one,
+ * the sink reads each batch's keys back, unless the column is as {@code createdIfMissing()} makes it. It ignores the
+ * deletion of such a second key.
+ *
+ * <p>The table is refilled when its definition changes, and when a start finds it empty. Deleting rows by hand does not
+ * make it a new table. Neither does recreating it unchanged within a second of its creation on MariaDB or MySQL.
+ * MySQL's own driver can rewrite a name that has both quotes and braces; the sink then refuses to start.
+ */
 public final class MirroredTable<K, V> implements MirrorSink<K, V> {
     private final Database database;
     private final TableMirror<K, V> table;
