@@ -71,6 +71,13 @@
             <artifactId>slf4j-simple</artifactId>
             <scope>runtime</scope>
         </dependency>
+        <!-- For a snippet of the manual. -->
+        <dependency>
+            <groupId>io.micrometer</groupId>
+            <artifactId>micrometer-core</artifactId>
+            <version>${micrometer.version}</version>
+            <scope>test</scope>
+        </dependency>
         <!-- Drives the Chromium on the PATH; the tests download no browser. -->
         <dependency>
             <groupId>org.seleniumhq.selenium</groupId>

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 
 final class DocumentationLinksTest {
     private static final Pattern RELATIVE_LINK = Pattern.compile("]\\(([\\w./-]*)(?:#([\\w-]+))?\\)");
+    private static final Pattern NAMED_PAGE = Pattern.compile("docs/[\\w/-]+\\.md");
 
     @Test
     void everyRelativeLink_hasATarget() throws IOException {
@@ -34,6 +35,19 @@ final class DocumentationLinksTest {
             }
         }
         assertThat(broken).isEmpty();
+    }
+
+    @Test
+    void everyPageThatTheLibraryNames_exists() throws IOException {
+        List<String> named = new ArrayList<>();
+        for (String sources : List.of("src/main/java", "../streams-runtime/src/main/java")) {
+            try (Stream<Path> files = Files.walk(Path.of(sources))) {
+                for (Path file : files.filter(Files::isRegularFile).toList()) {
+                    NAMED_PAGE.matcher(Files.readString(file)).results().forEach(page -> named.add(page.group()));
+                }
+            }
+        }
+        assertThat(named).isNotEmpty().allMatch(page -> Files.exists(Path.of("..", page)));
     }
 
     private static List<String> anchors(Path page) throws IOException {

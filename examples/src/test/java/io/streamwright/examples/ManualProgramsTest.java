@@ -3,23 +3,34 @@ package io.streamwright.examples;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.streamwright.StreamsBuilder;
+import io.streamwright.kstream.Consumed;
+import io.streamwright.kstream.EmitStrategy;
+import io.streamwright.kstream.TimeWindows;
 import io.streamwright.log.TopicReader;
+import io.streamwright.testing.TopologyTestDriver;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 import org.apache.kafka.common.serialization.LongDeserializer;
+import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,8 +39,55 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 final class ManualProgramsTest {
     private static final Pattern JAVA_BLOCK =
-            Pattern.compile("^```java\\n(.*?)^```$", Pattern.DOTALL | Pattern.MULTILINE);
-    private static final Pattern CLASS_NAME = Pattern.compile("class (\\w+) \\{");
+            Pattern.compile("^ *```java\\n(.*?)^ *```$", Pattern.DOTALL | Pattern.MULTILINE);
+    private static final Pattern CLASS_NAME = Pattern.compile("^(?:public )?class (\\w+)", Pattern.MULTILINE);
+    private static final Pattern IMPORT = Pattern.compile("^import .*$", Pattern.MULTILINE);
+
+    /** The code of these pages is compiled and run as the runtime's recipes, which leaves only their imports. */
+    private static final Set<String> RECIPE_PAGES =
+            Set.of("error-recipes.md", "testing.md", "dsl.md", "calls.md", "processors.md");
+
+    private static final String IMPLIED_IMPORTS = """
+            import io.streamwright.*;
+            import io.streamwright.json.*;
+            import io.streamwright.kstream.*;
+            import io.streamwright.micrometer.*;
+            import io.streamwright.processor.TaskId;
+            import io.streamwright.processor.api.ProcessorContext;
+            import io.streamwright.processor.assignment.*;
+            import io.streamwright.processor.assignment.KafkaStreamsAssignment.AssignedTask;
+            import io.streamwright.query.*;
+            import io.streamwright.runtime.*;
+            import io.streamwright.savepoint.*;
+            import io.streamwright.state.*;
+            import java.nio.file.*;
+            import java.time.*;
+            import java.util.*;
+            import org.apache.kafka.common.metrics.Sensor;
+            import org.apache.kafka.common.serialization.*;
+            """;
+
+    /** Surrounds a snippet of statements with the names that it may take for granted. */
+    private static final String SNIPPET = """
+            class Snippet%d {
+                record Order(long placedAtMs) {}
+                record Sale(int units) {}
+                record Total(long cents) {}
+                StreamsBuilder builder;
+                StreamsApp app;
+                Properties settings;
+                ProcessorContext<String, String> context;
+                Serde<Order> orderSerde;
+                KStream<String, Sale> sales;
+                KTable<String, Total> totals;
+                javax.sql.DataSource dataSource;
+                io.micrometer.core.instrument.MeterRegistry registry;
+
+                void run() throws Exception {
+            %s
+                }
+            }
+            """;
 
     @TempDir
     Path directory;
@@ -37,7 +95,7 @@ final class ManualProgramsTest {
     @Test
     void wordCount_countsTheWordsOfItsExample() throws Exception {
         // given
-        compile(blocks("docs/topics.md"));
+        compile(blocks(Path.of("../docs/topics.md")));
         String address = "embedded:" + directory.resolve("data");
 
         // when
@@ -52,18 +110,64 @@ final class ManualProgramsTest {
     }
 
     @Test
-    void readmeAndTutorial_compile() throws IOException {
-        String imports = blocks("docs/topics.md").get(0).split("public class", -1)[0];
-        List<String> sources = new ArrayList<>(blocks("docs/getting-started.md"));
-        sources.add(
-                imports + "class Readme { void main() {" + blocks("README.md").get(0) + "}}");
+    void everyJavaBlock_compiles() throws IOException {
+        List<String> sources = new ArrayList<>();
+        for (Path page : pages()) {
+            String imports = IMPLIED_IMPORTS;
+            for (String block : blocks(page)) {
+                if (IMPORT.matcher(block).replaceAll("").isBlank()) {
+                    imports += block;
+                    sources.add(imports + SNIPPET.formatted(sources.size(), ""));
+                } else if (IMPORT.matcher(block).find()) {
+                    sources.add(block);
+                } else if (!RECIPE_PAGES.contains(page.getFileName().toString())) {
+                    boolean isClass = CLASS_NAME.matcher(block).find();
+                    sources.add(imports + (isClass ? block : SNIPPET.formatted(sources.size(), block)));
+                }
+            }
+        }
 
         compile(sources);
     }
 
-    private static List<String> blocks(String page) throws IOException {
+    @Test
+    void ordersOfTheTimeExample_giveTheOutputInItsTable() throws IOException {
+        List<String[]> rows = Files.readAllLines(Path.of("../docs/time.md")).stream()
+                .filter(line -> line.startsWith("| 12:"))
+                .map(line -> line.split(" *\\| *", -1))
+                .toList();
+        assertThat(rows).isNotEmpty();
+        StreamsBuilder builder = new StreamsBuilder();
+        builder.stream("orders", Consumed.with(Serdes.String(), Serdes.String()))
+                .groupByKey()
+                .windowedBy(TimeWindows.ofSizeAndGrace(Duration.ofMinutes(1), Duration.ofSeconds(10)))
+                .emitStrategy(EmitStrategy.onWindowClose())
+                .count()
+                .toStream()
+                .to("counts");
+
+        try (var driver = new TopologyTestDriver(builder.build())) {
+            var orders = driver.createInputTopic("orders", new StringSerializer(), new StringSerializer());
+            var counts = driver.createOutputTopic("counts", new StringDeserializer(), new LongDeserializer());
+            for (String[] row : rows) {
+                orders.pipeInput("ann", "book", Instant.parse("2026-01-01T" + row[1] + "Z"));
+
+                assertThat(counts.readValuesToList()).as(row[1]).hasToString("[" + row[4] + "]");
+            }
+        }
+    }
+
+    private static List<Path> pages() throws IOException {
+        try (Stream<Path> files = Files.walk(Path.of("../docs"))) {
+            return Stream.concat(Stream.of(Path.of("../README.md")), files)
+                    .filter(file -> file.toString().endsWith(".md"))
+                    .toList();
+        }
+    }
+
+    private static List<String> blocks(Path page) throws IOException {
         return JAVA_BLOCK
-                .matcher(Files.readString(Path.of("..", page), UTF_8))
+                .matcher(Files.readString(page, UTF_8))
                 .results()
                 .map(block -> block.group(1))
                 .toList();

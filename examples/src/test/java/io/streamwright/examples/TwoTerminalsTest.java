@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The README's demonstration, with each side killed. The long run kills the application more often. */
+/** The manual's demonstration, with each side killed. The long run kills the application more often. */
 @Tag("process")
 final class TwoTerminalsTest {
     private static final String APPLICATION = "word-count --follow --data data/live";
@@ -20,8 +20,8 @@ final class TwoTerminalsTest {
     Path directory;
 
     @Test
-    void commands_areThoseOfTheReadme() {
-        assertThat(Path.of("../README.md")).content(UTF_8).contains(APPLICATION, CONSUME, PRODUCE);
+    void commands_areThoseOfTheManual() {
+        assertThat(Path.of("../docs/embedded-log.md")).content(UTF_8).contains(APPLICATION, CONSUME, PRODUCE);
     }
 
     @Test

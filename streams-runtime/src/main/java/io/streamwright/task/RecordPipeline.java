@@ -567,7 +567,7 @@ final class RecordPipeline implements TransactionParticipant {
             hasReportedCompactTimes = true;
             LOG.warn(
                     "task {} commits its times in a compact form, because they take {} characters; read \"Offset metadata\""
-                            + " in docs/internals/state.md before Kafka Streams or version 0.0.2 runs it",
+                            + " in docs/kafka.md before Kafka Streams or version 0.0.2 runs it",
                     context.environment().taskId(),
                     metadata.length());
         }

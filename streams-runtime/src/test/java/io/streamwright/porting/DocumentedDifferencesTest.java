@@ -15,7 +15,7 @@ import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 
-/** Pins what docs/porting.md says about differences that ported code can meet. */
+/** Pins what the manual says about differences that ported code can meet. */
 final class DocumentedDifferencesTest {
 
     @Test

@@ -174,7 +174,7 @@ final class DslStoreFormatTest {
     void givenStoresWithHeaders_keepWhatSerializersAdd(boolean formatOfHeaders) {
         // given
         List<ProducerRecord<String, String>> input = input();
-        for (int index = 0; index < input.size(); index += 2) { // updates of sessions have others there, see porting.md
+        for (int index = 0; index < input.size(); index += 2) { // updates of sessions have others there, differences.md
             input.get(index).headers().add("h", String.valueOf(index).getBytes(StandardCharsets.UTF_8));
         }
         DriverComparison comparison =

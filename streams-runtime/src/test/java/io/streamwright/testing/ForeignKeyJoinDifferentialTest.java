@@ -35,7 +35,7 @@ import org.apache.kafka.common.utils.Utils;
 
 /**
  * Foreign-key joins write the same records as in Kafka Streams, for changing and null foreign keys, tombstones and
- * disorder. The differences in docs/porting.md are accounted for, record by record.
+ * disorder. The differences in docs/differences.md are accounted for, record by record.
  */
 @Tag("slow")
 final class ForeignKeyJoinDifferentialTest {

@@ -231,7 +231,7 @@ final class QueryDifferentialTest {
                     org.apache.kafka.streams.query.PositionBound.unbounded(),
                     new org.apache.kafka.streams.query.QueryConfig(false));
         } catch (UnsupportedOperationException e) {
-            return FailureReason.UNKNOWN_QUERY_TYPE.name(); // versioned stores throw it there, see porting.md
+            return FailureReason.UNKNOWN_QUERY_TYPE.name(); // versioned stores throw it there, see differences.md
         }
         return result.isSuccess()
                 ? listed(result.getResult(), sorted, entry -> isInHistory(entry, horizonMs))
