@@ -76,6 +76,18 @@ public interface LogTopics {
     }
 
     /**
+     * Adds empty partitions to a topic that has fewer than {@code count}. No record moves, so keys change their partitions.
+     *
+     * @throws org.apache.kafka.common.errors.UnknownTopicOrPartitionException if the topic does not exist
+     */
+    default void growTo(String topic, int count) {
+        throw new UnsupportedOperationException("topic " + topic + " cannot get more partitions on this log");
+    }
+
+    /** Throws what {@link #growTo} would for a missing ACL or too many partitions, and changes nothing. */
+    default void checkGrowth(String topic, int count) {}
+
+    /**
      * Changes some of a topic's settings. If the topic dates from a version of the embedded log that ignored compaction
      * and retention, these stay unenforced until {@link #confirmConfig} is called.
      *

@@ -172,6 +172,16 @@ final class FaultyTopics implements LogTopics {
     }
 
     @Override
+    public void growTo(String topic, int count) {
+        topics.growTo(topic, count);
+    }
+
+    @Override
+    public void checkGrowth(String topic, int count) {
+        topics.checkGrowth(topic, count);
+    }
+
+    @Override
     public void alterConfig(String topic, Map<String, String> set, Set<String> remove) {
         topics.alterConfig(topic, set, remove);
     }

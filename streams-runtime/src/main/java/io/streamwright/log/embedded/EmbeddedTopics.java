@@ -10,6 +10,7 @@ import io.streamwright.log.embedded.execution.AlterTopic;
 import io.streamwright.log.embedded.execution.CreateTopic;
 import io.streamwright.log.embedded.execution.DeleteTopic;
 import io.streamwright.log.embedded.execution.FetchOffsets;
+import io.streamwright.log.embedded.execution.GrowTopic;
 import io.streamwright.log.embedded.execution.ListGroupOffsets;
 import io.streamwright.log.embedded.execution.ListTransactions;
 import io.streamwright.log.embedded.execution.TrimPartitions;
@@ -67,15 +68,27 @@ record EmbeddedTopics(EmbeddedLog log) implements LogTopics {
             throw new InvalidTopicException("\"" + name + "\" is not a legal topic name: use 1 to " + MAX_NAME_LENGTH
                     + " letters, digits, dots, underscores and hyphens, and not only dots");
         }
-        if (spec.partitions() > MAX_PARTITIONS) {
-            throw new InvalidPartitionsException("topic " + name + " would have " + spec.partitions()
-                    + " partitions, but a topic of the embedded log has at most " + MAX_PARTITIONS + ": use fewer");
-        }
+        checkGrowth(name, spec.partitions());
         RecordLimit.of(spec);
         TopicSettings.checkNames(name, spec.config().keySet());
         TopicSettings.parse(spec);
         log.<@Nullable Void>call(
                 "topic " + name + " to be created", EmbeddedLog.REPLY_TIMEOUT, reply -> new CreateTopic(spec, reply));
+    }
+
+    @Override
+    public void checkGrowth(String topic, int count) {
+        if (count > MAX_PARTITIONS) {
+            throw new InvalidPartitionsException("topic " + topic + " would have " + count
+                    + " partitions, but a topic of the embedded log has at most " + MAX_PARTITIONS + ": use fewer");
+        }
+    }
+
+    @Override
+    public void growTo(String topic, int count) {
+        checkGrowth(topic, count);
+        log.<@Nullable Void>call(
+                "topic " + topic + " to grow", EmbeddedLog.REPLY_TIMEOUT, reply -> new GrowTopic(topic, count, reply));
     }
 
     @Override

@@ -35,6 +35,7 @@ import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.CreatePartitionsOptions;
 import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.admin.DescribeTopicsResult;
 import org.apache.kafka.clients.admin.DescribeTransactionsResult;
@@ -42,6 +43,7 @@ import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsOptions;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.ListOffsetsResult;
+import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
@@ -208,6 +210,31 @@ record KafkaTopics(
                 () -> hasLeaders(spec),
                 "topic " + spec.name() + " was created, but not all of its partitions have a leader");
         newTopics.created(spec.name());
+    }
+
+    @Override
+    public void growTo(String topic, int count) {
+        createPartitions(topic, count, new CreatePartitionsOptions());
+        awaitMetadata(
+                () -> hasLeaders(new TopicSpec(topic, count, Map.of())),
+                "topic " + topic + " has grown, but not all of its partitions have a leader");
+        newTopics.created(topic);
+    }
+
+    @Override
+    public void checkGrowth(String topic, int count) {
+        createPartitions(topic, count, new CreatePartitionsOptions().validateOnly(true));
+    }
+
+    private void createPartitions(String topic, int count, CreatePartitionsOptions options) {
+        if (description(topic).partitions().size() < count) {
+            try {
+                await(admin.createPartitions(Map.of(topic, NewPartitions.increaseTo(count)), options)
+                        .all());
+            } catch (TopicAuthorizationException refused) {
+                throw acls.explainTopic(refused, AclOperation.ALTER, Set.of(topic));
+            }
+        }
     }
 
     @Override

@@ -89,8 +89,14 @@ final class SimulatedTopics implements LogTopics {
             throw new TopicExistsException(spec.name());
         }
         ids.put(spec.name(), new Uuid(1, ++created));
-        for (int number = 0; number < spec.partitions(); number++) {
-            partitions.computeIfAbsent(new TopicPartition(spec.name(), number), Partition::new);
+        growTo(spec.name(), spec.partitions());
+    }
+
+    @Override
+    public void growTo(String topic, int count) {
+        specs.compute(topic, (name, spec) -> new TopicSpec(name, Math.max(count, spec.partitions()), spec.config()));
+        for (int number = 0; number < count; number++) {
+            partitions.computeIfAbsent(new TopicPartition(topic, number), Partition::new);
         }
     }
 

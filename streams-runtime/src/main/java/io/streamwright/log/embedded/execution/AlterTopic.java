@@ -2,7 +2,6 @@ package io.streamwright.log.embedded.execution;
 
 import com.google.common.collect.Sets;
 import io.streamwright.log.TopicSpec;
-import io.streamwright.log.embedded.storage.StateTable;
 import io.streamwright.log.embedded.topic.TopicSettings;
 import java.util.HashMap;
 import java.util.Map;
@@ -54,13 +53,7 @@ public record AlterTopic(
             return;
         }
         StoredTopic altered = new StoredTopic(topic.id(), topic.uuid(), spec, topic.isConfirmed() || confirm);
-        log.state().put(altered);
-        log.groupCommit().write().put(StateTable.TOPICS, name, altered.encode());
-        log.groupCommit().requireSync();
-        log.groupCommit().reply(this, () -> {
-            log.topics().add(altered.published(log.topics().existing(name).views()));
-            reply.complete(null);
-        });
+        CreateTopic.store(altered, log, this, reply);
     }
 
     @Override

@@ -9,7 +9,6 @@ import io.streamwright.log.embedded.read.PartitionView;
 import io.streamwright.log.embedded.read.PartitionVisibility;
 import io.streamwright.log.embedded.storage.PartitionKey;
 import io.streamwright.log.embedded.storage.StateTable;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.KafkaException;
@@ -32,20 +31,29 @@ public record CreateTopic(TopicSpec spec, CompletableFuture<@Nullable Void> repl
             return;
         }
         StoredTopic topic = new StoredTopic(log.state().nextTopicId(), Uuid.randomUuid(), spec, true);
-        log.state().put(topic);
         // A reader of a deleted topic of this name may have committed once more.
         log.state().groups().forEach(group -> log.change(group, group.decideTopicDeleted(spec.name())));
-        List<PartitionView> views = new ArrayList<>();
-        for (int number = 0; number < spec.partitions(); number++) {
-            PartitionKey key = new PartitionKey(topic.id(), spec.name(), number);
-            PartitionView view = new PartitionView(key, PartitionVisibility.EMPTY);
-            PartitionState state = new PartitionState(new PartitionId(topic.id(), number), PartitionSnapshot.EMPTY);
-            log.state().add(new HostedPartition(state, view, PartitionUsage.EMPTY));
-            views.add(view);
+        store(topic, log, this, reply);
+    }
+
+    /** Stores a new or changed topic, creates the partitions that it lacks, and publishes it when it is durable. */
+    static void store(
+            StoredTopic topic, ProtocolExecutor log, LogRequest request, CompletableFuture<@Nullable Void> reply) {
+        log.state().put(topic);
+        for (PartitionKey key : topic.partitions()) {
+            if (log.state().find(key) == null) {
+                var state = new PartitionState(new PartitionId(topic.id(), key.partition()), PartitionSnapshot.EMPTY);
+                log.state()
+                        .add(new HostedPartition(
+                                state, new PartitionView(key, PartitionVisibility.EMPTY), PartitionUsage.EMPTY));
+            }
         }
-        log.groupCommit().write().put(StateTable.TOPICS, spec.name(), topic.encode());
+        List<PartitionView> views = log.state().partitionsOf(topic).stream()
+                .map(HostedPartition::view)
+                .toList();
+        log.groupCommit().write().put(StateTable.TOPICS, topic.spec().name(), topic.encode());
         log.groupCommit().requireSync();
-        log.groupCommit().reply(this, () -> {
+        log.groupCommit().reply(request, () -> {
             log.topics().add(topic.published(views));
             reply.complete(null);
         });

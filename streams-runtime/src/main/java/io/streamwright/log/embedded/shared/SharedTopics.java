@@ -98,6 +98,16 @@ record SharedTopics(Supplier<Connection> connector) implements LogTopics {
     }
 
     @Override
+    public void growTo(String topic, int count) {
+        OwnerLink.call(connector, Request.GROW, Map.entry(topic, (long) count));
+    }
+
+    @Override
+    public void checkGrowth(String topic, int count) {
+        OwnerLink.call(connector, Request.CHECK_GROWTH, Map.entry(topic, (long) count));
+    }
+
+    @Override
     public void alterConfig(String topic, Map<String, String> set, Set<String> remove) {
         OwnerLink.call(connector, Request.ALTER_CONFIG, new Request.ConfigChange(topic, set, remove));
     }

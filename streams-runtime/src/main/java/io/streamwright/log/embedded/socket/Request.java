@@ -96,6 +96,14 @@ public final class Request<A, R> {
             (topics, change) -> topics.alterConfig(change.topic(), change.set(), change.remove()));
     public static final Request<String, None> CONFIRM_CONFIG = change(24, STRING, LogTopics::confirmConfig);
     public static final Request<Path, None> BACKUP = change(25, STRING.as(Path::toString, Path::of), LogTopics::backup);
+    public static final Request<Map.Entry<String, Long>, None> GROW = change(
+            26,
+            pair(STRING, LONG),
+            (topics, to) -> topics.growTo(to.getKey(), to.getValue().intValue()));
+    public static final Request<Map.Entry<String, Long>, None> CHECK_GROWTH = change(
+            27,
+            pair(STRING, LONG),
+            (topics, to) -> topics.checkGrowth(to.getKey(), to.getValue().intValue()));
 
     // Each of these calls the corresponding method of Session.
     public static final Request<Fetch, List<FetchedRecords>> FETCH =
