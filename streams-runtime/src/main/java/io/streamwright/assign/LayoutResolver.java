@@ -82,7 +82,7 @@ public final class LayoutResolver {
             }
             part.stores().forEach(store -> changelog(store, partitions, internal));
         }
-        TaskLayout layout = new TaskLayout(List.copyOf(internal.values()), tasks, globalInputs());
+        TaskLayout layout = new TaskLayout(List.copyOf(internal.values()), tasks, globalInputs(), counts.sizedBy());
         internal.values().forEach(topic -> requireFitting(topic, layout));
         return layout;
     }
@@ -196,7 +196,7 @@ public final class LayoutResolver {
                         repartition.topic().resolve(applicationId).equals(topic));
         return isRepartition
                 ? "To keep it, write it with repartition(Repartitioned.as(name).withNumberOfPartitions(" + existing
-                        + ")) under its present name. Otherwise stop all instances and reset the application, or use a new application.id"
+                        + ")) under its present name. Otherwise stop all instances and run the command rescale, reset the application, or use a new application.id"
                 : PartitionChanges.REMEDY;
     }
 

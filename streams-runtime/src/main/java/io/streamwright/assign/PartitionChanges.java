@@ -14,7 +14,7 @@ public final class PartitionChanges {
      * which Kafka cannot undo.
      */
     public static final String REMEDY =
-            "Stop all instances and reset the application, or use a new application.id. Existing records"
+            "Stop all instances and move the state with the command rescale. Otherwise reset the application, or use a new application.id. Existing records"
                     + " stay in their old partitions, so add repartition() before the stateful operator if they are processed again";
 
     private PartitionChanges() {}

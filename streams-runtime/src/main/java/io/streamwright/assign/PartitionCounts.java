@@ -13,10 +13,9 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -31,7 +30,9 @@ final class PartitionCounts {
     private final Blueprint blueprint;
     private final String applicationId;
     private final TopicCatalog topics;
-    private final Map<String, Integer> repartition = new HashMap<>();
+
+    /** By topic, the source topics and explicitly sized topics whose highest count it has. */
+    private final Map<TopicRef, Set<TopicRef>> sizedBy = new HashMap<>();
 
     PartitionCounts(Blueprint blueprint, String applicationId, TopicCatalog topics) {
         this.blueprint = blueprint;
@@ -43,15 +44,17 @@ final class PartitionCounts {
     void resolve() {
         blueprint
                 .repartitionTopics()
-                .forEach((name, topic) -> topic.partitions().ifPresent(count -> repartition.put(name, count)));
+                .forEach((name, topic) ->
+                        topic.partitions().ifPresent(count -> sizedBy.put(topic.topic(), Set.of(topic.topic()))));
         for (int pass = 0; pass <= blueprint.repartitionTopics().size(); pass++) {
             // Sub-topologies that feed each other, as in a foreign-key join, are resolved from their other inputs.
-            if (!settle(part -> largestInput(part)) && !settle(part -> largestSettledInput(part))) {
+            if (!settle(part -> inputs(part).allMatch(this::isSettled))
+                    && !settle(part -> inputs(part).anyMatch(this::isSettled))) {
                 break;
             }
         }
         for (String name : blueprint.repartitionTopics().keySet()) {
-            if (!repartition.containsKey(name)) {
+            if (!isSettled(TopicRef.internal(name))) {
                 throw new TopologyException(
                         "repartition topic " + name
                                 + " gets its number of partitions from itself; give it one with Repartitioned.withNumberOfPartitions");
@@ -81,24 +84,54 @@ final class PartitionCounts {
      * Derives the partition count of each unresolved repartition topic from the inputs of the sub-topologies that write
      * it, where those counts are known. Returns whether any topic was resolved.
      *
-     * @param input returns the largest input partition count of a sub-topology, if known
+     * @param isKnown tells whether enough of a sub-topology's inputs are resolved
      */
-    private boolean settle(Function<SubTopology, OptionalInt> input) {
-        Map<String, Integer> settled = new HashMap<>();
-        blueprint.repartitionTopics().forEach((name, topic) -> {
-            if (!repartition.containsKey(name)) {
-                largestWriterInput(topic, input).ifPresent(count -> settled.put(name, count));
+    private boolean settle(Predicate<SubTopology> isKnown) {
+        Map<TopicRef, Set<TopicRef>> settled = new HashMap<>();
+        for (RepartitionTopic topic : blueprint.repartitionTopics().values()) {
+            if (isSettled(topic.topic())) {
+                continue;
             }
-        });
-        repartition.putAll(settled);
+            List<SubTopology> writers = blueprint.subTopologies().stream()
+                    .filter(part -> part.nodes().stream().anyMatch(node -> writes(node, topic.topic())))
+                    .toList();
+            if (!writers.isEmpty() && writers.stream().allMatch(isKnown)) {
+                settled.put(
+                        topic.topic(),
+                        sizesOf(writers.stream().flatMap(this::inputs).filter(this::isSettled)));
+            }
+        }
+        sizedBy.putAll(settled);
         return !settled.isEmpty();
+    }
+
+    private Set<TopicRef> sizesOf(Stream<TopicRef> all) {
+        return all.flatMap(topic -> sizedBy.getOrDefault(topic, Set.of(topic)).stream())
+                .collect(Collectors.toSet());
+    }
+
+    /** Returns {@link TaskLayout#sizedBy}. */
+    Map<String, Set<String>> sizedBy() {
+        Map<String, Set<String>> byName = new HashMap<>();
+        sizedBy.forEach((topic, sizes) -> byName.put(
+                topic.resolve(applicationId),
+                sizes.stream().map(size -> size.resolve(applicationId)).collect(Collectors.toUnmodifiableSet())));
+        return byName;
     }
 
     /** Returns the partition count of an existing topic or a resolved repartition topic. */
     int of(TopicRef topic) {
-        Integer expected = topic.internal() ? repartition.get(topic.name()) : null;
-        if (expected != null) {
-            return expected;
+        return sizedBy.getOrDefault(topic, Set.of(topic)).stream()
+                .mapToInt(this::given)
+                .max()
+                .orElse(0);
+    }
+
+    private int given(TopicRef topic) {
+        RepartitionTopic sized =
+                topic.internal() ? blueprint.repartitionTopics().get(topic.name()) : null;
+        if (sized != null) {
+            return sized.partitions().orElseThrow();
         }
         return topics.partitionCount(topic.resolve(applicationId))
                 .orElseThrow(() -> new TopologyException("topic " + topic.resolve(applicationId) + " does not exist"));
@@ -106,21 +139,9 @@ final class PartitionCounts {
 
     /** Returns a sub-topology's task count, which is the partition count of its largest input. */
     int taskCount(SubTopology part) {
-        return largestInput(part).orElse(0);
-    }
-
-    private OptionalInt largestWriterInput(RepartitionTopic topic, Function<SubTopology, OptionalInt> largestInput) {
-        OptionalInt largest = OptionalInt.empty();
-        for (SubTopology part : blueprint.subTopologies()) {
-            if (part.nodes().stream().anyMatch(node -> writes(node, topic.topic()))) {
-                OptionalInt input = largestInput.apply(part);
-                if (input.isEmpty()) {
-                    return OptionalInt.empty();
-                }
-                largest = OptionalInt.of(Math.max(largest.orElse(0), input.getAsInt()));
-            }
-        }
-        return largest;
+        return inputs(part).allMatch(this::isSettled)
+                ? inputs(part).mapToInt(this::of).max().orElse(0)
+                : 0;
     }
 
     private static boolean writes(TopologyNode node, TopicRef topic) {
@@ -129,26 +150,12 @@ final class PartitionCounts {
                 && fixed.topic().equals(topic);
     }
 
-    /** Returns the largest partition count of a sub-topology's inputs; empty if any count is still unknown. */
-    private OptionalInt largestInput(SubTopology part) {
-        return inputs(part).allMatch(this::isSettled) ? OptionalInt.of(largest(part)) : OptionalInt.empty();
-    }
-
-    /** Returns the largest known partition count of a sub-topology's inputs; empty if none is known yet. */
-    private OptionalInt largestSettledInput(SubTopology part) {
-        return inputs(part).anyMatch(this::isSettled) ? OptionalInt.of(largest(part)) : OptionalInt.empty();
-    }
-
-    private int largest(SubTopology part) {
-        return inputs(part).filter(this::isSettled).mapToInt(this::of).max().orElse(0);
-    }
-
     private Stream<TopicRef> inputs(SubTopology part) {
         return SourceTopics.sources(part).stream().flatMap(source -> SourceTopics.of(source, topics).stream());
     }
 
     private boolean isSettled(TopicRef topic) {
-        return !topic.internal() || repartition.containsKey(topic.name());
+        return !topic.internal() || sizedBy.containsKey(topic);
     }
 
     private void alignGroup(Set<String> group) {
@@ -169,12 +176,12 @@ final class PartitionCounts {
                                     .collect(Collectors.joining(", "))
                             + "; repartition one of them with KStream.repartition");
         }
-        int count = fixed.isEmpty()
-                ? group.stream()
-                        .mapToInt(name -> repartition.getOrDefault(name, 1))
-                        .max()
-                        .orElse(1)
-                : fixed.values().iterator().next();
-        group.stream().filter(blueprint.repartitionTopics()::containsKey).forEach(name -> repartition.put(name, count));
+        Set<TopicRef> sizes =
+                sizesOf((fixed.isEmpty() ? group : fixed.keySet()).stream().map(this::named));
+        group.forEach(name -> sizedBy.put(named(name), sizes));
+    }
+
+    private TopicRef named(String name) {
+        return new TopicRef(name, blueprint.repartitionTopics().containsKey(name));
     }
 }

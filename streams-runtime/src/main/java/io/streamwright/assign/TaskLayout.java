@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
@@ -16,12 +17,18 @@ import org.apache.kafka.common.TopicPartition;
  * @param internalTopics the repartition and changelog topics, some of which may already exist
  * @param tasks all tasks, ordered by sub-topology and partition
  * @param globalInputs the store name for each partition of the global topics
+ * @param sizedBy for each repartition topic and joined source, the source topics and explicitly sized topics whose highest
+ *     partition count it has
  */
 public record TaskLayout(
-        List<TopicSpec> internalTopics, List<TaskSpec> tasks, Map<TopicPartition, String> globalInputs) {
+        List<TopicSpec> internalTopics,
+        List<TaskSpec> tasks,
+        Map<TopicPartition, String> globalInputs,
+        Map<String, Set<String>> sizedBy) {
     public TaskLayout {
         internalTopics = List.copyOf(internalTopics);
         tasks = List.copyOf(tasks);
+        sizedBy = Map.copyOf(sizedBy);
         globalInputs = Collections.unmodifiableMap(new LinkedHashMap<>(globalInputs));
     }
 
