@@ -4,14 +4,15 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ListMultimap;
-import io.streamwright.state.KeyValueIterator;
-import io.streamwright.state.KeyValueStore;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
-import java.util.function.ObjIntConsumer;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The rows in the store of a call operator. A number is used again once its row is deleted, so neither the store nor its
@@ -38,32 +39,30 @@ final class NumberedRows {
     /** Half of Kafka's default limit for a record. */
     private static final int MAX_ROW_BYTES = 512 << 10;
 
-    private final KeyValueStore<Integer, byte[]> store;
+    private final Function<Integer, byte @Nullable []> reads;
+    private final BiConsumer<Integer, byte @Nullable []> writes;
     private final BitSet usedNumbers = new BitSet();
     private final ListMultimap<Integer, Integer> parts = ArrayListMultimap.create();
 
     /** All lower numbers are in use. */
     private int firstFree;
 
-    NumberedRows(KeyValueStore<Integer, byte[]> store) {
-        this.store = store;
+    /** Uses a store through its {@code get} and {@code put}. */
+    NumberedRows(Function<Integer, byte @Nullable []> reads, BiConsumer<Integer, byte @Nullable []> writes) {
+        this.reads = reads;
+        this.writes = writes;
     }
 
-    /** Passes each stored record and input to the reader, with its number. Call it first. */
-    void load(ObjIntConsumer<byte[]> reader) {
-        try (KeyValueIterator<Integer, byte[]> rows = store.all()) {
-            rows.forEachRemaining(row -> {
-                usedNumbers.set(row.key);
-                if (row.value[0] == SPLIT) {
-                    for (ByteBuffer in = ByteBuffer.wrap(row.value).position(1); in.hasRemaining(); ) {
-                        parts.put(row.key, in.getInt());
-                    }
-                    reader.accept(get(row.key), row.key);
-                } else if (row.value[0] != PART) {
-                    reader.accept(row.value, row.key);
-                }
-            });
+    /** Notes a stored row, and returns it whole unless it is a part. Call it first, for each row. */
+    Optional<byte[]> load(int number, byte[] row) {
+        usedNumbers.set(number);
+        if (row[0] != SPLIT) {
+            return row[0] == PART ? Optional.empty() : Optional.of(row);
         }
+        for (ByteBuffer in = ByteBuffer.wrap(row).position(1); in.hasRemaining(); ) {
+            parts.put(number, in.getInt());
+        }
+        return Optional.of(get(number));
     }
 
     /** Stores a row, and returns its number. */
@@ -90,13 +89,13 @@ final class NumberedRows {
     private int put(byte[] row) {
         firstFree = usedNumbers.nextClearBit(firstFree);
         usedNumbers.set(firstFree);
-        store.put(firstFree, row);
+        writes.accept(firstFree, row);
         return firstFree++;
     }
 
     byte[] get(int number) {
         if (!parts.containsKey(number)) {
-            return requireNonNull(store.get(number));
+            return requireNonNull(reads.apply(number));
         }
         var whole = new ByteArrayOutputStream();
         parts.get(number).stream().map(this::get).forEach(part -> whole.write(part, 1, part.length - 1));
@@ -105,7 +104,7 @@ final class NumberedRows {
 
     void remove(int number) {
         parts.removeAll(number).forEach(this::remove);
-        store.put(number, null);
+        writes.accept(number, null);
         usedNumbers.clear(number);
         firstFree = Math.min(firstFree, number);
     }

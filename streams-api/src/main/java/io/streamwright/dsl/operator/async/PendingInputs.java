@@ -48,7 +48,7 @@ final class PendingInputs {
         unused.add(id);
     }
 
-    private static InputId readId(ByteBuffer row) {
+    static InputId readId(ByteBuffer row) {
         return new InputId(PendingRow.readPartition(row.position(1)), row.getLong(), row.getLong(), row.getLong());
     }
 

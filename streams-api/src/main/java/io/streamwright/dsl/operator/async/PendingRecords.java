@@ -3,6 +3,7 @@ package io.streamwright.dsl.operator.async;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.TreeMultiset;
+import io.streamwright.state.KeyValueIterator;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.topology.InputId;
 import io.streamwright.topology.OperatorWork;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.ObjIntConsumer;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +32,7 @@ final class PendingRecords {
     /** Beyond this, records are stored before the commit, where they count towards the size of the transaction. */
     private static final long MAX_UNSTORED_BYTES = 1 << 20;
 
+    private final KeyValueStore<Integer, byte[]> store;
     private final NumberedRows rows;
     private final PendingInputs inputs;
     private final Set<Entry> all = new LinkedHashSet<>();
@@ -41,14 +44,15 @@ final class PendingRecords {
     private long unstoredBytes;
 
     PendingRecords(KeyValueStore<Integer, byte[]> store) {
-        this.rows = new NumberedRows(store);
+        this.store = store;
+        this.rows = new NumberedRows(store::get, store::put);
         this.inputs = new PendingInputs(rows);
     }
 
     /** Reads the stored records, and returns the first of each key. */
     List<Entry> load(long nowNanos) {
         List<Entry> stored = new ArrayList<>();
-        rows.load((row, number) -> {
+        forEachStored((row, number) -> {
             if (row[0] == NumberedRows.INPUT) {
                 inputs.load(row, number);
             } else {
@@ -66,6 +70,13 @@ final class PendingRecords {
             }
         }
         return first;
+    }
+
+    private void forEachStored(ObjIntConsumer<byte[]> reader) {
+        try (KeyValueIterator<Integer, byte[]> stored = store.all()) {
+            stored.forEachRemaining(
+                    row -> rows.load(row.key, row.value).ifPresent(whole -> reader.accept(whole, row.key)));
+        }
     }
 
     long nextSequence() {

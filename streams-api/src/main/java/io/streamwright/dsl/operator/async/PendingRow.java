@@ -31,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  * @param ordinal how many records the operator had received from that unit of work
  * @param serdeHeaders the headers as the serializers left them, which only the deserializers see
  * @param input what a dead letter holds; null if it is in {@link PendingInputs}
+ * @param partition the stored one. It is that of the task that first had the record, or -1 if that task still has a record
+ *     without an input
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 record PendingRow(
@@ -41,7 +43,8 @@ record PendingRow(
         Content content,
         Header[] serdeHeaders,
         InputId inputId,
-        @Nullable Content input) {
+        @Nullable Content input,
+        int partition) {
     private static final byte INPUT_IS_THE_RECORD = 0;
     private static final byte INPUT_INLINE = 1;
     private static final byte INPUT_APART = 2;
@@ -102,6 +105,7 @@ record PendingRow(
         long timestamp = in.getLong();
         Content serialized = Content.read(in);
         TopicPartition partition = readPartition(in);
+        int number = in.getInt(in.position() - Integer.BYTES);
         long offset = in.getLong();
         long inputMs = in.getLong();
         byte place = in.get();
@@ -110,7 +114,17 @@ record PendingRow(
         Content own = in.hasRemaining() ? serialized.withHeaders(RowBytes.readHeaders(in)) : serialized;
         var inputId = new InputId(partition, offset, inputMs, derivation == null ? 0 : derivation.nonce());
         Content input = place == INPUT_IS_THE_RECORD ? own : inline;
-        return new PendingRow(sequence, derivation, ordinal, timestamp, own, serialized.headers(), inputId, input);
+        return new PendingRow(
+                sequence, derivation, ordinal, timestamp, own, serialized.headers(), inputId, input, number);
+    }
+
+    /** Returns a row for another task, in which it keeps its idempotency key. */
+    static byte[] moved(byte[] row, long sequence, int formerPartition) {
+        ByteBuffer bytes =
+                ByteBuffer.wrap(row.clone()).putLong(1, sequence).position(1 + Long.BYTES + Integer.BYTES + Long.BYTES);
+        Content.read(bytes);
+        RowBytes.readBytes(bytes);
+        return (bytes.getInt(bytes.position()) < 0 ? bytes.putInt(formerPartition) : bytes).array();
     }
 
     static @Nullable TopicPartition readPartition(ByteBuffer in) {
@@ -139,7 +153,8 @@ record PendingRow(
     }
 
     /** Returns a hash of the record and its origin. Services remember it, so it must never change for a stored row. */
-    String idempotencyKey(String scope) {
+    String idempotencyKey(TopicPartition changelog) {
+        String scope = changelog.topic() + " " + (partition < 0 ? changelog.partition() : partition);
         ByteArrayDataOutput out = ByteStreams.newDataOutput();
         RowBytes.write(out, (scope + " " + inputId.partition()).getBytes(UTF_8));
         out.writeLong(inputId.partition() == null ? timestamp : inputId.offset());

@@ -26,7 +26,7 @@ final class RecordCodec<K extends @Nullable Object, V extends @Nullable Object> 
     private final Deserializer<V> valueReader;
     private final String topic;
     /** Tells the idempotency keys from those of other operators and tasks; null if the calls have none. */
-    private final @Nullable String scope;
+    private final @Nullable TopicPartition scope;
 
     private @Nullable Derivation lastWork;
     private int ordinal;
@@ -44,7 +44,7 @@ final class RecordCodec<K extends @Nullable Object, V extends @Nullable Object> 
         this.valueReader = values.deserializer();
         this.topic = context.applicationId() + "-" + operator.store() + "-changelog";
         this.scope = operator.options().hasIdempotencyKey()
-                ? topic + " " + context.taskId().partition()
+                ? new TopicPartition(topic, context.taskId().partition())
                 : null;
     }
 
@@ -69,7 +69,8 @@ final class RecordCodec<K extends @Nullable Object, V extends @Nullable Object> 
                 content,
                 headers.toArray(),
                 new InputId(input.partition(), input.offset(), input.timestamp(), derivation.nonce()),
-                new Content(input.key(), input.value(), input.headers()));
+                new Content(input.key(), input.value(), input.headers()),
+                input.partition() == null ? -1 : input.partition().partition());
     }
 
     /** The dead letter of a record from a cache, a buffer or a timer holds that record itself. */
@@ -106,7 +107,7 @@ final class RecordCodec<K extends @Nullable Object, V extends @Nullable Object> 
             V value,
             int attempt,
             PendingRow row,
-            @Nullable String scope) implements AsyncCall<K, V> {
+            @Nullable TopicPartition scope) implements AsyncCall<K, V> {
         @Override
         public String idempotencyKey() {
             if (scope == null) {
