@@ -95,6 +95,9 @@ public interface OperatorNotes extends ProcessingContext, OriginContext, CacheAc
     /** Returns the number last passed to {@link #logEmission} under a name, or {@link OperatorClock#NONE}. */
     long loggedEmission(String store, String name);
 
+    /** Returns such a number as the tasks had logged it that held the store's keys before a rescale. */
+    <K> FormerProgress<K> formerProgress(String store, String name);
+
     /**
      * Defers a record: it is delivered to this processor once an upstream node's current {@code forward} call has
      * reached all of that node's children. Processors that wait for the same node get their records upstream first.

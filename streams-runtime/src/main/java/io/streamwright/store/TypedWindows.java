@@ -15,6 +15,7 @@ import io.streamwright.store.window.WindowHeader;
 import io.streamwright.store.window.WindowLayout;
 import io.streamwright.store.window.WindowsSpec;
 import io.streamwright.topology.ExpiringStore;
+import io.streamwright.topology.FormerProgress;
 import io.streamwright.topology.StoredRow;
 import io.streamwright.topology.StreamTimeKeeper;
 import io.streamwright.topology.TableStore;
@@ -124,6 +125,12 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V>
     @Override
     public Emitted emitted() {
         return Emitted.of(binding().bytes().get(Emitted.KEY));
+    }
+
+    @Override
+    public FormerProgress<K> formerProgress(String name) {
+        FormerProgress<byte[]> former = emitted().former(name);
+        return new FormerProgress<>(former.highest(), key -> former.ofKey().applyAsLong(keyBytes(binding(), key)));
     }
 
     @Override

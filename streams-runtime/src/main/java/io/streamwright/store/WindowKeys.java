@@ -1,7 +1,6 @@
 package io.streamwright.store;
 
 import com.google.common.collect.ObjectArrays;
-import com.google.common.primitives.Longs;
 import io.streamwright.log.LogRecord;
 import io.streamwright.store.committed.KeyRange;
 import io.streamwright.store.committed.StoreInvariantException;
@@ -11,6 +10,7 @@ import io.streamwright.store.view.StoreBytes;
 import io.streamwright.store.view.StoreIterator;
 import io.streamwright.store.window.Emitted;
 import io.streamwright.store.window.KeyForm;
+import io.streamwright.store.window.RetainedFrom;
 import io.streamwright.store.window.WindowHeader;
 import io.streamwright.store.window.WindowLayout;
 import io.streamwright.store.window.WindowsSpec;
@@ -26,12 +26,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Converts between store keys and changelog keys for window and session stores, applying the retention. */
 record WindowKeys(WindowLayout layout, StoreBytes entries) implements StoreKeys {
-    /**
-     * The name of the changelog record header that holds the oldest window time still kept, so that a restore keeps the
-     * same windows. It is added as the last header, and only while the store keeps windows beyond its retention period.
-     */
-    private static final String RETAINED_FROM = "streamwright.retainedFrom";
-
     /**
      * Returns the converter between store keys and changelog keys for a window or session store, matching the key
      * format of any data already in {@code store}.
@@ -92,7 +86,7 @@ record WindowKeys(WindowLayout layout, StoreBytes entries) implements StoreKeys 
         if (fromMs == WindowHeader.NOT_RETAINED) {
             return ofRow;
         }
-        Header retainedFrom = new RecordHeader(RETAINED_FROM, Longs.toByteArray(fromMs));
+        Header retainedFrom = RetainedFrom.header(fromMs);
         return write -> ObjectArrays.concat(ofRow.apply(write), retainedFrom);
     }
 
@@ -125,7 +119,7 @@ record WindowKeys(WindowLayout layout, StoreBytes entries) implements StoreKeys 
             if (key != null && Emitted.entryIn(record, form) == null) {
                 int sequence = Math.max(after.sequence(), form.sequenceOf(key));
                 after = after.after(form.timeOf(key), record.timestamp(), sequence)
-                        .retainingFrom(retainedFromMs(record.headers()))
+                        .retainingFrom(RetainedFrom.in(record.headers()))
                         .covering(key);
             }
         }
@@ -147,21 +141,12 @@ record WindowKeys(WindowLayout layout, StoreBytes entries) implements StoreKeys 
             if (emitted != null) {
                 receiver.accept(Emitted.KEY, emitted);
             } else if (key != null && layout.spec().form().timeOf(key) >= firstLiveMs) {
-                byte[] stored =
-                        value == null ? null : values.encode(value, record.timestamp(), rowHeaders(record.headers()));
+                byte[] stored = value == null
+                        ? null
+                        : values.encode(value, record.timestamp(), RetainedFrom.without(record.headers()));
                 layout.forEachPlace(key, place -> receiver.accept(place, stored));
             }
         }
         receiver.accept(WindowHeader.KEY, reached.toBytes());
-    }
-
-    private static long retainedFromMs(Header[] logged) {
-        return logged.length > 0 && logged[logged.length - 1].key().equals(RETAINED_FROM)
-                ? Longs.fromByteArray(logged[logged.length - 1].value())
-                : WindowHeader.NOT_RETAINED;
-    }
-
-    private static Header[] rowHeaders(Header[] logged) {
-        return retainedFromMs(logged) == WindowHeader.NOT_RETAINED ? logged : Arrays.copyOf(logged, logged.length - 1);
     }
 }

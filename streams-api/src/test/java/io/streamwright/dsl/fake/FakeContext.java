@@ -13,6 +13,7 @@ import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.Record;
 import io.streamwright.processor.api.RecordMetadata;
 import io.streamwright.topology.DropReason;
+import io.streamwright.topology.FormerProgress;
 import io.streamwright.topology.OperatorClock;
 import io.streamwright.topology.OperatorNotes;
 import io.streamwright.topology.OperatorWork;
@@ -221,6 +222,11 @@ public final class FakeContext<K, V> implements ProcessorContext<K, V>, FixedKey
     @Override
     public long inOrderTimeMs() {
         return currentStreamTimeMs();
+    }
+
+    @Override
+    public <T> FormerProgress<T> formerProgress(String store, String name) {
+        return FormerProgress.none();
     }
 
     @Override

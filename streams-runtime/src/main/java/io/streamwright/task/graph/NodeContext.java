@@ -23,6 +23,7 @@ import io.streamwright.task.fault.RecordFaults;
 import io.streamwright.task.timer.StoredTimers;
 import io.streamwright.topology.CacheAccounting;
 import io.streamwright.topology.DropReason;
+import io.streamwright.topology.FormerProgress;
 import io.streamwright.topology.OperatorClock;
 import io.streamwright.topology.OperatorNotes;
 import io.streamwright.topology.OriginContext;
@@ -379,6 +380,14 @@ public final class NodeContext extends TaskWideContext
     public void logEmission(String store, Map<String, Long> progress) {
         EmissionKeeper keeper = (EmissionKeeper) task.store(store);
         keeper.log(keeper.emitted().with(timeMs(store), progress));
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // the operator knows the keys of its store
+    public <T> FormerProgress<T> formerProgress(String store, String name) {
+        return task.store(store) instanceof EmissionKeeper windows
+                ? (FormerProgress<T>) windows.formerProgress(name)
+                : FormerProgress.none();
     }
 
     @Override

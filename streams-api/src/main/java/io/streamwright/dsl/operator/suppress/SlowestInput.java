@@ -2,9 +2,12 @@ package io.streamwright.dsl.operator.suppress;
 
 import io.streamwright.dsl.operator.UpstreamWindows;
 import io.streamwright.dsl.operator.WindowedTable;
+import io.streamwright.kstream.Windowed;
 import io.streamwright.processor.api.ProcessingContext;
+import io.streamwright.topology.FormerProgress;
 import io.streamwright.topology.OperatorNotes;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -28,6 +31,7 @@ final class SlowestInput {
     private final UpstreamWindows upstream;
     private final String buffer;
     private final String closedName;
+    private final List<FormerProgress<Object>> formerlyClosed;
     private final Map<String, Progress> progressByStore = new HashMap<>();
 
     SlowestInput(ProcessingContext context, UpstreamWindows upstream, String buffer) {
@@ -35,6 +39,10 @@ final class SlowestInput {
         this.upstream = upstream;
         this.buffer = buffer;
         this.closedName = "closed/" + buffer;
+        this.formerlyClosed = upstream.aggregations().stream()
+                .map(input -> this.context.<Object>formerProgress(input.store(), closedName))
+                .filter(former -> former.highest() >= 0)
+                .toList();
     }
 
     /** Continues from the greater of the window ends in the offset metadata and in the aggregations' stores. */
@@ -76,11 +84,15 @@ final class SlowestInput {
     }
 
     /**
-     * Returns whether an update to the window ending at {@code windowEndMs} is late, because the suppression already
+     * Returns whether an update to a window is late, because the suppression already
      * treated that window as final while an upstream aggregation was idle.
      */
-    boolean isLate(long windowEndMs) {
-        return windowEndMs <= context.closedMs(buffer);
+    boolean isLate(Windowed<?> key) {
+        long closedMs = context.closedMs(buffer);
+        for (FormerProgress<Object> former : formerlyClosed) {
+            closedMs = former.of(key.key(), closedMs);
+        }
+        return key.window().end() <= closedMs;
     }
 
     private record Progress(long endMs, long sinceMs) {}

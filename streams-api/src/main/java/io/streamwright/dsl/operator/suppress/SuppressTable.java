@@ -94,7 +94,7 @@ public final class SuppressTable<K, V> extends ContextualProcessor<K, Change<V>,
     @Override
     public void process(Record<K, Change<V>> record) {
         TimeOrderedBuffer<K, V> waiting = Objects.requireNonNull(buffer, "buffer of a suppression");
-        if (slowest != null && slowest.isLate(timeOf(record))) {
+        if (slowest != null && record.key() instanceof Windowed<?> key && slowest.isLate(key)) {
             DroppedRecords.late(
                     logger,
                     context(),

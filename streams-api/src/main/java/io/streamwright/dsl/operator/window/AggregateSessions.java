@@ -13,6 +13,7 @@ import io.streamwright.dsl.operator.TableUpdates;
 import io.streamwright.kstream.EmitStrategy;
 import io.streamwright.kstream.SessionWindow;
 import io.streamwright.kstream.SessionWindows;
+import io.streamwright.kstream.Window;
 import io.streamwright.kstream.Windowed;
 import io.streamwright.processor.api.ContextualProcessor;
 import io.streamwright.processor.api.EmitOnCommit;
@@ -21,7 +22,9 @@ import io.streamwright.processor.api.ProcessorSupplier;
 import io.streamwright.processor.api.Record;
 import io.streamwright.state.KeyValueIterator;
 import io.streamwright.state.SessionStore;
+import io.streamwright.topology.FormerProgress;
 import io.streamwright.topology.OperatorClock;
+import io.streamwright.topology.OperatorNotes;
 import io.streamwright.topology.TableStore;
 import java.util.ArrayList;
 import java.util.List;
@@ -92,7 +95,8 @@ public final class AggregateSessions<K, V extends @Nullable Object, A>
             long openMs = LongMath.saturatedAdd(windows.inactivityGap(), windows.gracePeriodMs());
             clock.holdsResultsUntil(newestMs -> LongMath.saturatedAdd(newestMs + 1, openMs));
         }
-        opened = new Opened<>(store, updates, clock);
+        opened = new Opened<>(
+                store, updates, clock, OperatorNotes.of(context).formerProgress(store.name(), FormerProgress.TIME));
         finals = emitsFinal
                 ? FinalResults.open(context, role, store, clock, new ClosedSessions<>(store, context))
                 : null;
@@ -131,7 +135,8 @@ public final class AggregateSessions<K, V extends @Nullable Object, A>
     private void add(Opened<K, A> current, Record<K, V> record) {
         K key = record.key();
         long timestamp = record.timestamp();
-        List<KeyValue<Windowed<K>, A>> near = near(current.store, key, timestamp);
+        long timeMs = current.formerTime.of(key, current.clock.timeMs());
+        List<KeyValue<Windowed<K>, A>> near = near(current.store, key, timestamp, closeMs(timeMs));
         long startMs = timestamp;
         long endMs = timestamp;
         @Nullable A merged = merge.initial().apply();
@@ -140,12 +145,12 @@ public final class AggregateSessions<K, V extends @Nullable Object, A>
             endMs = Math.max(endMs, session.key.window().end());
             merged = merge.merger().apply(key, merged, session.value);
         }
-        if (endMs < closeMs()) {
+        if (endMs < closeMs(timeMs)) {
             DroppedRecords.late(
                     logger,
                     context(),
                     "session [" + startMs + "," + endMs + "] is closed: timestamp=" + timestamp + " streamTime="
-                            + current.clock.timeMs() + " gap=" + windows.inactivityGap() + " grace="
+                            + timeMs + " gap=" + windows.inactivityGap() + " grace="
                             + windows.gracePeriodMs());
             return;
         }
@@ -161,9 +166,9 @@ public final class AggregateSessions<K, V extends @Nullable Object, A>
         set(current, record, session, adding.apply(key, record.value(), merged));
     }
 
-    private List<KeyValue<Windowed<K>, A>> near(SessionStore<K, A> store, K key, long timestamp) {
+    private List<KeyValue<Windowed<K>, A>> near(SessionStore<K, A> store, K key, long timestamp, long closeMs) {
         // Final results must not change, so closed sessions are not merged even if they are still in the store.
-        long earliestMs = emitsFinal || role.needsFinalWindows() ? closeMs() : 0;
+        long earliestMs = emitsFinal || role.needsFinalWindows() ? closeMs : 0;
         List<KeyValue<Windowed<K>, A>> near = new ArrayList<>();
         try (KeyValueIterator<Windowed<K>, A> found = store.findSessions(
                 key,
@@ -200,7 +205,11 @@ public final class AggregateSessions<K, V extends @Nullable Object, A>
         }
     }
 
-    private record Opened<K, A>(SessionStore<K, A> store, TableUpdates<Windowed<K>, A> updates, OperatorClock clock) {}
+    private record Opened<K, A>(
+            SessionStore<K, A> store,
+            TableUpdates<Windowed<K>, A> updates,
+            OperatorClock clock,
+            FormerProgress<K> formerTime) {}
 
     private record ClosedSessions<K, A>(SessionStore<K, A> store, ProcessorContext<Windowed<K>, Change<A>> context)
             implements FinalResults.Rows<K, A> {
@@ -212,6 +221,11 @@ public final class AggregateSessions<K, V extends @Nullable Object, A>
         @Override
         public KeyValueIterator<Windowed<K>, A> open(long fromMs, long toMs) {
             return store.findSessions(Math.max(0, fromMs), toMs - 1);
+        }
+
+        @Override
+        public long closeMs(Window window) {
+            return window.end() + 1;
         }
 
         @Override

@@ -15,6 +15,7 @@ import io.streamwright.processor.api.ProcessorSupplier;
 import io.streamwright.processor.api.Record;
 import io.streamwright.state.ValueAndTimestamp;
 import io.streamwright.topology.ExpiringStore;
+import io.streamwright.topology.FormerProgress;
 import io.streamwright.topology.OperatorClock;
 import io.streamwright.topology.OperatorNotes;
 import java.util.Objects;
@@ -37,6 +38,7 @@ public final class AggregateWindows<K, V extends @Nullable Object, A>
     private final TableRole role;
     private @Nullable WindowRows<K, V, A> rows;
     private @Nullable OperatorClock clock;
+    private FormerProgress<K> formerTime = FormerProgress.none();
     /** Null unless this is a count in hopping windows whose writes may wait for the commit. */
     private @Nullable SliceCounts<K, V> slices;
 
@@ -63,6 +65,7 @@ public final class AggregateWindows<K, V extends @Nullable Object, A>
         rows = new WindowRows<>(context, role, windowing, adding, emission);
         slices = slicesOf(rows, OperatorNotes.of(context));
         String store = rows.store().name();
+        formerTime = OperatorNotes.of(context).formerProgress(store, FormerProgress.TIME);
         boolean emitsFinal = emission == EmitStrategy.StrategyType.ON_WINDOW_CLOSE;
         clock = Clocks.open(
                 context,
@@ -101,7 +104,8 @@ public final class AggregateWindows<K, V extends @Nullable Object, A>
         }
         WindowRows<K, V, A> current = Objects.requireNonNull(rows, "store of an aggregation");
         long timeMs = Objects.requireNonNull(clock).observe(record.timestamp());
-        if (slices != null && slices.hold(key, record, timeMs)) {
+        long keyTimeMs = formerTime.of(key, timeMs);
+        if (slices != null && slices.hold(key, record, keyTimeMs)) {
             return;
         }
         long closeMs = timeMs - windowing.graceMs();
@@ -110,7 +114,7 @@ public final class AggregateWindows<K, V extends @Nullable Object, A>
             // The retention is derived from the nominal size, which a window may exceed.
             store.retainFrom(current.store().name(), windowing.firstStartEndingAfter(closeMs));
         }
-        windowing.add(record.withKey(key), current, closeMs);
+        windowing.add(record.withKey(key), current, keyTimeMs - windowing.graceMs());
     }
 
     @Override

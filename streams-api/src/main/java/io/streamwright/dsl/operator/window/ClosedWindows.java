@@ -1,5 +1,6 @@
 package io.streamwright.dsl.operator.window;
 
+import com.google.common.math.LongMath;
 import io.streamwright.KeyValue;
 import io.streamwright.dsl.operator.Change;
 import io.streamwright.kstream.Window;
@@ -75,6 +76,13 @@ final class ClosedWindows<K, A> implements FinalResults.Rows<K, ValueAndTimestam
             earliestEndMs = Math.min(earliestEndMs, endMs);
         }
         return fromMs < endMs && endMs <= toMs;
+    }
+
+    @Override
+    public long closeMs(Window window) {
+        return windowing.isUniform()
+                ? LongMath.saturatedAdd(window.start(), windowing.openMs())
+                : windowing.startingAt(window.start()).end();
     }
 
     @Override

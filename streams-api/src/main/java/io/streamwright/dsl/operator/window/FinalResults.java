@@ -1,12 +1,17 @@
 package io.streamwright.dsl.operator.window;
 
+import static io.streamwright.topology.FormerProgress.CLOSED;
+import static io.streamwright.topology.FormerProgress.ROWS_DONE;
+
 import io.streamwright.KeyValue;
 import io.streamwright.dsl.operator.TableRole;
 import io.streamwright.dsl.operator.UnforwardedUpdates;
+import io.streamwright.kstream.Window;
 import io.streamwright.kstream.Windowed;
 import io.streamwright.processor.StateStore;
 import io.streamwright.processor.api.ProcessingContext;
 import io.streamwright.state.KeyValueIterator;
+import io.streamwright.topology.FormerProgress;
 import io.streamwright.topology.OperatorClock;
 import io.streamwright.topology.OperatorNotes;
 import io.streamwright.topology.WindowScanOrder;
@@ -30,14 +35,14 @@ import org.jspecify.annotations.Nullable;
  * @param <S> the stored values
  */
 final class FinalResults<K, S> implements AutoCloseable, UnforwardedUpdates.Emission {
-    private static final String CLOSED = "closed";
+
     private static final String FROM = "from";
-    private static final String ROWS_DONE = "rows-done";
 
     private final StateStore store;
     private final OperatorNotes context;
     private final OperatorClock clock;
     private final Rows<K, S> rows;
+    private final FormerProgress<K> formerlyClosed;
 
     /** The closed windows left to emit in the next transaction; null until opened, also after an abort or restart. */
     private @Nullable KeyValueIterator<Windowed<K>, S> remaining;
@@ -55,6 +60,7 @@ final class FinalResults<K, S> implements AutoCloseable, UnforwardedUpdates.Emis
         this.context = context;
         this.clock = clock;
         this.rows = rows;
+        this.formerlyClosed = context.formerProgress(store.name(), CLOSED);
         this.fromMs = clock.note(FROM);
         this.rowsDone = clock.note(ROWS_DONE);
     }
@@ -133,7 +139,7 @@ final class FinalResults<K, S> implements AutoCloseable, UnforwardedUpdates.Emis
         boolean isAnyDue = isResumed;
         try {
             while (range.hasNext()) {
-                if (!rows.closes(range, fromMs, toMs)) {
+                if (!isDue(range, toMs)) {
                     range.next();
                     continue;
                 }
@@ -155,6 +161,16 @@ final class FinalResults<K, S> implements AutoCloseable, UnforwardedUpdates.Emis
         }
     }
 
+    private boolean isDue(KeyValueIterator<Windowed<K>, S> range, long toMs) {
+        return rows.closes(range, fromMs, toMs)
+                && (formerlyClosed.highest() <= fromMs || !wasEmittedElsewhere(range.peekNextKey()));
+    }
+
+    private boolean wasEmittedElsewhere(Windowed<K> key) {
+        long closeMs = rows.closeMs(key.window());
+        return formerlyClosed.of(key.key(), closeMs - 1) >= closeMs;
+    }
+
     private void noteRange() {
         clock.setNote(FROM, fromMs);
         clock.setNote(ROWS_DONE, rowsDone);
@@ -168,7 +184,7 @@ final class FinalResults<K, S> implements AutoCloseable, UnforwardedUpdates.Emis
         if (remaining == null) {
             remaining = rows.open(fromMs, toMs);
             for (long skipped = 0; skipped < rowsDone && remaining.hasNext(); remaining.next()) {
-                skipped += rows.closes(remaining, fromMs, toMs) ? 1 : 0;
+                skipped += isDue(remaining, toMs) ? 1 : 0;
             }
         }
         return remaining;
@@ -177,6 +193,9 @@ final class FinalResults<K, S> implements AutoCloseable, UnforwardedUpdates.Emis
     @Override
     @SuppressWarnings("unchecked") // the key and the store belong to one table
     public boolean hasEmitted(Windowed<?> key, long closeMs) {
+        if (closeMs <= formerlyClosed.highest() && wasEmittedElsewhere((Windowed<K>) key)) {
+            return true;
+        }
         long toMs = closedMs();
         if (rowsDone == OperatorClock.NONE || closeMs <= fromMs || closeMs > toMs) {
             return closeMs <= toMs;
@@ -214,6 +233,9 @@ final class FinalResults<K, S> implements AutoCloseable, UnforwardedUpdates.Emis
         default boolean closes(KeyValueIterator<Windowed<K>, S> range, long fromMs, long toMs) {
             return true;
         }
+
+        /** Returns the lowest {@code toMs} at which a window closes. */
+        long closeMs(Window window);
 
         void emit(KeyValue<Windowed<K>, S> row);
     }
