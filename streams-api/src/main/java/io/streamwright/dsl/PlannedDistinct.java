@@ -50,12 +50,14 @@ record PlannedDistinct<K extends @Nullable Object, V extends @Nullable Object>(
      *
      * @param identities extracts the value by which records are compared to detect duplicates
      * @param fallback the serde of that value if {@code settings} has none; null for the configured default
+     * @param values declares whether the rows are ids or keys
      */
     <I extends @Nullable Object> KStream<K, V> by(
             KeyValueMapper<? super K, ? super V, ? extends I> identities,
             Named named,
             DistinctSettings<I> settings,
-            @Nullable Serde<I> fallback) {
+            @Nullable Serde<I> fallback,
+            Serde<byte[]> values) {
         requireNonNull(identities, "identity cannot be null");
         PlanRecorder recorder = stream.recorder();
         String given = new NamedSettings(requireNonNull(named, "named cannot be null")).name();
@@ -67,7 +69,7 @@ record PlannedDistinct<K extends @Nullable Object, V extends @Nullable Object>(
                 : stream.origin();
         String node = recorder.nodeName(given, PREFIX);
         Serde<I> serde = settings.serde() != null ? settings.serde() : fallback;
-        StoreBuilder<?> builder = settings.builder(store, distinctness, serde);
+        StoreBuilder<?> builder = settings.builder(store, distinctness, serde, values);
         StepWork work = new StepWork.FreeKey(
                 StoredSupplier.of(DistinctRecords.by(store, distinctness, identities), List.of(builder)));
         StreamStep step = recorder.add(id -> new StreamStep(id, node, List.of(parent), Effect.OPAQUE, work, List.of()));

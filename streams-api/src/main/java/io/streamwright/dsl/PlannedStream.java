@@ -69,6 +69,7 @@ import io.streamwright.processor.api.FixedKeyProcessorSupplier;
 import io.streamwright.processor.api.ProcessorSupplier;
 import io.streamwright.sink.TransactionalSink;
 import io.streamwright.state.KeyValueStore;
+import io.streamwright.state.OperatorRows;
 import io.streamwright.state.WindowStore;
 import io.streamwright.topology.SinkDefinition;
 import io.streamwright.topology.SinkNode;
@@ -80,6 +81,7 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
@@ -183,7 +185,7 @@ record PlannedStream<K extends @Nullable Object, V extends @Nullable Object>(
         DistinctSettings<K> settings =
                 new DistinctSettings<>(requireNonNull(materialized, "materialized cannot be null"));
         KeyValueMapper<K, V, K> key = (recordKey, value) -> recordKey;
-        return PlannedDistinct.of(this, window).by(key, named, settings, serdes.key());
+        return PlannedDistinct.of(this, window).by(key, named, settings, serdes.key(), Serdes.ByteArray());
     }
 
     @Override
@@ -194,7 +196,7 @@ record PlannedStream<K extends @Nullable Object, V extends @Nullable Object>(
             Materialized<I, byte[], WindowStore<Bytes, byte[]>> materialized) {
         DistinctSettings<I> settings =
                 new DistinctSettings<>(requireNonNull(materialized, "materialized cannot be null"));
-        return PlannedDistinct.of(this, window).by(identity, named, settings, null);
+        return PlannedDistinct.of(this, window).by(identity, named, settings, null, OperatorRows.Kind.IDS);
     }
 
     @Override

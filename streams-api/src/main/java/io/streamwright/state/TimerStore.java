@@ -25,6 +25,7 @@ public record TimerStore<K extends @Nullable Object, P extends @Nullable Object>
 
     /** Returns a builder of the store, which is persistent and has a changelog. */
     public StoreBuilder<?> builder() {
-        return Stores.keyValueStoreBuilder(Stores.persistentKeyValueStore(name), Serdes.Bytes(), Serdes.ByteArray());
+        return Stores.keyValueStoreBuilder(
+                Stores.persistentKeyValueStore(name), Serdes.Bytes(), OperatorRows.Kind.TIMERS);
     }
 }

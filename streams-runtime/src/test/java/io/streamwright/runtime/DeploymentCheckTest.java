@@ -129,11 +129,12 @@ final class DeploymentCheckTest {
     }
 
     @Test
-    void longerGracePeriod_isAcceptedWithoutAnotherRecord() throws InterruptedException {
+    void longerGracePeriod_isAcceptedAndRecordedOnce() throws InterruptedException {
         run(topology(windowed(MINUTES)));
         run(topology(windowed(TimeWindows.ofSizeAndGrace(MINUTE, MINUTE))));
+        run(topology(windowed(TimeWindows.ofSizeAndGrace(MINUTE, MINUTE))));
 
-        assertThat(harness.read(DeploymentTopic.nameFor(id))).hasSize(1);
+        assertThat(harness.read(DeploymentTopic.nameFor(id))).hasSize(2);
     }
 
     @Test

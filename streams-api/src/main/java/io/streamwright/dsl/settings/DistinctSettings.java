@@ -13,7 +13,6 @@ import io.streamwright.state.WindowBytesStoreSupplier;
 import io.streamwright.state.WindowStore;
 import java.time.Duration;
 import org.apache.kafka.common.serialization.Serde;
-import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
@@ -78,17 +77,19 @@ public final class DistinctSettings<I extends @Nullable Object>
      * @param distinctness determines the store's window size and retention
      * @param serde for the value by which duplicates are detected; null for the configured default
      */
-    public StoreBuilder<?> builder(String name, Distinctness distinctness, @Nullable Serde<I> serde) {
+    public StoreBuilder<?> builder(
+            String name, Distinctness distinctness, @Nullable Serde<I> serde, Serde<byte[]> values) {
         StoreBuilder<?> builder = storeSupplier instanceof WindowBytesStoreSupplier given
-                ? builder(given, serde)
+                ? builder(given, serde, values)
                 : DefaultedStoreBuilder.of(
-                        dslStoreSuppliers, kind -> builder(kind.windowStore(params(name, distinctness)), serde));
+                        dslStoreSuppliers,
+                        kind -> builder(kind.windowStore(params(name, distinctness)), serde, values));
         return loggingEnabled ? builder.withLoggingEnabled(topicConfig) : builder.withLoggingDisabled();
     }
 
     private StoreBuilder<TimestampedWindowStore<I, byte[]>> builder(
-            WindowBytesStoreSupplier supplier, @Nullable Serde<I> serde) {
-        return Stores.timestampedWindowStoreBuilder(supplier, serde, Serdes.ByteArray());
+            WindowBytesStoreSupplier supplier, @Nullable Serde<I> serde, Serde<byte[]> values) {
+        return Stores.timestampedWindowStoreBuilder(supplier, serde, values);
     }
 
     private static DslWindowParams params(String name, Distinctness distinctness) {

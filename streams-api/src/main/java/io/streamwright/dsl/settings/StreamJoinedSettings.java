@@ -13,6 +13,7 @@ import io.streamwright.state.DslKeyValueParams;
 import io.streamwright.state.DslStoreSuppliers;
 import io.streamwright.state.DslWindowParams;
 import io.streamwright.state.HeadersBytesStoreSupplier;
+import io.streamwright.state.OperatorRows;
 import io.streamwright.state.StoreBuilder;
 import io.streamwright.state.StoreLocation;
 import io.streamwright.state.Stores;
@@ -180,7 +181,7 @@ public final class StreamJoinedSettings<
                         kind -> Stores.keyValueStoreBuilder(
                                 kind.keyValueStore(new DslKeyValueParams(name, DslStoreFormat.PLAIN)),
                                 Serdes.Bytes(),
-                                Serdes.ByteArray()))));
+                                OperatorRows.Kind.UNMATCHED))));
     }
 
     /**

@@ -38,12 +38,14 @@ record DeclaredStore(
         String topic,
         Map<String, Integer> inputs,
         Set<String> sources,
-        Set<String> outputs) {
+        Set<String> outputs,
+        Partitioning partitioning) {
     /** Matches the number in a generated name. */
     static final Pattern GENERATED_NUMBER = Pattern.compile("(?<=[A-Z]-)\\d{10}");
 
     static final String KEY_VALUE_STORE = "key-value store";
     static final String SUPPRESSION_BUFFER = "suppression buffer";
+    static final String WITH_DUPLICATES = "window store with duplicates";
     static final String JOIN_BUFFER = "join buffer";
     static final String VERSIONED_STORE = "versioned store";
 
@@ -51,7 +53,8 @@ record DeclaredStore(
      * Returns, by name, the topology's stores whose content survives a restart, on disk or in a changelog. Global
      * stores are omitted, because they depend only on their topics.
      */
-    static SortedMap<String, DeclaredStore> allOf(Blueprint topology, TaskLayout layout, String applicationId) {
+    static SortedMap<String, DeclaredStore> allOf(
+            Blueprint topology, TaskLayout layout, KeyPaths paths, String applicationId) {
         SortedMap<String, DeclaredStore> stores = new TreeMap<>();
         var outputs = new StoreOutputs(topology, layout, applicationId);
         for (SubTopology part : topology.subTopologies()) {
@@ -69,7 +72,13 @@ record DeclaredStore(
                     stores.put(
                             name,
                             new DeclaredStore(
-                                    builder.spec(), node.content(), topic, inputs, sources, outputs.of(name)));
+                                    builder.spec(),
+                                    node.content(),
+                                    topic,
+                                    inputs,
+                                    sources,
+                                    outputs.of(name),
+                                    paths.ofStore(name)));
                 }
             }
         }
@@ -95,9 +104,13 @@ record DeclaredStore(
                         && topics.contains(fixed.topic().resolve(applicationId)));
     }
 
+    static String shapeOf(StoreSpec<?> spec, Optional<String> windows) {
+        return spec.match(new Shapes(windows));
+    }
+
     StoreRecord toRecord(String topicId, String deploymentTopicId) {
         return new StoreRecord(
-                spec.match(new Shapes(content.windows())),
+                shapeOf(spec, content.windows()),
                 topic,
                 topicId,
                 deploymentTopicId,
@@ -105,6 +118,8 @@ record DeclaredStore(
                 sources,
                 outputs,
                 RecordedSerdes.UNKNOWN,
+                Optional.of(partitioning),
+                Map.of(),
                 content.emitsOnClose(),
                 false);
     }
@@ -123,7 +138,7 @@ record DeclaredStore(
         public <K, V> String window(WindowStoreSpec<K, V> spec) {
             // A stream join stores single records, which remain valid for another join window.
             return spec.supplier().retainDuplicates()
-                    ? "window store with duplicates"
+                    ? WITH_DUPLICATES
                     : "window store ("
                             + windows.orElse("size " + spec.supplier().windowSize() + " ms") + ")";
         }

@@ -51,6 +51,7 @@ public final class DeploymentCheck {
     private final String applicationId;
     private final StreamsConfig config;
     private final TaskLayout layout;
+    private final KeyPaths paths;
     private final SortedMap<String, DeclaredStore> stores;
     private final Set<String> acceptedChanges;
     private final LogTopics topics;
@@ -64,7 +65,8 @@ public final class DeploymentCheck {
     public DeploymentCheck(Blueprint topology, TaskLayout layout, StreamsConfig config, LogClient log, Clock clock) {
         this.applicationId = config.getString(StreamsConfig.APPLICATION_ID_CONFIG);
         this.layout = layout;
-        this.stores = DeclaredStore.allOf(topology, layout, applicationId);
+        this.paths = new KeyPaths(topology, layout, applicationId);
+        this.stores = DeclaredStore.allOf(topology, layout, paths, applicationId);
         this.acceptedChanges = Set.copyOf(config.getList(StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG));
         this.topics = log.topics();
         this.deploymentTopic = new DeploymentTopic(log, applicationId, clock);
@@ -134,7 +136,7 @@ public final class DeploymentCheck {
         if (topics.names().contains(DeploymentTopic.restoreMarkerFor(applicationId))) {
             throw new IncompatibleDeploymentException(
                     "application " + applicationId
-                            + " has only part of its state, because the restore of a savepoint has not finished. If it was interrupted, run it again");
+                            + " has only part of its state, because a rescale or the restore of a savepoint has not finished. If it was interrupted, run it again");
         }
         Map<String, StoreRecord> before = deploymentTopic.read();
         Set<String> existing = topics.names();
@@ -149,7 +151,7 @@ public final class DeploymentCheck {
                     store,
                     now.topic().isEmpty() || existing.contains(now.topic()) ? old : null,
                     conflict.isEmpty() && now.hasOwnChangelog() && existing.contains(now.topic()));
-            after.put(name, now.withSerdes(read.serdes()));
+            after.put(name, now.following(old, read.serdes()));
             read.warnings().forEach(warning -> report.warning("store " + name + ": " + warning));
             conflict = conflict.or(read::conflict);
             if (conflict.isPresent() && !acceptedChanges.contains(name)) {
@@ -219,7 +221,8 @@ public final class DeploymentCheck {
                 .filter(topic -> !ofStores.contains(topic.name()))
                 .collect(Collectors.toMap(
                         topic -> "topic " + topic.name().substring(applicationId.length() + 1),
-                        topic -> StoreRecord.ofTopic(topic, inputs.contains(topic.name()))));
+                        topic -> StoreRecord.ofTopic(
+                                topic, inputs.contains(topic.name()), paths.ofTopic(topic.name()))));
     }
 
     private void reportTopics(Set<String> existing, Map<String, StoreRecord> before, DeploymentReport report) {

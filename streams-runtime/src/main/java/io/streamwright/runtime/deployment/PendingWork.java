@@ -1,7 +1,6 @@
 package io.streamwright.runtime.deployment;
 
 import java.util.List;
-import java.util.regex.Pattern;
 
 /**
  * The kinds of store whose rows are results still to come. They are recognized by what every release has recorded and logged
@@ -14,9 +13,6 @@ enum PendingWork {
     BUFFERED("buffered records"),
     WINDOWS("windows that are emitted only when they close");
 
-    static final Pattern OF_UNMATCHED =
-            Pattern.compile("(KSTREAM-OUTERSHARED-\\d{10}|.+-(left|outer)-shared-join)-store");
-
     /** The length of a timer's type and due time. */
     private static final int DUE_BYTES = 1 + Long.BYTES;
 
@@ -26,15 +22,16 @@ enum PendingWork {
         this.description = description;
     }
 
-    /** Returns the kinds that a store may be of. Its rows decide, since a timer store can have any name. */
+    /** Returns the kinds that a store may be of. If its kind is not recorded, its rows decide. */
     static List<PendingWork> candidates(String name, StoreRecord store, boolean emitsOnClose) {
-        return switch (store.shape()) {
-            case DeclaredStore.SUPPRESSION_BUFFER, DeclaredStore.JOIN_BUFFER -> List.of(BUFFERED);
-            case DeclaredStore.KEY_VALUE_STORE ->
-                OF_UNMATCHED.matcher(name).matches()
-                        ? List.of(UNMATCHED)
-                        : name.endsWith("-pending") ? List.of(CALLS, TIMERS) : List.of(TIMERS);
-            default -> emitsOnClose ? List.of(WINDOWS) : List.of();
+        return switch (RowKind.of(name, store, List.of())) {
+            case SUPPRESSED, JOIN_BUFFER -> List.of(BUFFERED);
+            case UNMATCHED -> List.of(UNMATCHED);
+            case TIMERS -> List.of(TIMERS);
+            case CALLS -> List.of(CALLS, TIMERS);
+            case TABLE -> store.partitioning().isEmpty() ? List.of(TIMERS) : List.of();
+            case WINDOWS, SESSIONS -> emitsOnClose ? List.of(WINDOWS) : List.of();
+            case VERSIONS, SUBSCRIPTIONS -> List.of();
         };
     }
 

@@ -3,17 +3,21 @@ package io.streamwright.runtime.deployment;
 import static java.util.Objects.requireNonNull;
 
 import io.streamwright.log.LogRecord;
+import io.streamwright.state.OperatorRows;
+import io.streamwright.state.StoreSpec;
 import io.streamwright.store.window.Emitted;
 import io.streamwright.store.window.KeyForm;
+import io.streamwright.topology.WindowSuffix;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells the record key that a changelog record belongs to. The kind of a store follows from what every release has recorded
- * and logged for it, so no topology is needed.
+ * Tells the record key that a changelog record belongs to. The names of the constants are stored. Earlier releases did not
+ * record a store's kind, which then follows from its name and rows.
  */
 public enum RowKind {
     TABLE,
@@ -27,6 +31,8 @@ public enum RowKind {
     TIMERS,
     CALLS;
 
+    private static final Pattern OF_UNMATCHED =
+            Pattern.compile("(KSTREAM-OUTERSHARED-\\d{10}|.+-(left|outer)-shared-join)-store");
     private static final Pattern OF_SUBSCRIPTIONS =
             Pattern.compile("KTABLE-FK-JOIN-SUBSCRIPTION-STATE-STORE-\\d{10}|.+-subscription-store");
 
@@ -39,16 +45,37 @@ public enum RowKind {
     /**
      * Returns the kind of a store.
      *
-     * @param firstRows some of its rows, without tombstones; they decide, since a timer store can have any name
+     * @param firstRows some of its rows, without tombstones; they decide if the kind is not recorded
      */
     public static RowKind of(String name, StoreRecord store, List<LogRecord> firstRows) {
-        return switch (store.shape()) {
-            case DeclaredStore.KEY_VALUE_STORE -> ofKeyValues(name, store.serdes(), firstRows);
+        if (store.partitioning().isPresent()) {
+            return store.partitioning().get().kind();
+        }
+        RowKind kind = ofShape(store.shape());
+        return kind == TABLE ? ofKeyValues(name, store.serdes(), firstRows) : kind;
+    }
+
+    private static RowKind ofShape(String shape) {
+        return switch (shape) {
+            case DeclaredStore.KEY_VALUE_STORE -> TABLE;
             case DeclaredStore.VERSIONED_STORE -> VERSIONS;
             case DeclaredStore.SUPPRESSION_BUFFER -> SUPPRESSED;
             case DeclaredStore.JOIN_BUFFER -> JOIN_BUFFER;
-            default -> store.shape().startsWith("session") ? SESSIONS : WINDOWS;
+            default -> shape.startsWith("session") ? SESSIONS : WINDOWS;
         };
+    }
+
+    static RowKind of(StoreSpec<?> spec) {
+        if (spec.valueSerde() instanceof OperatorRows own) {
+            return switch (own.kind()) {
+                case TIMERS -> TIMERS;
+                case CALLS -> CALLS;
+                case UNMATCHED -> UNMATCHED;
+                case SUBSCRIPTIONS -> SUBSCRIPTIONS;
+                case IDS -> WINDOWS;
+            };
+        }
+        return ofShape(DeclaredStore.shapeOf(spec, Optional.empty()));
     }
 
     private static RowKind ofKeyValues(String name, RecordedSerdes serdes, List<LogRecord> rows) {
@@ -56,7 +83,7 @@ public enum RowKind {
         boolean mayHaveBytes = serdes.accepted().isEmpty() || serdes.keyType().equals("Bytes");
         boolean mayHaveNumbers = serdes.accepted().isEmpty()
                 || (serdes.keyType().equals("Integer") && serdes.valueType().equals("ByteArray"));
-        if (mayHaveBytes && PendingWork.OF_UNMATCHED.matcher(name).matches()) {
+        if (mayHaveBytes && OF_UNMATCHED.matcher(name).matches()) {
             return UNMATCHED;
         }
         if (mayHaveBytes && OF_SUBSCRIPTIONS.matcher(name).matches()) {
@@ -70,6 +97,11 @@ public enum RowKind {
 
     private static boolean areAll(List<LogRecord> rows, PendingWork kind) {
         return rows.stream().allMatch(row -> kind.canHave(requireNonNull(row.key()), requireNonNull(row.value())));
+    }
+
+    /** Returns how many bytes an aggregation in such a store adds to the keys of its results. */
+    public int windowBytes() {
+        return this == WINDOWS ? WindowSuffix.OF_WINDOW : this == SESSIONS ? WindowSuffix.OF_SESSION : 0;
     }
 
     /** Returns whether keys and values are what the store's serdes wrote, rather than in a format of the library. */

@@ -104,6 +104,11 @@ final class StoreCompatibility {
     }
 
     private Optional<String> changedTopic(StoreRecord before, StoreRecord now) {
+        if (before.grown().containsKey(now.topic())) {
+            return Optional.of("topic " + now.topic()
+                    + " was rescaled, so the table cannot be restored from it. Set topology.optimization without reuse.ktable.source.topics,"
+                    + " for example to merge.repartition.topics,single.store.self.join");
+        }
         if (now.topic().isEmpty()
                 || now.topic().equals(before.topic())
                 || (!now.hasOwnChangelog() && isComplete(now.topic(), before))) {

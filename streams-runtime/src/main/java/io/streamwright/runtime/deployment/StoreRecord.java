@@ -9,9 +9,12 @@ import io.streamwright.log.TopicSpec;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.ToIntFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The description of a store that is saved in the application's deployment topic, so that later starts can detect
@@ -27,6 +30,9 @@ import java.util.stream.Collectors;
  * @param inputs the partition count of each topic that the store's tasks read
  * @param sources the source topics whose records reach the store's tasks, directly or through repartition topics
  * @param outputs the topics without generated names that its operators' results reach; empty in the records of earlier releases
+ * @param partitioning empty in the records of earlier releases
+ * @param grown the inputs that were rescaled, whose older records are no longer in the partitions of their keys; true for one whose
+ *     keys the rows have followed by the default partitioner
  * @param emitsOnClose whether its windows are emitted only when they close; false in the records of earlier releases
  * @param isOrphaned whether the application has since run without the store
  */
@@ -39,6 +45,8 @@ public record StoreRecord(
         Set<String> sources,
         Set<String> outputs,
         RecordedSerdes serdes,
+        Optional<Partitioning> partitioning,
+        Map<String, Boolean> grown,
         boolean emitsOnClose,
         boolean isOrphaned) {
     private static final String REPARTITION = "repartition topic";
@@ -49,25 +57,39 @@ public record StoreRecord(
         inputs = ImmutableSortedMap.copyOf(inputs);
         sources = ImmutableSortedSet.copyOf(sources);
         outputs = ImmutableSortedSet.copyOf(outputs);
+        grown = ImmutableSortedMap.copyOf(grown);
     }
 
     /**
      * Describes an internal topic that no described store accounts for: a repartition topic whose reader has no store, or the
      * changelog of a custom store. Earlier releases take it for an orphaned store.
      */
-    static StoreRecord ofTopic(TopicSpec topic, boolean isInput) {
+    static StoreRecord ofTopic(TopicSpec topic, boolean isInput, Partitioning partitioning) {
         return isInput
-                ? withoutOperator(REPARTITION, "", Map.of(topic.name(), topic.partitions()))
-                : withoutOperator(CHANGELOG, topic.name(), Map.of());
+                ? withoutOperator(REPARTITION, "", Map.of(topic.name(), topic.partitions()), Optional.of(partitioning))
+                : withoutOperator(CHANGELOG, topic.name(), Map.of(), Optional.of(partitioning));
     }
 
     /** Describes a key-value store that no topology has used yet. */
     public static StoreRecord ofNewStore(String changelog) {
-        return withoutOperator(DeclaredStore.KEY_VALUE_STORE, changelog, Map.of());
+        return withoutOperator(DeclaredStore.KEY_VALUE_STORE, changelog, Map.of(), Optional.empty());
     }
 
-    private static StoreRecord withoutOperator(String shape, String topic, Map<String, Integer> inputs) {
-        return new StoreRecord(shape, topic, "", "", inputs, Set.of(), Set.of(), RecordedSerdes.UNKNOWN, false, false);
+    private static StoreRecord withoutOperator(
+            String shape, String topic, Map<String, Integer> inputs, Optional<Partitioning> partitioning) {
+        return new StoreRecord(
+                shape,
+                topic,
+                "",
+                "",
+                inputs,
+                Set.of(),
+                Set.of(),
+                RecordedSerdes.UNKNOWN,
+                partitioning,
+                Map.of(),
+                false,
+                false);
     }
 
     /**
@@ -89,6 +111,9 @@ public record StoreRecord(
                 Set.copyOf(LIST.splitToList(required(fields, "sources"))),
                 Set.copyOf(LIST.splitToList(fields.getOrDefault("outputs", ""))),
                 RecordedSerdes.parse(fields),
+                Partitioning.parse(fields),
+                Maps.transformValues(
+                        LIST.withKeyValueSeparator(':').split(fields.getOrDefault("grown", "")), Boolean::valueOf),
                 Boolean.parseBoolean(fields.get("emits.on.close")),
                 Boolean.parseBoolean(required(fields, "orphaned")));
     }
@@ -112,6 +137,8 @@ public record StoreRecord(
                         "sources=" + String.join(",", sources),
                         "outputs=" + String.join(",", outputs),
                         serdes.toLines(),
+                        partitioning.map(Partitioning::toLines).orElse("") + "grown="
+                                + Joiner.on(',').withKeyValueSeparator(':').join(grown),
                         "emits.on.close=" + emitsOnClose,
                         "orphaned=" + isOrphaned)
                 .getBytes(StandardCharsets.UTF_8);
@@ -121,22 +148,74 @@ public record StoreRecord(
         return !shape.equals(REPARTITION) && !shape.equals(CHANGELOG);
     }
 
+    /** Returns whether an operator may keep its time in this window or session store. Stream joins do not. */
+    public boolean mayHaveClock() {
+        return !shape.equals(DeclaredStore.WITH_DUPLICATES);
+    }
+
     public boolean hasOwnChangelog() {
         return !topic.isEmpty() && !inputs.containsKey(topic);
     }
 
     StoreRecord orphaned() {
-        return new StoreRecord(shape, topic, topicId, writtenTo, inputs, sources, outputs, serdes, emitsOnClose, true);
+        return new StoreRecord(
+                shape,
+                topic,
+                topicId,
+                writtenTo,
+                inputs,
+                sources,
+                outputs,
+                serdes,
+                partitioning,
+                grown,
+                emitsOnClose,
+                true);
     }
 
-    StoreRecord withSerdes(RecordedSerdes changed) {
+    /** Returns this record with its serdes, and with the history of the record that it replaces. */
+    StoreRecord following(@Nullable StoreRecord before, RecordedSerdes changed) {
         return new StoreRecord(
-                shape, topic, topicId, writtenTo, inputs, sources, outputs, changed, emitsOnClose, isOrphaned);
+                shape,
+                topic,
+                topicId,
+                writtenTo,
+                inputs,
+                sources,
+                outputs,
+                changed,
+                partitioning,
+                before == null ? grown : before.grown,
+                emitsOnClose,
+                isOrphaned);
     }
 
     /** Returns the record for the store after its values were converted, which may have changed their type. */
     public StoreRecord withConvertedValues() {
-        return withSerdes(serdes.withoutValueType());
+        return following(this, serdes.withoutValueType());
+    }
+
+    /** Returns the record for the store after its rows were moved to a changelog with other partitions. */
+    public StoreRecord rescaled(String changelog, ToIntFunction<String> newCount, Set<String> hashedInputs) {
+        Map<String, Integer> counts = Maps.toMap(inputs.keySet(), newCount::applyAsInt);
+        Map<String, Boolean> all = new HashMap<>(grown);
+        Maps.difference(inputs, counts)
+                .entriesDiffering()
+                .keySet()
+                .forEach(input -> all.put(input, hashedInputs.contains(input)));
+        return new StoreRecord(
+                shape,
+                changelog,
+                topicId,
+                writtenTo,
+                counts,
+                sources,
+                outputs,
+                serdes,
+                partitioning,
+                all,
+                emitsOnClose,
+                isOrphaned);
     }
 
     /** Returns the record for a copy of the store, whose internal topics are new and may have other names. */
@@ -145,6 +224,17 @@ public record StoreRecord(
         inputs.forEach((input, partitions) -> newInputs.put(newName.apply(input), partitions));
         Set<String> newOutputs = outputs.stream().map(newName).collect(Collectors.toSet());
         return new StoreRecord(
-                shape, newName.apply(topic), "", "", newInputs, sources, newOutputs, serdes, emitsOnClose, isOrphaned);
+                shape,
+                newName.apply(topic),
+                "",
+                "",
+                newInputs,
+                sources,
+                newOutputs,
+                serdes,
+                partitioning.map(known -> known.renamed(newName)),
+                grown,
+                emitsOnClose,
+                isOrphaned);
     }
 }

@@ -7,6 +7,7 @@ import com.google.common.collect.Multimaps;
 import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Sets;
 import io.streamwright.state.KeyValueStoreSpec;
+import io.streamwright.state.OperatorRows;
 import io.streamwright.state.SpecifiedStoreBuilder;
 import io.streamwright.task.input.TimeTable;
 import io.streamwright.topology.Blueprint;
@@ -108,12 +109,13 @@ record TimedNodes(
         return held;
     }
 
-    /** Only its serdes tell the builder of a {@link io.streamwright.state.TimerStore} from others. */
+    /** A processor can also keep its timers in a store of bytes that it has built itself. */
     private static boolean mayHaveTimers(StoreNode store) {
         return store.builder() instanceof SpecifiedStoreBuilder<?> builder
                 && builder.spec() instanceof KeyValueStoreSpec<?, ?> spec
                 && spec.keySerde() instanceof Serdes.BytesSerde
-                && spec.valueSerde() instanceof Serdes.ByteArraySerde;
+                && (spec.valueSerde() == OperatorRows.Kind.TIMERS
+                        || spec.valueSerde() instanceof Serdes.ByteArraySerde);
     }
 
     static String shiftKey(String node) {

@@ -7,6 +7,7 @@ import io.streamwright.processor.api.Processor;
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.ProcessorSupplier;
 import io.streamwright.processor.api.Record;
+import io.streamwright.state.OperatorRows;
 import io.streamwright.state.StoreBuilder;
 import io.streamwright.state.Stores;
 import io.streamwright.topology.DelaysRecords;
@@ -44,7 +45,7 @@ public record CallOperator<K extends @Nullable Object, V extends @Nullable Objec
     @Override
     public Set<StoreBuilder<?>> stores() {
         return Set.of(Stores.keyValueStoreBuilder(
-                Stores.persistentKeyValueStore(store), Serdes.Integer(), Serdes.ByteArray()));
+                Stores.persistentKeyValueStore(store), Serdes.Integer(), OperatorRows.Kind.CALLS));
     }
 
     @Override

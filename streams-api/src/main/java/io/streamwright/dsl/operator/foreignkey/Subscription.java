@@ -1,5 +1,6 @@
 package io.streamwright.dsl.operator.foreignkey;
 
+import java.util.function.IntUnaryOperator;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,12 @@ public record Subscription(
         Request request,
         Bytes primaryKey,
         @Nullable Integer partition) {
+    /** Returns the subscription of a left row that has changed its partition. */
+    public Subscription moved(IntUnaryOperator newPartition) {
+        return partition == null
+                ? this
+                : new Subscription(rowHash, request, primaryKey, newPartition.applyAsInt(partition));
+    }
 
     /**
      * The action that a foreign-key subscription requests from the right table's task, with its code in the serialized

@@ -1,6 +1,7 @@
 package io.streamwright.dsl.operator.foreignkey;
 
 import io.streamwright.dsl.operator.foreignkey.Subscription.Request;
+import io.streamwright.state.OperatorRows;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.errors.SerializationException;
 import org.apache.kafka.common.serialization.Deserializer;
@@ -20,13 +21,18 @@ import org.jspecify.annotations.Nullable;
  * partition  4 bytes, in version 1
  * </pre>
  */
-public final class SubscriptionSerde implements Serde<Subscription> {
+public final class SubscriptionSerde implements Serde<Subscription>, OperatorRows {
     static final int WITHOUT_HASH = 0x80;
     private static final int VERSION = 1;
     private static final int VERSION_WITHOUT_PARTITION = 0;
     private static final Request[] REQUESTS = Request.values();
 
     public SubscriptionSerde() {}
+
+    @Override
+    public Kind kind() {
+        return Kind.SUBSCRIPTIONS;
+    }
 
     @Override
     public Serializer<Subscription> serializer() {

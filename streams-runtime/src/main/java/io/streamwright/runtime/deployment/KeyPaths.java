@@ -1,0 +1,175 @@
+package io.streamwright.runtime.deployment;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.ImmutableSetMultimap;
+import com.google.common.collect.SetMultimap;
+import io.streamwright.assign.TaskLayout;
+import io.streamwright.state.OperatorRows;
+import io.streamwright.state.SpecifiedStoreBuilder;
+import io.streamwright.state.StoreSpec;
+import io.streamwright.topology.Blueprint;
+import io.streamwright.topology.ProcessorNode;
+import io.streamwright.topology.SinkNode;
+import io.streamwright.topology.SourceNode;
+import io.streamwright.topology.StoreContent;
+import io.streamwright.topology.StoreNode;
+import io.streamwright.topology.TopicRef;
+import io.streamwright.topology.TopologyNode;
+import io.streamwright.topology.WindowSuffix;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/** Derives the {@link Partitioning} of a topology's stores, by following keys from the topics that place them. Immutable. */
+final class KeyPaths {
+    private final Blueprint topology;
+    private final TaskLayout layout;
+    private final String applicationId;
+
+    /** By node, the inputs whose records reach it. */
+    private final SetMultimap<String, String> topics = HashMultimap.create();
+
+    /** By node, the length of the windows in the keys that it forwards, as far as the partitioner has not seen them. */
+    private final Map<String, Integer> nodeBytes = new HashMap<>();
+
+    /** The same by store, for the keys that it gets. */
+    private final Map<String, Integer> storeBytes = new HashMap<>();
+
+    private final Set<String> ofOperators = new HashSet<>();
+    private final Set<String> customTopics = new HashSet<>();
+
+    /** By the subscription store of a foreign-key join, the topic of its responses. */
+    private final Map<String, String> responses = new HashMap<>();
+
+    /** By input, the first store that its records reach. */
+    private final Map<String, String> firstStores = new HashMap<>();
+
+    KeyPaths(Blueprint topology, TaskLayout layout, String applicationId) {
+        this.topology = topology;
+        this.layout = layout;
+        this.applicationId = applicationId;
+        layout.tasks().forEach(task -> task.inputs().forEach((input, source) -> topics.put(source, input.topic())));
+        topology.subTopologies().forEach(part -> part.nodes().forEach(this::follow));
+    }
+
+    private void follow(TopologyNode node) {
+        node.parents().forEach(parent -> topics.putAll(node.name(), List.copyOf(topics.get(parent))));
+        int bytes = node.parents().stream()
+                .mapToInt(parent -> nodeBytes.getOrDefault(parent, 0))
+                .max()
+                .orElse(0);
+        nodeBytes.put(node.name(), bytes);
+        if (node instanceof SourceNode source && source.topics().stream().noneMatch(TopicRef::internal)) {
+            // Unlike a repartition, to() leaves the window out of the hash.
+            nodeBytes.put(node.name(), WindowSuffix.readBy(source.keyDeserializer()));
+        } else if (node instanceof ProcessorNode processor) {
+            new TreeSet<>(processor.stores()).forEach(store -> connect(processor, store(store), bytes));
+        } else if (node instanceof SinkNode sink
+                && sink.partitioner() != null
+                && sink.target() instanceof SinkNode.FixedTopic fixed) {
+            String topic = fixed.topic().resolve(applicationId);
+            topology.stores().values().stream()
+                    .filter(store -> kindOf(store) == RowKind.SUBSCRIPTIONS
+                            && !Collections.disjoint(store.processors(), sink.parents()))
+                    .findAny()
+                    .ifPresentOrElse(store -> responses.put(store.name(), topic), () -> customTopics.add(topic));
+        }
+    }
+
+    /** An operator that writes or looks up a store forwards the keys of that store's table. */
+    private void connect(ProcessorNode processor, StoreNode store, int inputBytes) {
+        int bytes = storeBytes.computeIfAbsent(store.name(), any -> inputBytes);
+        if (processor.work().isBuiltIn()) {
+            ofOperators.add(store.name());
+            topics.get(processor.name()).forEach(topic -> firstStores.putIfAbsent(topic, store.name()));
+            nodeBytes.merge(
+                    processor.name(),
+                    bytes
+                            + (store.content().windows().isPresent()
+                                    ? kindOf(store).windowBytes()
+                                    : 0),
+                    Math::max);
+        }
+    }
+
+    Partitioning ofStore(String name) {
+        StoreNode store = store(name);
+        Set<String> keyedBy = store.processors().stream()
+                .flatMap(node -> topics.get(node).stream())
+                .collect(Collectors.toSet());
+        boolean hasWindowedKeys = isOfOperator(store)
+                || specOf(store)
+                        .filter(spec -> spec.keySerde() != null
+                                && WindowSuffix.of(spec.keySerde().serializer()) > 0)
+                        .isPresent();
+        return new Partitioning(
+                kindOf(store),
+                ownerOf(store, keyedBy),
+                sizesOf(layout.inputPartitions(part -> part.stores().contains(name))
+                        .keySet()),
+                keyedBy,
+                hasWindowedKeys ? storeBytes.getOrDefault(name, 0) : 0,
+                firstStores.getOrDefault(responses.getOrDefault(name, ""), ""),
+                specOf(store).map(spec -> spec.retentionMs().orElse(0L)).orElse(0L));
+    }
+
+    /** Describes the changelog of a custom store, or else a repartition topic. */
+    Partitioning ofTopic(String topic) {
+        return topology.stores().values().stream()
+                .filter(store -> store.changelog()
+                        .filter(changelog -> changelog.resolve(applicationId).equals(topic))
+                        .isPresent())
+                .findAny()
+                .map(store -> ofStore(store.name()))
+                .orElseGet(() -> new Partitioning(
+                        RowKind.TABLE, Partitioning.Owner.UNKNOWN, sizesOf(Set.of(topic)), Set.of(), 0, "", 0));
+    }
+
+    private Partitioning.Owner ownerOf(StoreNode store, Set<String> keyedBy) {
+        if (!isOfOperator(store)) {
+            return Partitioning.Owner.UNKNOWN;
+        }
+        if (specOf(store)
+                .filter(spec -> spec.valueSerde() == OperatorRows.Kind.IDS)
+                .isPresent()) {
+            return Partitioning.Owner.PARTITION;
+        }
+        return Collections.disjoint(keyedBy, customTopics) ? Partitioning.Owner.KEY : Partitioning.Owner.UNKNOWN;
+    }
+
+    /** The DSL describes all of its tables. A user's transformer runs within an operator, but its stores are not described. */
+    @SuppressWarnings("ReferenceEquality") // a description may equal that constant
+    private boolean isOfOperator(StoreNode store) {
+        return ofOperators.contains(store.name())
+                && (kindOf(store) != RowKind.TABLE || store.content() != StoreContent.UNKNOWN);
+    }
+
+    private ImmutableSetMultimap<String, String> sizesOf(Set<String> inputs) {
+        ImmutableSetMultimap.Builder<String, String> sizes = ImmutableSetMultimap.builder();
+        inputs.forEach(input ->
+                sizes.putAll(input, new TreeSet<>(layout.sizedBy().getOrDefault(input, Set.of(input)))));
+        return sizes.build();
+    }
+
+    private StoreNode store(String name) {
+        return requireNonNull(topology.stores().get(name));
+    }
+
+    private static RowKind kindOf(StoreNode store) {
+        return specOf(store).map(RowKind::of).orElse(RowKind.TABLE);
+    }
+
+    private static Optional<StoreSpec<?>> specOf(StoreNode store) {
+        return store.builder() instanceof SpecifiedStoreBuilder<?> builder
+                ? Optional.of(builder.spec())
+                : Optional.empty();
+    }
+}

@@ -1,0 +1,89 @@
+package io.streamwright.runtime.deployment;
+
+import com.google.common.base.Enums;
+import com.google.common.base.Joiner;
+import com.google.common.base.Splitter;
+import com.google.common.collect.ImmutableSetMultimap;
+import com.google.common.collect.ImmutableSortedSet;
+import com.google.common.collect.Maps;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+
+/**
+ * The part of a {@link StoreRecord} with which a tool can move a store to other partitions, without the topology.
+ *
+ * @param sizedBy for each input of its tasks, the source topics and explicitly sized topics whose highest partition count it has
+ * @param keyedBy the inputs whose records reach the store
+ * @param windowBytes how many bytes at the end of a row's key are windows that the partitioner has not seen
+ * @param subscribers for the subscriptions of a foreign-key join, a store of the left table; otherwise empty
+ * @param retentionMs of a window or session store
+ */
+public record Partitioning(
+        RowKind kind,
+        Owner owner,
+        ImmutableSetMultimap<String, String> sizedBy,
+        Set<String> keyedBy,
+        int windowBytes,
+        String subscribers,
+        long retentionMs) {
+    private static final Splitter LIST = Splitter.on(',').omitEmptyStrings();
+
+    public Partitioning {
+        keyedBy = ImmutableSortedSet.copyOf(keyedBy);
+    }
+
+    /** Says what a row belongs to. The names of the constants are stored. */
+    public enum Owner {
+        /** The key of the records that made it. */
+        KEY,
+        /** All keys of its partition. */
+        PARTITION,
+        /** Only the user knows, whose processor or partitioner decides. */
+        UNKNOWN
+    }
+
+    static Optional<Partitioning> parse(Map<String, String> fields) {
+        Optional<RowKind> kind = Enums.getIfPresent(RowKind.class, fields.getOrDefault("rows", ""))
+                .toJavaUtil();
+        ImmutableSetMultimap.Builder<String, String> sizedBy = ImmutableSetMultimap.builder();
+        LIST.withKeyValueSeparator(':')
+                .split(fields.getOrDefault("sized.by", ""))
+                .forEach(
+                        (topic, sizes) -> sizedBy.putAll(topic, Splitter.on(' ').split(sizes)));
+        return kind.map(known -> new Partitioning(
+                known,
+                Enums.getIfPresent(Owner.class, fields.getOrDefault("rows.owner", ""))
+                        .or(Owner.UNKNOWN),
+                sizedBy.build(),
+                Set.copyOf(LIST.splitToList(fields.getOrDefault("keyed.by", ""))),
+                Integer.parseInt(fields.getOrDefault("unhashed.bytes", "0")),
+                fields.getOrDefault("subscribers", ""),
+                Long.parseLong(fields.getOrDefault("retention.ms", "0"))));
+    }
+
+    /** Returns lines that each end with a line break. */
+    String toLines() {
+        return "rows=" + kind + "\nrows.owner=" + owner + "\nsized.by="
+                + Joiner.on(',')
+                        .withKeyValueSeparator(':')
+                        .join(Maps.transformValues(sizedBy.asMap(), sizes -> String.join(" ", sizes)))
+                + "\nkeyed.by=" + String.join(",", keyedBy) + "\nunhashed.bytes=" + windowBytes + "\nsubscribers="
+                + subscribers + "\nretention.ms=" + retentionMs + "\n";
+    }
+
+    Partitioning renamed(UnaryOperator<String> newName) {
+        ImmutableSetMultimap.Builder<String, String> sizes = ImmutableSetMultimap.builder();
+        sizedBy.forEach((topic, size) -> sizes.put(newName.apply(topic), newName.apply(size)));
+        return new Partitioning(
+                kind,
+                owner,
+                sizes.build(),
+                keyedBy.stream().map(newName).collect(Collectors.toSet()),
+                windowBytes,
+                subscribers,
+                retentionMs);
+    }
+}
