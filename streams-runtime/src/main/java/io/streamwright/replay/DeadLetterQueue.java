@@ -11,6 +11,7 @@ import io.streamwright.StreamsConfig;
 import io.streamwright.assign.InternalTopicSettings;
 import io.streamwright.assign.Subscription;
 import io.streamwright.log.GroupMembership;
+import io.streamwright.log.KeyPartitioner;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
@@ -36,7 +38,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The dead letter topic of one application. Immutable.
  *
- * <p>A replay appends the input record to the partition that it came from. In the same transaction it notes that in the topic
+ * <p>A replay appends the input record to the partition that it came from, or to which a rescale has moved its key.
+ * In the same transaction it notes that in the topic
  * {@code <application.id>-streamwright-replayed}, so no record is replayed twice, whatever the filters and however often it is
  * interrupted. The whole topology then processes the record again, and so does any other reader of that topic.
  */
@@ -103,6 +106,7 @@ public final class DeadLetterQueue {
         try (StoppedApplication application = open(true);
                 GroupMembership membership = application.join("given dead letters");
                 TransactionalWriter writer = application.openWriter()) {
+            application.requireWholeState();
             long total = count(application, filter);
             if (total == 0) {
                 return 0;
@@ -117,11 +121,25 @@ public final class DeadLetterQueue {
             var batch = new Batch(
                     writer,
                     new TopicPartition(ledger(application), 0),
+                    targets(application),
                     written -> progress.accept("replayed " + written + " of " + total));
             select(application, filter, batch::add);
             batch.commit();
             return batch.written;
         }
+    }
+
+    /** Returns the partition in which each dead letter meets its state. */
+    private static Function<DeadLetter, TopicPartition> targets(StoppedApplication application) {
+        Map<String, Integer> rescaled = application.rescaledInputs();
+        return deadLetter -> {
+            TopicPartition source = deadLetter.source().orElseThrow();
+            Integer partitions = rescaled.get(source.topic());
+            byte[] key = deadLetter.record().key();
+            return partitions == null || key == null
+                    ? source
+                    : new TopicPartition(source.topic(), KeyPartitioner.partition(key, partitions));
+        };
     }
 
     private long count(StoppedApplication application, Predicate<DeadLetter> filter) {
@@ -192,14 +210,20 @@ public final class DeadLetterQueue {
     private static final class Batch {
         private final TransactionalWriter writer;
         private final TopicPartition ledger;
+        private final Function<DeadLetter, TopicPartition> targets;
         private final LongConsumer onCommit;
         private final List<DeadLetter> deadLetters = new ArrayList<>();
         private long bytes;
         private long written;
 
-        Batch(TransactionalWriter writer, TopicPartition ledger, LongConsumer onCommit) {
+        Batch(
+                TransactionalWriter writer,
+                TopicPartition ledger,
+                Function<DeadLetter, TopicPartition> targets,
+                LongConsumer onCommit) {
             this.writer = writer;
             this.ledger = ledger;
+            this.targets = targets;
             this.onCommit = onCommit;
         }
 
@@ -217,7 +241,7 @@ public final class DeadLetterQueue {
             for (DeadLetter deadLetter : deadLetters) {
                 LogRecord record = deadLetter.record();
                 writer.append(
-                        deadLetter.source().orElseThrow(),
+                        targets.apply(deadLetter),
                         record.timestamp(),
                         record.key(),
                         record.value(),

@@ -2,6 +2,7 @@ package io.streamwright.savepoint;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.streamwright.log.LogTopics;
@@ -34,13 +35,11 @@ import org.apache.kafka.common.Uuid;
 record Capture(StoppedApplication application, DraftDirectory draft, Consumer<String> progress) {
     private static final int RECORDS_PER_REPORT = 1_000_000;
 
-    Manifest run() {
+    /** Saves the state, or for a quick check all but the rows of the stores. */
+    Manifest run(boolean withRows) {
         String id = application.id();
         OwnTopics own = application.ownTopics(Set.of());
-        if (own.names().contains(DeploymentTopic.restoreMarkerFor(id))) {
-            throw new SavepointException("application " + id
-                    + " has only part of its state, because a restore has not finished. Run that again first");
-        }
+        application.requireWholeState();
         application.awaitTransactions(own.names());
         Map<String, StoreRecord> deployment = DeploymentTopic.recordsOf(application.log(), id);
         Map<TopicPartition, OffsetAndMetadata> offsets = application.offsets();
@@ -49,7 +48,12 @@ record Capture(StoppedApplication application, DraftDirectory draft, Consumer<St
         offsets.keySet().forEach(input -> roles.put(input.topic(), Role.INPUT));
         deployment.values().stream()
                 .filter(store -> !store.isOrphaned())
-                .forEach(store -> store.inputs().keySet().forEach(input -> roles.put(input, Role.INPUT)));
+                .forEach(store -> Iterables.concat(
+                                store.inputs().keySet(),
+                                store.partitioning()
+                                        .map(rows -> List.copyOf(rows.sizedBy().values()))
+                                        .orElse(List.of()))
+                        .forEach(input -> roles.put(input, Role.INPUT)));
         Sets.difference(own.names(), own.unrecorded())
                 .forEach(topic -> roles.put(topic, topic.endsWith("-changelog") ? Role.CHANGELOG : Role.REPARTITION));
         roles.remove(DeploymentTopic.nameFor(id));
@@ -66,11 +70,21 @@ record Capture(StoppedApplication application, DraftDirectory draft, Consumer<St
                 .map(StoreRecord::topic)
                 .collect(Collectors.toSet());
         List<SavedTopic> topics = new ArrayList<>();
-        roles.forEach((topic, role) -> topics.add(save(topic, role, offsets, compacted.contains(topic))));
+        roles.forEach((topic, role) -> topics.add(save(
+                topic,
+                role,
+                offsets,
+                role == Role.REPARTITION || (withRows && role == Role.CHANGELOG),
+                compacted.contains(topic))));
         return new Manifest(id, Clock.system().nowMs(), deployment, topics, omissions(own, deployment));
     }
 
-    private SavedTopic save(String name, Role role, Map<TopicPartition, OffsetAndMetadata> offsets, boolean compacts) {
+    private SavedTopic save(
+            String name,
+            Role role,
+            Map<TopicPartition, OffsetAndMetadata> offsets,
+            boolean hasRecords,
+            boolean compacts) {
         LogTopics topics = application.log().topics();
         TopicSpec spec = topics.describe(name).orElseThrow();
         List<TopicPartition> all = IntStream.range(0, spec.partitions())
@@ -83,7 +97,9 @@ record Capture(StoppedApplication application, DraftDirectory draft, Consumer<St
             OffsetAndMetadata committed =
                     offsets.getOrDefault(partition, new OffsetAndMetadata(requireNonNull(starts.get(partition))));
             long endOffset = requireNonNull(ends.get(partition));
-            RecordFile file = role == Role.INPUT ? draft.newFile().finish() : copy(partition, committed, endOffset);
+            RecordFile file = hasRecords
+                    ? copy(partition, committed, endOffset)
+                    : draft.newFile().finish();
             partitions.add(
                     new SavedTopic.Partition(committed, endOffset, compacts ? Compaction.of(file, draft) : file));
         }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.io.ByteStreams;
+import com.google.common.io.Closer;
 import io.streamwright.log.LogRecord;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
@@ -14,7 +15,12 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Comparator;
+import java.util.List;
+import java.util.PriorityQueue;
 import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
+import java.util.function.ToLongFunction;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
 import org.apache.kafka.common.header.Header;
@@ -61,14 +67,50 @@ record RecordFile(int number, long records, long sizeBytes, long checksum) {
     }
 
     void forFirst(long count, Path directory, Consumer<LogRecord> visitor) {
-        try (var in = new DataInputStream(new BufferedInputStream(Files.newInputStream(in(directory)), BUFFER_BYTES))) {
+        try (DataInputStream in = open(directory)) {
             for (long left = Math.min(count, records); left > 0; left--) {
-                visitor.accept(
-                        new LogRecord(in.readLong(), in.readLong(), readBytes(in), readBytes(in), readHeaders(in)));
+                visitor.accept(read(in));
             }
         } catch (IOException e) {
             throw unreadable(directory, e);
         }
+    }
+
+    /**
+     * Passes the records of several files to a visitor, with the index of their file. Each file keeps its order, and no record comes
+     * after a higher time than it does in its own file. So a restore takes none for expired that it would have kept.
+     */
+    static void interleave(
+            List<RecordFile> files, Path directory, ToLongFunction<LogRecord> time, ObjIntConsumer<LogRecord> visitor) {
+        record Head(int index, DataInputStream in, long number, LogRecord record) {}
+        var heads = new PriorityQueue<Head>(Comparator.comparingLong(head -> time.applyAsLong(head.record)));
+        int index = 0;
+        try (Closer open = Closer.create()) {
+            for (int next = 0; next < files.size(); next++) {
+                index = next;
+                if (files.get(index).records > 0) {
+                    DataInputStream in = open.register(files.get(index).open(directory));
+                    heads.add(new Head(index, in, 1, read(in)));
+                }
+            }
+            for (Head head = heads.poll(); head != null; head = heads.poll()) {
+                index = head.index;
+                visitor.accept(head.record, index);
+                if (head.number < files.get(index).records) {
+                    heads.add(new Head(index, head.in, head.number + 1, read(head.in)));
+                }
+            }
+        } catch (IOException e) {
+            throw files.get(index).unreadable(directory, e);
+        }
+    }
+
+    private DataInputStream open(Path directory) throws IOException {
+        return new DataInputStream(new BufferedInputStream(Files.newInputStream(in(directory)), BUFFER_BYTES));
+    }
+
+    private static LogRecord read(DataInputStream in) throws IOException {
+        return new LogRecord(in.readLong(), in.readLong(), readBytes(in), readBytes(in), readHeaders(in));
     }
 
     private SavepointException unreadable(Path directory, IOException cause) {

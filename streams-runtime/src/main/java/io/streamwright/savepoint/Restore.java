@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * Writes a savepoint to a log.
  *
  * <p><b>Invariant:</b> from the first change to the last, a marker topic exists, with which the application refuses to start.
- * Every attempt begins by deleting the internal topics, so it does not depend on how far an earlier one came. Their new topic
+ * Every attempt begins by deleting the internal topics or their records, so it does not depend on how far an earlier one came. Their new topic
  * ids make each instance rebuild its local stores.
  */
 record Restore(
@@ -56,11 +56,12 @@ record Restore(
         LogTopics topics = target.log().topics();
         String marker = DeploymentTopic.restoreMarkerFor(target.id());
         target.openWriter().close(); // fails without the ACL, and ends the transaction of an earlier attempt
-        target.awaitTransactions(Set.of());
+        target.awaitTransactions(plan.keptTopics);
         if (topics.createIfMissing(new TopicSpec(marker, 1, Map.of()))) {
             requireAsManyReplicas(marker);
         }
 
+        plan.grownTopics.forEach(topics::growTo);
         // The deployment record goes last and comes first: it tells a later attempt which topics are the application's.
         var deployment = new TopicPartition(DeploymentTopic.nameFor(target.id()), 0);
         plan.deletedTopics.stream()
@@ -80,6 +81,9 @@ record Restore(
         }
         plan.newInputs.forEach(topics::create);
         for (SavedTopic topic : manifest.topics(Role.CHANGELOG, Role.REPARTITION)) {
+            if (plan.keptTopics.contains(topic.name())) {
+                continue;
+            }
             Map<String, String> config = new HashMap<>(
                     Maps.filterKeys(settings.topicSettings(), TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG::equals));
             config.putAll(plan.configOf(topic));
@@ -120,18 +124,27 @@ record Restore(
     }
 
     private void restore(SavedTopic topic, TransactionalWriter writer, Map<TopicPartition, OffsetAndMetadata> offsets) {
-        boolean isOfSink = topic.role() == Role.REPARTITION && topic.name().endsWith(SinkDefinition.TOPIC_SUFFIX);
+        boolean isOfSink = topic.isOfSink();
+        boolean isKept = plan.keptTopics.contains(topic.name());
+        Map<TopicPartition, Long> starts = isKept
+                ? target.log().topics().endOffsets(target.partitionsOf(Set.of(topic.name())))
+                : plan.inputOffsets;
+        if (isKept && !isOfSink) {
+            target.log().topics().deleteRecordsBefore(starts);
+        }
         for (int number = 0; number < topic.partitions().size(); number++) {
             SavedTopic.Partition saved = topic.partitions().get(number);
             var partition = new TopicPartition(newName(topic.name()), number);
             long copiedBelow =
                     copy(saved.file(), partition, isOfSink ? FormerTopic::headersOfCopy : LogRecord::headers, writer);
-            if (topic.role() != Role.CHANGELOG) {
+            if (isKept && isOfSink) {
+                offsets.put(partition, saved.committed());
+            } else if (topic.role() != Role.CHANGELOG) {
                 String metadata = isOfSink
                         ? metadataOfSink(
                                 new FormerTopic(topic.id(), saved.committed().offset(), saved.endOffset(), copiedBelow))
                         : adapted(saved.committed().metadata(), topic.name());
-                offsets.put(partition, new OffsetAndMetadata(plan.inputOffsets.getOrDefault(partition, 0L), metadata));
+                offsets.put(partition, new OffsetAndMetadata(starts.getOrDefault(partition, 0L), metadata));
             }
         }
         if (topic.role() != Role.INPUT) {

@@ -8,16 +8,19 @@ public final class RestoreOptions {
     final Optional<StartingPoint> start;
     final boolean overwrites;
     final boolean isDryRun;
+    final Optional<Rescaling> rescaling;
 
-    private RestoreOptions(Optional<StartingPoint> start, boolean overwrites, boolean isDryRun) {
+    private RestoreOptions(
+            Optional<StartingPoint> start, boolean overwrites, boolean isDryRun, Optional<Rescaling> rescaling) {
         this.start = start;
         this.overwrites = overwrites;
         this.isDryRun = isDryRun;
+        this.rescaling = rescaling;
     }
 
     /** Returns options that refuse to replace existing state, and to guess where an input starts. */
     public static RestoreOptions defaults() {
-        return new RestoreOptions(Optional.empty(), false, false);
+        return new RestoreOptions(Optional.empty(), false, false, Optional.empty());
     }
 
     /**
@@ -25,16 +28,21 @@ public final class RestoreOptions {
      * ones or have lost those offsets. A shift is relative to the saved offsets, so 0 suits a copy that keeps offsets.
      */
     public RestoreOptions startingAt(StartingPoint point) {
-        return new RestoreOptions(Optional.of(point), overwrites, isDryRun);
+        return new RestoreOptions(Optional.of(point), overwrites, isDryRun, rescaling);
     }
 
     /** Returns a copy that deletes the state that the application has now. */
     public RestoreOptions overwriting() {
-        return new RestoreOptions(start, true, isDryRun);
+        return new RestoreOptions(start, true, isDryRun, rescaling);
+    }
+
+    /** Returns a copy that divides the state among more partitions, in a temporary directory beside the savepoint. */
+    public RestoreOptions rescaled(Rescaling to) {
+        return new RestoreOptions(start, overwrites, isDryRun, Optional.of(to));
     }
 
     /** Returns a copy that makes the checks and reports the changes, but changes nothing. */
     public RestoreOptions dryRun() {
-        return new RestoreOptions(start, overwrites, true);
+        return new RestoreOptions(start, overwrites, true, rescaling);
     }
 }

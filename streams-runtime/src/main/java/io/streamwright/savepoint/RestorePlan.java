@@ -13,18 +13,18 @@ import io.streamwright.reset.stopped.OwnTopics;
 import io.streamwright.reset.stopped.StoppedApplication;
 import io.streamwright.runtime.deployment.DeploymentTopic;
 import io.streamwright.savepoint.SavedTopic.Role;
-import io.streamwright.topology.SinkDefinition;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.Uuid;
 
 /** Checks that a savepoint fits its target, and decides the changes. It changes nothing itself. */
 final class RestorePlan {
@@ -36,6 +36,12 @@ final class RestorePlan {
     final List<TopicSpec> newInputs = new ArrayList<>();
     final Map<TopicPartition, Long> inputOffsets = new HashMap<>();
     final List<String> lines = new ArrayList<>();
+
+    /** The new partition counts of the topics that are kept and grow. */
+    final Map<String, Integer> grownTopics = new TreeMap<>();
+
+    /** The repartition topics that are not recreated, since idempotency keys and sinks rely on their offsets. */
+    final Set<String> keptTopics = new HashSet<>();
 
     /** Of the internal topics, by their saved names. */
     final Map<String, String> newNames = new HashMap<>();
@@ -81,7 +87,11 @@ final class RestorePlan {
             String name = target.id()
                     + topic.name().substring(manifest.applicationId().length());
             newNames.put(topic.name(), name);
-            if (own.names().contains(name)) {
+            if (name.equals(topic.name()) && canKeep(topic)) {
+                keptTopics.add(name);
+                deletedTopics.remove(name);
+                planGrowth(topic, target.partitionsOf(Set.of(name)).size());
+            } else if (own.names().contains(name)) {
                 deletedTopics.add(name);
             } else if (existing.contains(name)) {
                 throw new SavepointException("topic " + name + " exists, and is not an internal topic of application "
@@ -89,6 +99,28 @@ final class RestorePlan {
             }
         }
         deletedTopics.forEach(topic -> lines.add("delete topic " + topic));
+    }
+
+    /** A sink's topic is kept only if it is as it was saved, and has nothing left to write. */
+    private boolean canKeep(SavedTopic topic) {
+        if (topic.role() != Role.REPARTITION || !topic.isIn(topics)) {
+            return false;
+        }
+        return topics.endOffsets(target.partitionsOf(Set.of(topic.name()))).entrySet().stream()
+                .allMatch(end -> topic.partition(end.getKey().partition())
+                        .filter(saved -> !topic.isOfSink()
+                                || (saved.file().records() == 0
+                                        && saved.committed().offset() == end.getValue()))
+                        .isPresent());
+    }
+
+    private void planGrowth(SavedTopic topic, int present) {
+        var growth = new Growth(present, topic.partitions().size());
+        if (growth.grows()) {
+            topics.checkGrowth(topic.name(), growth.after());
+            grownTopics.put(topic.name(), growth.after());
+            lines.add("grow topic " + topic.name() + " " + growth);
+        }
     }
 
     private void planInput(SavedTopic input) {
@@ -113,12 +145,17 @@ final class RestorePlan {
             lines.add("create input topic " + name + " with " + saved.size() + " partitions");
             return;
         }
-        if (present.size() != saved.size()) {
-            throw new SavepointException(
-                    "input topic " + name + " has " + present.size() + " partitions, and the savepoint is for "
-                            + saved.size() + ". Restore to a log in which it has as many");
+        boolean isSameTopic = input.isIn(topics);
+        if (isSameTopic && options.rescaling.isPresent() && present.size() < saved.size()) {
+            planGrowth(input, present.size());
+            saved.keySet().retainAll(present);
+        } else if (present.size() != saved.size()) {
+            throw new SavepointException("input topic " + name + " has " + present.size()
+                    + " partitions, and the savepoint is for " + saved.size() + ". Restore "
+                    + (present.size() > saved.size()
+                            ? "with --partitions " + present.size()
+                            : "to a log in which it has as many"));
         }
-        boolean isSameTopic = input.id().equals(topics.topicIds(Set.of(name)).getOrDefault(name, Uuid.ZERO_UUID));
         isSameLog |= isSameTopic;
         Map<TopicPartition, Long> available = shifted(saved, 0);
         if (isSameTopic && available.equals(saved)) {
@@ -171,11 +208,13 @@ final class RestorePlan {
     }
 
     private void planInternalTopic(SavedTopic topic) {
-        lines.add("write " + topic.records() + " records to topic " + newNames.get(topic.name()));
+        if (topic.records() > 0 || !keptTopics.contains(topic.name())) {
+            lines.add("write " + topic.records() + " records to topic " + newNames.get(topic.name()));
+        }
         if (topic.records() == 0 || target.id().equals(manifest.applicationId())) {
             return;
         }
-        if (topic.name().endsWith(SinkDefinition.TOPIC_SUFFIX)) {
+        if (topic.isOfSink()) {
             lines.add(
                     "under another application id a sink writes all of these, also any that the former one has written since its last commit");
         } else if (topic.name().endsWith("-pending-changelog")) {

@@ -1,8 +1,12 @@
 package io.streamwright.savepoint;
 
 import com.google.common.collect.Streams;
+import io.streamwright.log.LogTopics;
+import io.streamwright.topology.SinkDefinition;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.Uuid;
 
@@ -25,7 +29,35 @@ record SavedTopic(String name, Role role, Uuid id, Map<String, String> config, L
      *
      * @param committed where the application continues; the start of the partition if it has committed nothing
      */
-    record Partition(OffsetAndMetadata committed, long endOffset, RecordFile file) {}
+    record Partition(OffsetAndMetadata committed, long endOffset, RecordFile file) {
+        /** Returns one of a changelog, or one that is new. */
+        static Partition of(RecordFile file) {
+            return new Partition(new OffsetAndMetadata(0), 0, file);
+        }
+    }
+
+    Optional<Partition> partition(int number) {
+        return number < partitions.size() ? Optional.of(partitions.get(number)) : Optional.empty();
+    }
+
+    /** Returns where the application continues in a partition, which may be new. */
+    long offsetOf(int number) {
+        return partition(number).map(saved -> saved.committed().offset()).orElse(0L);
+    }
+
+    boolean isOfSink() {
+        return role == Role.REPARTITION && name.endsWith(SinkDefinition.TOPIC_SUFFIX);
+    }
+
+    /** Returns whether a log has the very topic that was saved. */
+    boolean isIn(LogTopics topics) {
+        return topics.names().contains(name)
+                && id.equals(topics.topicIds(Set.of(name)).getOrDefault(name, Uuid.ZERO_UUID));
+    }
+
+    SavedTopic withPartitions(List<Partition> others) {
+        return new SavedTopic(name, role, id, config, others);
+    }
 
     List<RecordFile> files() {
         return partitions.stream().map(Partition::file).toList();
@@ -36,15 +68,10 @@ record SavedTopic(String name, Role role, Uuid id, Map<String, String> config, L
     }
 
     SavedTopic withFiles(List<RecordFile> files) {
-        return new SavedTopic(
-                name,
-                role,
-                id,
-                config,
-                Streams.zip(
-                                partitions.stream(),
-                                files.stream(),
-                                (old, file) -> new Partition(old.committed, old.endOffset, file))
-                        .toList());
+        return withPartitions(Streams.zip(
+                        partitions.stream(),
+                        files.stream(),
+                        (old, file) -> new Partition(old.committed, old.endOffset, file))
+                .toList());
     }
 }

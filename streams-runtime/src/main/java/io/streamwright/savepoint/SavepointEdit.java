@@ -28,7 +28,6 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serializer;
@@ -76,8 +75,8 @@ public final class SavepointEdit implements AutoCloseable {
                 throw new SavepointException(
                         "a store needs at least one partition, and a name of letters, digits, '.', '_' and '-'");
             }
-            List<SavedTopic.Partition> empty = Stream.generate(() -> new SavedTopic.Partition(
-                            new OffsetAndMetadata(0), 0, draft.newFile().finish()))
+            List<SavedTopic.Partition> empty = Stream.generate(
+                            () -> SavedTopic.Partition.of(draft.newFile().finish()))
                     .limit(partitions)
                     .toList();
             return manifest.with(name, StoreRecord.ofNewStore(changelog))

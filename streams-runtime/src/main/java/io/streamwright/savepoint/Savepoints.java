@@ -10,13 +10,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates and restores the savepoints of one application, which must be stopped. Immutable.
+ * Saves, restores and rescales the state of one application, which must be stopped. Immutable.
  *
- * <p>Both throw a {@link org.apache.kafka.common.errors.GroupMaxSizeReachedException} while an instance runs, and can be repeated
+ * <p>Its methods throw a {@link org.apache.kafka.common.errors.GroupMaxSizeReachedException} while an instance runs, and can be repeated
  * after any failure.
  */
 public final class Savepoints {
@@ -67,7 +68,7 @@ public final class Savepoints {
                 StoppedApplication application = open(settings.bootstrapServers())) {
             application.requireKnown(settings.bootstrapServers(), "saved");
             try (GroupMembership membership = application.join("saved")) {
-                Manifest manifest = new Capture(application, draft, progress).run();
+                Manifest manifest = new Capture(application, draft, progress).run(true);
                 return new Savepoint(draft.commit(manifest), manifest);
             }
         }
@@ -86,18 +87,109 @@ public final class Savepoints {
         if (isMissing || options.isDryRun) {
             // An empty log stands in for a missing one, so that a refusal leaves no directory behind.
             try (StoppedApplication target = open(isMissing ? "memory:instead of " + address : address)) {
-                var plan = new RestorePlan(savepoint.manifest, target, options);
+                List<String> changes = restore(savepoint, options, target, restore -> {});
                 if (options.isDryRun) {
-                    return List.copyOf(plan.lines);
+                    return changes;
                 }
             }
         }
         try (StoppedApplication target = open(address);
                 GroupMembership membership = target.join("restored")) {
-            var plan = new RestorePlan(savepoint.manifest, target, options);
-            new Restore(savepoint.directory(), savepoint.manifest, plan, target, settings, progress).run(membership);
-            return List.copyOf(plan.lines);
+            return restore(savepoint, options, target, restore -> restore.run(membership));
         }
+    }
+
+    /** Makes all checks, and then passes the changes to an action. */
+    private List<String> restore(
+            Savepoint savepoint, RestoreOptions options, StoppedApplication target, Consumer<Restore> action) {
+        Optional<RescaleCheck> check =
+                options.rescaling.flatMap(rescaling -> check(savepoint.manifest, rescaling, target));
+        if (check.isEmpty()) {
+            return apply(savepoint, options, target, action);
+        }
+        try (var draft = new DraftDirectory(
+                savepoint.directory().toAbsolutePath().normalize().resolveSibling(target.id() + "-divided"))) {
+            Manifest divided = new Redistribution(savepoint.directory(), check.get(), draft).run(progress);
+            check.get().run(); // producers may have written meanwhile
+            List<String> changes = apply(new Savepoint(draft.path(), divided), options, target, action);
+            return Stream.concat(
+                            changes.stream(),
+                            check.get().misplacedInput().stream()
+                                    .map(problem -> "WARNING: a producer is running, and " + problem))
+                    .toList();
+        }
+    }
+
+    /** Returns the check that a rescale has passed; empty if no topic would change. */
+    private static Optional<RescaleCheck> check(Manifest manifest, Rescaling rescaling, StoppedApplication target) {
+        var check = new RescaleCheck(manifest, new TopicGrowth(manifest, rescaling), rescaling, target);
+        if (check.growth().changesNothing()) {
+            return Optional.empty();
+        }
+        check.run();
+        return Optional.of(check);
+    }
+
+    private List<String> apply(
+            Savepoint savepoint, RestoreOptions options, StoppedApplication target, Consumer<Restore> action) {
+        var plan = new RestorePlan(savepoint.manifest, target, options);
+        action.accept(new Restore(savepoint.directory(), savepoint.manifest, plan, target, settings, progress));
+        return List.copyOf(plan.lines);
+    }
+
+    /**
+     * Grows the input topics and moves the state to the new partitions. The producers must be stopped too, and all input read. If
+     * it is interrupted, the application refuses to start until it has been repeated with the same arguments.
+     *
+     * @param directory gets a savepoint of the former state, and needs room for two. Until the rescale has finished, that is the
+     *     only copy of the state, so it must outlast this process
+     * @return the changes, in lines of text; none if the application already has these partitions
+     * @throws SavepointException if results would be wrong afterwards, or another group reads a topic; nothing was changed
+     */
+    public List<String> rescale(Rescaling rescaling, Path directory) {
+        return rescale(rescaling, directory, false);
+    }
+
+    private List<String> rescale(Rescaling rescaling, Path directory, boolean isDryRun) {
+        if (provider.isEmpty()) {
+            StoppedApplication.requireLog(settings, "rescaled");
+        }
+        RestoreOptions options = RestoreOptions.defaults().overwriting().rescaled(rescaling);
+        try (StoppedApplication target = open(settings.bootstrapServers())) {
+            target.requireKnown(settings.bootstrapServers(), "rescaled");
+            var saved = new RescaleSavepoints(directory, target);
+            try (GroupMembership membership = target.join("rescaled")) {
+                Optional<Savepoint> interrupted = saved.ofInterruptedRescale();
+                if (interrupted.isPresent()) {
+                    return restore(
+                            interrupted.get(),
+                            options,
+                            target,
+                            isDryRun ? restore -> {} : restore -> restore.run(membership));
+                }
+                try (var offsets = new DraftDirectory(saved.next())) {
+                    if (check(new Capture(target, offsets, line -> {}).run(false), rescaling, target)
+                            .isEmpty()) {
+                        return List.of();
+                    }
+                }
+                try (var draft = new DraftDirectory(saved.next())) {
+                    Manifest manifest = new Capture(target, draft, progress).run(true);
+                    return restore(new Savepoint(draft.path(), manifest), options, target, restore -> {
+                        if (!isDryRun) {
+                            progress.accept("the former state is in " + draft.commit(manifest)
+                                    + "; keep it until the rescale has finished");
+                            restore.run(membership);
+                        }
+                    });
+                }
+            }
+        }
+    }
+
+    /** Makes the checks of {@link #rescale} and returns its changes, but changes nothing. */
+    public List<String> planRescale(Rescaling rescaling, Path directory) {
+        return rescale(rescaling, directory, true);
     }
 
     private StoppedApplication open(String address) {

@@ -58,7 +58,7 @@ final class PackageMap {
             runtime       : PUBLIC topology loop lock metrics log log.embedded log.kafka store store.rocksdb transaction task task.input task.fault assign inspect task.time task.graph
             micrometer    : loop runtime
             reset         : . errors topology loop log runtime
-            savepoint     : . errors topology loop lock log assign task.input task.time task.sink runtime reset
+            savepoint     : . errors topology loop lock log assign task.input task.time task.sink task.timer store dsl runtime reset
             replay        : . loop log assign reset
             testing       : PUBLIC topology loop metrics log log.embedded store store.rocksdb transaction task task.input task.fault assign inspect runtime task.time
             cli           : PUBLIC log log.embedded reset savepoint replay

@@ -9,6 +9,9 @@ import io.streamwright.log.TopicReader;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.kafka.KafkaBroker;
 import io.streamwright.runtime.InMemoryTempDir;
+import io.streamwright.savepoint.Rescaling;
+import io.streamwright.savepoint.Savepoints;
+import io.streamwright.testing.LongRuns;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -20,6 +23,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Future;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.MemberDescription;
@@ -129,11 +133,32 @@ final class MigrationTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("applications")
     void resultsAreThoseOfAnUninterruptedRun(Application application) throws Exception {
-        MovingApp moving = app(application, application.name + "-");
-        MovingApp staying = app(application, "still-" + application.name + "-");
+        moveThereAndBack(application, application.name + "-", moving -> {});
+    }
+
+    @LongRuns.Only
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("applications")
+    void rescaledBeforeItMovesBack_kafkaStreamsContinues(Application application) throws Exception {
+        moveThereAndBack(application, "rescaled-" + application.name + "-", moving -> {
+            assertThat(Savepoints.of(moving.settings()).rescale(Rescaling.to(PARTITIONS + 1), directory))
+                    .isNotEmpty();
+            producer.close();
+            openProducer();
+        });
+    }
+
+    private void moveThereAndBack(Application application, String topics, Consumer<MovingApp> beforeMovingBack)
+            throws Exception {
+        MovingApp moving = app(application, topics);
+        MovingApp staying = app(application, "still-" + topics);
+
         try (KafkaStreams uninterrupted = staying.startBefore("at_least_once")) {
             for (int leg = 0; leg < 4; leg++) {
                 boolean isHere = leg % 2 == 1;
+                if (leg == 2) {
+                    beforeMovingBack.accept(moving);
+                }
                 feedLeg(staying, leg, isHere);
                 writeLeg(moving, moving.inputs(), leg, isHere);
                 if (isHere) {

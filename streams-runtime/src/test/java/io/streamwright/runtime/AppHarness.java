@@ -7,11 +7,15 @@ import io.streamwright.StreamsConfig;
 import io.streamwright.Topology;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogProvider;
+import io.streamwright.log.LogTopics;
 import io.streamwright.log.Logs;
 import io.streamwright.log.TopicReader;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TopicWriter;
+import io.streamwright.log.TransactionalWriter;
+import io.streamwright.log.simulated.Proxies;
 import io.streamwright.runtime.StreamsApp.State;
+import io.streamwright.savepoint.Savepoints;
 import io.streamwright.state.BuiltInDslStoreSuppliers.InMemoryDslStoreSuppliers;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -151,6 +156,34 @@ final class AppHarness implements AutoCloseable {
     static Throwable awaitFailure(StreamsApp app) {
         await().atMost(LONG).until(app::state, State.ERROR::equals);
         return app.failure().orElseThrow();
+    }
+
+    /** Returns a tool for savepoints that runs a check before each change of the log. */
+    Savepoints toolThatChecks(Runnable check) {
+        Proxies.Interceptor checking = (method, arguments, call) -> {
+            if (Set.of("create", "createIfMissing", "growTo", "delete", "deleteRecordsBefore", "commit")
+                    .contains(method)) {
+                check.run();
+            }
+            return call.get();
+        };
+        return Savepoints.of(settings(), new LogProvider() {
+            @Override
+            public boolean accepts(String address) {
+                return true;
+            }
+
+            @Override
+            public LogClient open(String address, Map<String, ?> config) {
+                return Proxies.around(
+                        LogClient.class, Logs.open(address, config), (method, arguments, call) -> switch (method) {
+                            case "topics" -> Proxies.around(LogTopics.class, (LogTopics) call.get(), checking);
+                            case "openWriter" ->
+                                Proxies.around(TransactionalWriter.class, (TransactionalWriter) call.get(), checking);
+                            default -> call.get();
+                        });
+            }
+        });
     }
 
     @Override

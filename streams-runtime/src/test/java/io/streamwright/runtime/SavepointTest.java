@@ -25,12 +25,6 @@ import io.streamwright.kstream.SessionWindows;
 import io.streamwright.kstream.Suppressed;
 import io.streamwright.kstream.TimeWindows;
 import io.streamwright.log.KeyPartitioner;
-import io.streamwright.log.LogClient;
-import io.streamwright.log.LogProvider;
-import io.streamwright.log.LogTopics;
-import io.streamwright.log.Logs;
-import io.streamwright.log.TransactionalWriter;
-import io.streamwright.log.simulated.Proxies;
 import io.streamwright.processor.api.Record;
 import io.streamwright.reset.StartingPoint;
 import io.streamwright.savepoint.RestoreOptions;
@@ -158,6 +152,22 @@ final class SavepointTest {
     }
 
     @Test
+    void equalRecordPassesARepartitionAfterARestore_getsAnotherIdempotencyKey() throws InterruptedException {
+        Topology calls = topology(input -> input.repartition()
+                .mapValuesAsync(
+                        (key, value, call) -> CompletableFuture.completedFuture(call.idempotencyKey()),
+                        Async.as("charge"))
+                .to("out"));
+        harness.runToEnd(calls);
+
+        tool().restore(save("saved"), OVERWRITING);
+        write(harness, 1_000, "ann=a", "bob=b", "ann=c");
+        harness.runToEnd(calls);
+
+        assertThat(harness.read("out")).hasSize(6).doesNotHaveDuplicates();
+    }
+
+    @Test
     void inputHasOtherPartitions_restoreIsRefusedAndChangesNothing() throws InterruptedException {
         harness.runToEnd(concatenation());
         try (var other = new AppHarness(directory.resolve("other"))) {
@@ -199,12 +209,12 @@ final class SavepointTest {
         harness.runToEnd(concatenation());
         Savepoint savepoint = save("saved");
         var all = new AtomicInteger();
-        toolThatChecks(all::incrementAndGet).restore(savepoint, OVERWRITING);
+        harness.toolThatChecks(all::incrementAndGet).restore(savepoint, OVERWRITING);
         assertThat(all).hasValueGreaterThan(8);
 
         for (int changes = 1; changes < all.get(); changes++) {
             var left = new AtomicInteger(changes);
-            assertThatThrownBy(() -> toolThatChecks(() -> checkState(left.getAndDecrement() > 0, "killed"))
+            assertThatThrownBy(() -> harness.toolThatChecks(() -> checkState(left.getAndDecrement() > 0, "killed"))
                             .restore(savepoint, OVERWRITING))
                     .hasMessage("killed");
             try (StreamsApp app = harness.app(concatenation(), harness.settings())) {
@@ -387,33 +397,6 @@ final class SavepointTest {
 
     private Savepoints tool() {
         return Savepoints.of(harness.settings());
-    }
-
-    /** Returns a tool that runs a check before each change of the log. */
-    private Savepoints toolThatChecks(Runnable check) {
-        Proxies.Interceptor checking = (method, arguments, call) -> {
-            if (Set.of("create", "createIfMissing", "delete", "commit").contains(method)) {
-                check.run();
-            }
-            return call.get();
-        };
-        return Savepoints.of(harness.settings(), new LogProvider() {
-            @Override
-            public boolean accepts(String address) {
-                return true;
-            }
-
-            @Override
-            public LogClient open(String address, Map<String, ?> config) {
-                return Proxies.around(
-                        LogClient.class, Logs.open(address, config), (method, arguments, call) -> switch (method) {
-                            case "topics" -> Proxies.around(LogTopics.class, (LogTopics) call.get(), checking);
-                            case "openWriter" ->
-                                Proxies.around(TransactionalWriter.class, (TransactionalWriter) call.get(), checking);
-                            default -> call.get();
-                        });
-            }
-        });
     }
 
     private Savepoint save(String name) {

@@ -32,6 +32,7 @@ import io.streamwright.runtime.topics.TopicSetup;
 import io.streamwright.savepoint.Savepoints;
 import io.streamwright.task.StandbyTask;
 import io.streamwright.testing.TestRecord;
+import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.SinkNode;
 import io.streamwright.topology.TopologyNode;
 import java.nio.file.Path;
@@ -166,7 +167,15 @@ public final class SimulatedApp implements AutoCloseable {
      * @throws IncompatibleDeploymentException if it is refused
      */
     public void deploy(Topology topology) {
-        var next = SteppedMember.Application.of(topology, application.config(), timeline);
+        deploy(SteppedMember.Application.of(topology, application.config(), timeline));
+    }
+
+    /** Deploys a changed copy of the {@link #blueprint}. */
+    public void deploy(Blueprint changed) {
+        deploy(new SteppedMember.Application(changed, application.config(), timeline));
+    }
+
+    private void deploy(SteppedMember.Application next) {
         try (LogClient log = Proxies.mapping(
                 LogClient.class, cluster.connect("deployment"), "openWriter", this::withBlockingCommit)) {
             var topics = new TopicSetup(log, false, 1);
@@ -261,6 +270,10 @@ public final class SimulatedApp implements AutoCloseable {
             }
         }
         return topics;
+    }
+
+    public Blueprint blueprint() {
+        return application.blueprint();
     }
 
     public Object setting(String name) {

@@ -21,6 +21,9 @@ import org.apache.kafka.common.serialization.Serdes;
  * a write that is lost or repeated shows in the audit.
  */
 final class LedgerDatabase implements AutoCloseable {
+    static final Consumed<Integer, Payment> PAYMENTS =
+            Consumed.with(Serdes.Integer(), Serdes.serdeFrom(new PaymentSerializer(), new PaymentDeserializer()));
+
     private static final long CONNECTION_TIMEOUT_MS = 5_000;
 
     private final HikariDataSource pool = new HikariDataSource();
@@ -57,10 +60,7 @@ final class LedgerDatabase implements AutoCloseable {
     }
 
     void addTo(StreamsBuilder builder) {
-        builder.stream(
-                        LedgerTopology.ACCEPTED,
-                        Consumed.with(
-                                Serdes.Integer(), Serdes.serdeFrom(new PaymentSerializer(), new PaymentDeserializer())))
+        builder.stream(LedgerTopology.ACCEPTED, PAYMENTS)
                 .flatMap((payer, payment) -> List.of(
                         KeyValue.pair(payment.payer(), -payment.cents()),
                         KeyValue.pair(payment.payee(), payment.cents())))

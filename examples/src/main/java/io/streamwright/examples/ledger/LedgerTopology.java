@@ -37,7 +37,10 @@ final class LedgerTopology {
     private LedgerTopology() {}
 
     static Topology topology(@Nullable LedgerDatabase database) {
-        var builder = new StreamsBuilder();
+        return addTo(new StreamsBuilder(), database);
+    }
+
+    static Topology addTo(StreamsBuilder builder, @Nullable LedgerDatabase database) {
         if (database != null) {
             database.addTo(builder);
         }

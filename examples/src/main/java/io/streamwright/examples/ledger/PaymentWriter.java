@@ -18,7 +18,7 @@ import org.apache.kafka.common.serialization.IntegerSerializer;
  * <p>Confined to the job's thread.
  */
 final class PaymentWriter implements AutoCloseable {
-    private static final String WRITER_ID = "ledger-payments";
+    static final String WRITER_ID = "ledger-payments";
     private static final long MAX_BATCH = 10_000;
     private static final long MAX_BATCHES_PER_SECOND = 20;
     /** A commit costs the brokers a marker in every partition, so more partitions get fewer, larger batches. */

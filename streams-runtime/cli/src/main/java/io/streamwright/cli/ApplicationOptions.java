@@ -9,6 +9,7 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.errors.GroupMaxSizeReachedException;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
+import org.apache.kafka.common.errors.InvalidPartitionsException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -51,6 +52,7 @@ final class ApplicationOptions {
                 | GroupMaxSizeReachedException
                 | InvalidConfigurationException
                 | UnknownTopicOrPartitionException
+                | InvalidPartitionsException
                 | SavepointException
                 | IllegalArgumentException invalid) {
             throw new UsageException(String.valueOf(invalid.getMessage()));

@@ -80,6 +80,7 @@ final class SavepointCommand {
             @Parameters(paramLabel = "SAVEPOINT", description = DIRECTORY) Path directory,
             @Mixin ApplicationOptions application,
             @Mixin StartingPointOptions start,
+            @Mixin RescalingOptions rescaling,
             @Option(names = "--overwrite", description = "Delete the state that the application has now.")
                     boolean overwrites,
             @Option(names = "--dry-run", description = DRY_RUN) boolean isDryRun) {
@@ -88,6 +89,7 @@ final class SavepointCommand {
             Properties settings = application.settings(Optional.of(savepoint.applicationId()));
             RestoreOptions options =
                     start.point().map(RestoreOptions.defaults()::startingAt).orElse(RestoreOptions.defaults());
+            options = rescaling.ifGiven().map(options::rescaled).orElse(options);
             options = overwrites ? options.overwriting() : options;
             List<String> changes = Savepoints.of(settings)
                     .withProgress(streams.err()::println)

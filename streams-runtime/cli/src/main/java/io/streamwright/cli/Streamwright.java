@@ -34,6 +34,7 @@ public final class Streamwright {
                 new LagCommand(streams),
                 new TransactionsCommand(streams),
                 new SavepointCommand(streams),
+                new RescaleCommand(streams),
                 new BackupCommand(streams),
                 new RepairCommand(streams));
     }

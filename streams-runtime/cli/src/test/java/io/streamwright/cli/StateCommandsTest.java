@@ -93,6 +93,24 @@ final class StateCommandsTest {
     }
 
     @Test
+    void applicationIsRescaled_totalsContinueInTheReopenedLog() throws InterruptedException {
+        assertThat(execute("rescale SHOP", 2)).contains("--partitions");
+        assertThat(succeed("rescale --partitions 5 --directory ./saved --dry-run SHOP"))
+                .contains("grow topic in from 2 to 5");
+        assertThat(succeed("rescale --partitions 5 --directory ./saved SHOP")).contains("was rescaled");
+        assertThat(succeed("rescale --partitions 5 --directory ./saved SHOP")).contains("already has");
+        assertThat(execute("savepoint restore ./a --overwrite SHOP", 2)).contains("--partitions 5");
+        succeed("produce in ./in.txt --key-separator : SHOP");
+        succeed("savepoint restore ./a --overwrite --partitions 5 SHOP");
+
+        run(Total.class, Total::new, Total::cents, Long::parseLong);
+
+        succeed("savepoint create ./b SHOP");
+        assertThat(succeed("savepoint list ./b totals").lines())
+                .containsExactlyInAnyOrder("ann\t{\"cents\":1000}", "bob\t{\"cents\":14}");
+    }
+
+    @Test
     void rowsAreChanged_inTheTypesOfTheirStores() throws IOException {
         Files.writeString(directory.resolve("limits.csv"), "\uFEFFname,limit\r\nann,5\r\nbob,6\r\nann,9\r\n");
 

@@ -1,6 +1,7 @@
 package io.streamwright.reset.stopped;
 
 import com.google.common.base.Strings;
+import com.google.common.collect.Maps;
 import io.streamwright.StreamsConfig;
 import io.streamwright.log.CommitResult;
 import io.streamwright.log.GroupMembership;
@@ -9,6 +10,7 @@ import io.streamwright.log.Logs;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.WriterOptions;
 import io.streamwright.loop.Pause;
+import io.streamwright.runtime.deployment.DeploymentTopic;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -92,6 +94,27 @@ public record StoppedApplication(String id, LogClient log) implements AutoClosea
         Stream<String> consumed =
                 offsets().keySet().stream().map(TopicPartition::topic).filter(topic -> topic.endsWith("-changelog"));
         return OwnTopics.find(log, id, Stream.concat(inputs.stream(), consumed).collect(Collectors.toSet()));
+    }
+
+    /** Returns the partition counts of the inputs whose keys a rescale has moved with the default partitioner. */
+    public Map<String, Integer> rescaledInputs() {
+        return log.topics()
+                .partitionCounts(DeploymentTopic.recordsOf(log, id).values().stream()
+                        .flatMap(store -> Maps.filterValues(store.grown(), isHashed -> isHashed).keySet().stream())
+                        .collect(Collectors.toSet()));
+    }
+
+    /** Returns whether a restore or rescale has begun, but not finished. */
+    public boolean isHalfRestored() {
+        return log.topics().names().contains(DeploymentTopic.restoreMarkerFor(id));
+    }
+
+    public void requireWholeState() {
+        if (isHalfRestored()) {
+            throw new InvalidConfigurationException(
+                    "application " + id
+                            + " has only part of its state, because a restore or rescale has not finished. Run that again first");
+        }
     }
 
     /** Returns the partitions of those topics that exist. */

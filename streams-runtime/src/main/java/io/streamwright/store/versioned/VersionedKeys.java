@@ -44,6 +44,11 @@ public record VersionedKeys(BuiltInVersionedStore supplier) implements StoreKeys
         return new VersionedKeys(supplier);
     }
 
+    /** Returns the stream time that a store has at least once it has restored a record. */
+    public static long storeTimeOf(LogRecord record) {
+        return Versions.storeTimeOf(record);
+    }
+
     /** Returns the store's stream time minus its history retention. */
     public long historyStartMs(StoreBytes store) {
         Versions versions = new Versions(store, supplier);

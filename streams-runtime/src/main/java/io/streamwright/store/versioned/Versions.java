@@ -79,12 +79,12 @@ record Versions(StoreBytes bytes, BuiltInVersionedStore supplier) {
 
     /** Restores a changelog record as a version of {@code key}, valid from the record's timestamp. */
     void restore(byte[] key, LogRecord record) {
+        put(key, record.value(), record.timestamp(), storeTimeOf(record));
+    }
+
+    static long storeTimeOf(LogRecord record) {
         Header time = new RecordHeaders(record.headers()).lastHeader(STORE_TIME);
-        put(
-                key,
-                record.value(),
-                record.timestamp(),
-                time == null ? record.timestamp() : Longs.fromByteArray(time.value()));
+        return time == null ? record.timestamp() : Longs.fromByteArray(time.value());
     }
 
     private long put(byte[] key, byte @Nullable [] value, long timestampMs, long streamTimeMs) {

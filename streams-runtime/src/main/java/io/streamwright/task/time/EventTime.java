@@ -41,7 +41,7 @@ public final class EventTime implements TableGate.Upstream {
     /** How often a task that needs readings must {@link #poll}. */
     public static final long POLL_INTERVAL_MS = UpstreamMonitor.INTERVAL_MS / 2;
 
-    private static final String STREAM_TIME = "stream-time";
+    static final String STREAM_TIME = "stream-time";
 
     /** The minimum time between commits that only run a pass. A shorter idle time overrides it. */
     private static final long URGENT_PASS_MS = 250;
@@ -367,7 +367,7 @@ public final class EventTime implements TableGate.Upstream {
             saved.put(OperatorClocks.PAUSED, 1);
         }
         if (!outputs.isEmpty() && isBusy()) {
-            saved.put(Reading.PROCESSED, processed.reached().getOrDefault(queue, 0L));
+            saved.put(Reading.PROCESSED, processed.reached().getOrDefault(queue, Reading.NONE_PROCESSED));
         }
         if (taskTime.streamTime() != partitionTimeMs()) {
             saved.put(STREAM_TIME, taskTime.streamTime());

@@ -39,6 +39,9 @@ record Reading(
     /** The name under which a task with pending calls or due timers commits its {@link Position#processedOffset}. */
     static final String PROCESSED = "busy";
 
+    /** Its value while that offset is unknown. It is below 0, since an empty partition can get pending calls in a rescale. */
+    static final long NONE_PROCESSED = -2;
+
     /** Far enough for simulations and for tests with a clock at the epoch, but not for microseconds. */
     private static final long PLAUSIBLE_AHEAD_MS = Duration.ofDays(100 * 365).toMillis();
 

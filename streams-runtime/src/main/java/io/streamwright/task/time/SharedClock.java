@@ -48,11 +48,15 @@ final class SharedClock implements OperatorClock {
             LongUnaryOperator earliestResult,
             SavedTimes committed) {
         this.task = task;
-        this.key = "clock/" + name;
+        this.key = keyOf(name);
         this.earliestResult = earliestResult;
         this.committed = committed;
         this.newestMs = newestMs;
         this.timeMs = committed.get(key, unsavedMs);
+    }
+
+    static String keyOf(String name) {
+        return "clock/" + name;
     }
 
     SharedClock usedBy(NodeTime user, Runnable newListener) {

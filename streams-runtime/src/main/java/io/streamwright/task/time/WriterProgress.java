@@ -38,6 +38,11 @@ record WriterProgress(long number, long newestMs, long timeMs, long limitMs, lon
                 .map(name -> key(topic, name));
     }
 
+    /** Returns the names of the times up to which readers may rely on a topic. */
+    static Stream<String> promiseKeys(String topic) {
+        return Stream.of("watermark", "limit", "input").map(name -> key(topic, name));
+    }
+
     /** Returns the names that are saved for the topics. A lower time, a longer delay and a later record only delay readers. */
     static List<TimeTable.Column> columns(Set<String> topics) {
         return List.of(

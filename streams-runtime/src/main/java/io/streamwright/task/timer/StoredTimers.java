@@ -136,6 +136,11 @@ public final class StoredTimers<K extends @Nullable Object, P extends @Nullable 
                 .array();
     }
 
+    /** Returns whether a row of the store says that timers may have trace contexts. It belongs to no timer. */
+    public static boolean isTraceMark(byte[] key) {
+        return Arrays.equals(key, TimerContexts.MARK.get());
+    }
+
     private static Bytes byId(byte[] id) {
         return Bytes.wrap(prefixed(BY_ID, id));
     }

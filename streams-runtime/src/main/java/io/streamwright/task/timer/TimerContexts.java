@@ -16,7 +16,7 @@ import org.apache.kafka.common.utils.Bytes;
  */
 final class TimerContexts {
     private static final Header[] NONE = {};
-    private static final Bytes MARK = key(-2, new byte[Integer.BYTES]);
+    static final Bytes MARK = key(-2, new byte[Integer.BYTES]);
 
     private final KeyValueStore<Bytes, byte[]> store;
     private boolean isMarked;

@@ -35,10 +35,29 @@ final class BatchOracleTest {
     @MethodSource("seeds")
     void generatedTopology_endsWithTheBatchResults(long seed, @TempDir(factory = InMemoryTempDir.class) Path directory)
             throws IOException {
+        check(seed, "", directory);
+    }
+
+    static LongStream seedsOfRescales() {
+        return LongRuns.seeds(16, 1_000);
+    }
+
+    @ParameterizedTest(name = "seed={0}")
+    @MethodSource("seedsOfRescales")
+    void rescaledTopology_endsWithTheBatchResults(long seed, @TempDir(factory = InMemoryTempDir.class) Path directory)
+            throws IOException {
+        check(seed, ",RESCALE", directory);
+    }
+
+    private static void check(long seed, String moreFeatures, Path directory) throws IOException {
         String steps = System.getProperty("oracle.steps");
         Choices choices = steps == null
-                ? new Choices(seed, Feature.parse(System.getProperty("oracle.features", "all")), any -> true)
-                : new Choices(seed, Feature.parse("all"), Splitter.on(',').splitToList(steps)::contains);
+                ? new Choices(
+                        seed, Feature.parse(System.getProperty("oracle.features", "all") + moreFeatures), any -> true)
+                : new Choices(
+                        seed,
+                        Feature.parse("all" + moreFeatures),
+                        Splitter.on(',').splitToList(steps)::contains);
 
         Optional<Trial.Failure> failure = Trial.run(choices, directory);
 

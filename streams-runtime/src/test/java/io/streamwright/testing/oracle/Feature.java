@@ -81,7 +81,9 @@ enum Feature {
     /** A {@link Redeployment} follows the other runs. */
     REDEPLOYMENT(4),
     /** The topology runs once more, with a savepoint and its restore in the middle. */
-    SAVEPOINT(2);
+    SAVEPOINT(2),
+    /** Instead of all other runs, the topology gets more partitions in the middle, once or twice. It is not among {@code all}. */
+    RESCALE(1);
 
     private final int oneSeedIn;
 
@@ -108,7 +110,7 @@ enum Feature {
         Set<Feature> features = EnumSet.noneOf(Feature.class);
         for (String item : Splitter.on(',').omitEmptyStrings().split(list)) {
             switch (item) {
-                case "all" -> features.addAll(EnumSet.allOf(Feature.class));
+                case "all" -> features.addAll(EnumSet.complementOf(EnumSet.of(RESCALE)));
                 default -> {
                     if (item.startsWith("-")) {
                         features.remove(valueOf(item.substring(1)));

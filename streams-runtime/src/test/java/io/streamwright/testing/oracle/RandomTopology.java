@@ -204,9 +204,14 @@ final class RandomTopology {
 
     /** Returns the table rows that must be written first, including those that let ticks pass an inner join. */
     List<Workload.Input> rows() {
+        return rows(workload);
+    }
+
+    /** The same if the ticks are those of other partitions. */
+    List<Workload.Input> rows(Workload last) {
         Stream<Workload.Input> ofTicks = IntStream.rangeClosed(1, 2 * ticksToClose())
                 .boxed()
-                .flatMap(number -> workload.ticks(number).stream())
+                .flatMap(number -> last.ticks(number).stream())
                 .map(tick -> new Workload.Input("", Workload.ROWS, new Event(tick.key(), 1L, 1)));
         return joinsTable() ? Stream.concat(workload.rows().stream(), ofTicks).toList() : List.of();
     }

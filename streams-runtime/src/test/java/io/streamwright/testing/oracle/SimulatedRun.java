@@ -1,5 +1,6 @@
 package io.streamwright.testing.oracle;
 
+import com.google.common.collect.Iterables;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import io.streamwright.StreamsConfig;
@@ -12,6 +13,7 @@ import io.streamwright.testing.TestRecord;
 import io.streamwright.testing.oracle.Batch.Event;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,7 +43,7 @@ final class SimulatedRun implements AutoCloseable {
 
     private final Choices choices;
     private final RandomTopology generated;
-    private final Workload workload;
+
     private final List<Object> history;
     private final long idleMs;
     private final SimulatedApp app;
@@ -54,6 +56,11 @@ final class SimulatedRun implements AutoCloseable {
 
     private StoreAudit stores;
 
+    private Workload workload;
+
+    /** While the producers are stopped, the records that they will write next; otherwise null. */
+    private List<Workload.Input> heldBack;
+
     private int written;
     private int heartbeats;
     private int ticks;
@@ -64,7 +71,9 @@ final class SimulatedRun implements AutoCloseable {
         this.workload = generated.workload();
         this.history = history;
         Dice dice = choices.dice("runtime");
-        idleMs = generated.needsLiveSources() ? dice.pick(List.of(1_000, 2_000)) : dice.pick(List.of(0, 1_000));
+        // The producers stop before a rescale, which must not leave the partitions idle.
+        List<Integer> whileLive = choices.has(Feature.RESCALE) ? List.of(8_000) : List.of(1_000, 2_000);
+        idleMs = dice.pick(generated.needsLiveSources() ? whileLive : List.of(0, 1_000));
         boolean hasManySteps = choices.has(Feature.FLOOD) || choices.has(Feature.SERVICE_CALLS);
         int commitMs = Math.max(hasManySteps ? 20 : 0, dice.pick(List.of(0, 20, 100, 100, 300)));
         Properties settings = Disturbances.settings(choices);
@@ -100,7 +109,7 @@ final class SimulatedRun implements AutoCloseable {
 
     /** Writes the workload, and runs until the application has committed all of it. */
     void writeInput() {
-        long endMs = scheduleInput();
+        long endMs = scheduleInput(workload);
         app.start();
         generated.database().disturb(choices, app, exposure, endMs);
         app.runFor(endMs);
@@ -110,7 +119,7 @@ final class SimulatedRun implements AutoCloseable {
     /** The same, but the application is stopped at a random moment, and continues from a savepoint. The producers go on. */
     void writeInputAcrossASavepoint(Path directory) throws IOException {
         Dice dice = choices.dice("savepoint");
-        long endMs = scheduleInput();
+        long endMs = scheduleInput(workload);
         app.deploy(generated.topology());
         app.runUntil(
                 "the first commit",
@@ -136,9 +145,36 @@ final class SimulatedRun implements AutoCloseable {
         awaitCommit();
     }
 
+    /** Writes the workload. At random moments the producers stop, and the application is rescaled as soon as it has read all. */
+    void writeInputAcrossRescales(Path directory) throws IOException {
+        Dice dice = choices.dice("rescale");
+        int first = workload.isSkewed() ? 2 * workload.partitions() : workload.partitions() + dice.between(1, 3);
+        List<Integer> counts = dice.oneIn(3) && !workload.isSkewed() && choices.takes("twice")
+                ? List.of(first, first + 1)
+                : List.of(first);
+        long endMs = scheduleInput(workload.withPartitions(Iterables.getLast(counts)));
+        var rescales = new Rescales(app, generated, directory);
+        rescales.deploy();
+        for (int count : counts) {
+            app.runFor(endMs * dice.between(0, 100) / 100 / counts.size());
+            app.runUntil(
+                    "the first record", () -> written > 0 || workload.records().isEmpty());
+            heldBack = new ArrayList<>();
+            writeToAllSources(topic -> written > 0 ? List.of() : workload.heartbeats(0, topic, 0));
+            note(rescales.stopAndRescale(count, dice.oneIn(2)));
+            workload = workload.withPartitions(count);
+            List<Workload.Input> next = heldBack;
+            heldBack = null;
+            next.forEach(this::write);
+            rescales.deploy();
+        }
+        app.runFor(endMs - app.elapsedMs());
+        awaitCommit();
+    }
+
     /** Returns when the input ends. */
-    private long scheduleInput() {
-        app.write(generated.rows().stream().map(Workload.Input::toRecord).toList());
+    private long scheduleInput(Workload ofTicks) {
+        app.write(generated.rows(ofTicks).stream().map(Workload.Input::toRecord).toList());
         long endMs = scheduleRecords();
         disturbances.schedule(endMs);
         if (generated.needsLiveSources()) {
@@ -174,6 +210,10 @@ final class SimulatedRun implements AutoCloseable {
     }
 
     private void write(Workload.Input input) {
+        if (heldBack != null) {
+            heldBack.add(input);
+            return;
+        }
         note(input);
         app.write(List.of(input.toRecord()));
         written++;
@@ -182,7 +222,9 @@ final class SimulatedRun implements AutoCloseable {
     private void writeHeartbeats() {
         if (ticks == 0) {
             heartbeats++;
-            writeToAllSources(topic -> workload.heartbeats(heartbeats, topic, written));
+            if (heldBack == null) {
+                writeToAllSources(topic -> workload.heartbeats(heartbeats, topic, written));
+            }
             app.at(app.elapsedMs() + idleMs * 3 / 8, this::writeHeartbeats);
         }
     }

@@ -100,6 +100,10 @@ final class Trial {
     }
 
     private void check() throws IOException {
+        if (choices.has(Feature.RESCALE)) {
+            checkSavepoint(true);
+            return;
+        }
         generated = new RandomTopology(choices);
         Optional<List<String>> emitted = checkRuntime();
         if (emitted.isPresent() && choices.has(Feature.PROCESSORS) && choices.has(Feature.SAME_WITHOUT_PROCESSORS)) {
@@ -117,8 +121,9 @@ final class Trial {
             }
         }
         if (choices.has(Feature.SAVEPOINT)) {
-            checkSavepoint();
+            checkSavepoint(false);
         }
+
         if (choices.has(Feature.REDEPLOYMENT)) {
             property = Redeployment.PENDING_WORK;
             history.clear();
@@ -160,14 +165,19 @@ final class Trial {
         }
     }
 
-    private void checkSavepoint() throws IOException {
-        property = "a restored savepoint continues with the results of the batch computation";
+    private void checkSavepoint(boolean rescales) throws IOException {
+        property = (rescales ? "a rescaled application" : "a restored savepoint")
+                + " continues with the results of the batch computation";
         history.clear();
         Choices others =
                 choices.without(Sets.union(Feature.disturbances(), Set.of(Feature.DELETED_TOPIC, Feature.FLOOD)));
         generated = new RandomTopology(others);
         try (var run = new SimulatedRun(others, generated, directory.resolve("runtime"), history)) {
-            run.writeInputAcrossASavepoint(directory.resolve("savepoint"));
+            if (rescales) {
+                run.writeInputAcrossRescales(directory.resolve("savepoint"));
+            } else {
+                run.writeInputAcrossASavepoint(directory.resolve("savepoint"));
+            }
             run.closeWindows(false);
             assertThat(run.lateDrops()).isEmpty();
             generated.compare(run.output(), any -> true);

@@ -90,6 +90,19 @@ record Workload(
                 .toList();
     }
 
+    /** Returns the same input for more partitions. If it is skewed, their number must be a multiple. */
+    Workload withPartitions(int count) {
+        return new Workload(
+                count,
+                disorderMs,
+                lags,
+                IntStream.range(0, count)
+                        .mapToObj(partition -> skewMs.get(partition % partitions))
+                        .toList(),
+                rows,
+                records);
+    }
+
     boolean isSkewed() {
         return Set.copyOf(skewMs).size() > 1;
     }

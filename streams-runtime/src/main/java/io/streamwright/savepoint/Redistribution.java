@@ -1,0 +1,211 @@
+package io.streamwright.savepoint;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
+import io.streamwright.assign.InternalTopicSettings;
+import io.streamwright.log.LogClient;
+import io.streamwright.log.client.CommittedScan;
+import io.streamwright.runtime.deployment.Partitioning;
+import io.streamwright.runtime.deployment.StoreRecord;
+import io.streamwright.savepoint.SavedTopic.Role;
+import io.streamwright.task.input.CommittedTime;
+import io.streamwright.task.time.MovedTimes;
+import io.streamwright.topology.FormerProgress;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.TopicConfig;
+
+/** Turns a savepoint into one for more partitions. It changes no topic. Confined to one thread. */
+final class Redistribution {
+    private static final int SAFE_METADATA_LENGTH = 1024;
+
+    private final Path directory;
+    private final Manifest manifest;
+    private final Map<String, SavedTopic> topics;
+    private final TopicGrowth growth;
+    private final Rescaling rescaling;
+    private final LogClient log;
+    private final DraftDirectory draft;
+    private final Map<String, WindowMove> windowsByStore = new HashMap<>();
+
+    /** Takes the directory of a savepoint, the check that it has passed, and the place for the result. */
+    Redistribution(Path directory, RescaleCheck passed, DraftDirectory draft) {
+        this.directory = directory;
+        this.manifest = passed.manifest();
+        this.topics = Maps.uniqueIndex(manifest.topics(), SavedTopic::name);
+        this.growth = passed.growth();
+        this.rescaling = passed.rescaling();
+        this.log = passed.target().log();
+        this.draft = draft;
+    }
+
+    Manifest run(Consumer<String> progress) {
+        Map<String, StoreRecord> deployment = new HashMap<>(manifest.deployment());
+        Map<String, SavedTopic> moved = new HashMap<>();
+        growth.used.forEach((name, store) -> {
+            SavedTopic saved = topics.get(store.topic());
+            String changelog = store.topic();
+            if (saved != null
+                    && (store.hasOwnChangelog() || growth.of(changelog).grows())) {
+                SavedTopic rows = store.hasOwnChangelog()
+                        ? move(name, store, saved, directory)
+                        : move(name, store, changelogOfSource(name, saved), draft.path());
+                changelog = rows.name();
+                moved.put(changelog, rows);
+                progress.accept("divided " + rows.records() + " records of " + changelog + " among "
+                        + rows.partitions().size() + " partitions");
+            }
+            deployment.put(
+                    name, store.rescaled(changelog, input -> growth.of(input).after(), hashedInputs(name)));
+        });
+        int maxLength = log.topics().maxOffsetMetadataLength().orElse(SAFE_METADATA_LENGTH);
+        topics.forEach((name, topic) -> moved.computeIfAbsent(name, any -> withNewPartitions(topic, maxLength)));
+        return new Manifest(
+                manifest.applicationId(),
+                manifest.createdMs(),
+                deployment,
+                List.copyOf(moved.values()),
+                manifest.omissions().stream()
+                        .filter(line -> !line.startsWith("store "))
+                        .toList());
+    }
+
+    /** Returns the inputs whose whole keys are known to be partitioned by default, because a store's rows were. */
+    private Set<String> hashedInputs(String store) {
+        RowPlacement placement = placementOf(store);
+        Partitioning rows = placement.partitioning();
+        boolean isByHash = placement.keys().grows()
+                && rows.windowBytes() == 0
+                && Collections.disjoint(rows.keyedBy(), rescaling.partitioners.keySet());
+        return isByHash ? rows.keyedBy() : Set.of();
+    }
+
+    private SavedTopic move(String name, StoreRecord store, SavedTopic changelog, Path from) {
+        RowPlacement placement = placementOf(name);
+        List<RecordFile.Writer> targets = Stream.generate(draft::newFile)
+                .limit(growth.ofTasks(store).after())
+                .toList();
+        var rows = new RowMove(placement, from, changelog.files(), targets);
+        Runnable move = switch (placement.partitioning().kind()) {
+            case TABLE -> rows::table;
+            case VERSIONS -> rows::versions;
+            case SUPPRESSED, JOIN_BUFFER, UNMATCHED -> rows::buffer;
+            case WINDOWS, SESSIONS -> () -> moveWindows(store, rows);
+            case SUBSCRIPTIONS ->
+                () -> rows.subscriptions(placementOf(placement.partitioning().subscribers()));
+            case TIMERS -> rows::timers;
+            case CALLS -> () -> rows.calls(manifest.createdMs());
+        };
+        move.run();
+        return changelog.withPartitions(targets.stream()
+                .map(file -> SavedTopic.Partition.of(file.finish()))
+                .toList());
+    }
+
+    private RowPlacement placementOf(String name) {
+        StoreRecord store = growth.used.get(name);
+        if (store == null) {
+            throw new SavepointException("a foreign-key join refers to the rows of store " + name
+                    + ", which has no changelog. Enable its logging");
+        }
+        return RowPlacement.of(TopicGrowth.storeName(name), store.partitioning().orElseThrow(), growth, rescaling);
+    }
+
+    private void moveWindows(StoreRecord store, RowMove rows) {
+        var windows = new WindowMove(
+                rows.placement(),
+                rows.files(),
+                directory,
+                former -> store.inputs().keySet().stream()
+                        .map(input -> timeOf(input, former))
+                        .toList(),
+                rows.targets().size());
+        rows.windows(windows);
+        windowsByStore.put(rows.placement().store(), windows);
+        for (int partition = 0; partition < rows.targets().size() && store.mayHaveClock(); partition++) {
+            rows.targets().get(partition).add(windows.lastRecord(partition));
+        }
+    }
+
+    /** Reads the rows of a table that has used its source topic as its changelog. */
+    private SavedTopic changelogOfSource(String store, SavedTopic source) {
+        if (!source.isIn(log.topics())) {
+            throw new SavepointException("store " + store + " has its rows only in topic " + source.name()
+                    + " of the log that was saved. Rescale there first");
+        }
+        List<SavedTopic.Partition> partitions = new ArrayList<>();
+        for (SavedTopic.Partition saved : source.partitions()) {
+            RecordFile.Writer file = draft.newFile();
+            long endOffset = saved.committed().offset();
+            CommittedScan.scan(log, new TopicPartition(source.name(), partitions.size()), endOffset, record -> {
+                if (record.offset() < endOffset) {
+                    file.add(record);
+                }
+                return true;
+            });
+            partitions.add(SavedTopic.Partition.of(Compaction.of(file.finish(), draft)));
+        }
+        Map<String, String> sizeLimit = Maps.filterKeys(source.config(), TopicConfig.MAX_MESSAGE_BYTES_CONFIG::equals);
+        return new SavedTopic(
+                manifest.applicationId() + "-" + store + "-changelog",
+                Role.CHANGELOG,
+                Uuid.ZERO_UUID,
+                new InternalTopicSettings(sizeLimit).compacted(),
+                partitions);
+    }
+
+    /** Adds empty partitions to a topic whose records stay where they are, and gives its readers their times. */
+    private SavedTopic withNewPartitions(SavedTopic topic, int maxLength) {
+        List<SavedTopic.Partition> partitions = new ArrayList<>();
+        for (int number = 0; number < growth.of(topic.name()).after(); number++) {
+            RecordFile.Writer copy = draft.newFile();
+            topic.partition(number).ifPresent(saved -> saved.file().forEach(directory, copy::add));
+            RecordFile file = copy.finish();
+            SavedTopic.Partition saved = topic.partition(number).orElse(SavedTopic.Partition.of(file));
+            String metadata = topic.role() == Role.CHANGELOG || topic.isOfSink()
+                    ? saved.committed().metadata()
+                    : mergedTime(topic.name(), number, maxLength).encode();
+            partitions.add(new SavedTopic.Partition(
+                    new OffsetAndMetadata(saved.committed().offset(), metadata), saved.endOffset(), file));
+        }
+        return topic.withPartitions(partitions);
+    }
+
+    private CommittedTime mergedTime(String input, int partition, int maxLength) {
+        List<CommittedTime> sources = growth.of(input).sourcesOf(partition).stream()
+                .map(former -> timeOf(input, former))
+                .toList();
+        Map<String, Long> closings = new HashMap<>();
+        windowsByStore.forEach((store, windows) -> {
+            if (requireNonNull(growth.used.get(store)).inputs().containsKey(input)) {
+                closings.put(store, windows.emitted(partition).get(FormerProgress.CLOSED));
+            }
+        });
+        return MovedTimes.merge(
+                sources,
+                Maps.filterValues(closings, timeMs -> timeMs >= 0),
+                growth.used.keySet(),
+                Lists.transform(manifest.topics(Role.REPARTITION), SavedTopic::name),
+                maxLength);
+    }
+
+    private CommittedTime timeOf(String input, int partition) {
+        return Optional.ofNullable(topics.get(input))
+                .flatMap(topic -> topic.partition(partition))
+                .map(saved -> CommittedTime.decode(saved.committed().metadata()))
+                .orElse(CommittedTime.NONE);
+    }
+}

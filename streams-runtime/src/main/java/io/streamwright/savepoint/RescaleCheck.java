@@ -1,0 +1,160 @@
+package io.streamwright.savepoint;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.collect.Maps;
+import io.streamwright.log.LogTopics;
+import io.streamwright.log.client.CommittedScan;
+import io.streamwright.reset.stopped.StoppedApplication;
+import io.streamwright.runtime.deployment.Partitioning;
+import io.streamwright.runtime.deployment.StoreRecord;
+import io.streamwright.savepoint.SavedTopic.Role;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.apache.kafka.common.TopicPartition;
+
+/** Finds what would make results wrong after a rescale, or harm other applications. It changes nothing. */
+record RescaleCheck(Manifest manifest, TopicGrowth growth, Rescaling rescaling, StoppedApplication target) {
+    /** Reports all findings at once. It needs only the offsets of the manifest, and none of its rows. */
+    void run() {
+        presentInputs()
+                .keySet()
+                .forEach(input -> target.log()
+                        .topics()
+                        .checkGrowth(input.name(), growth.of(input.name()).after()));
+        List<String> problems = new ArrayList<>();
+        growth.used.forEach(
+                (name, store) -> problemOf(TopicGrowth.storeName(name), store).ifPresent(problems::add));
+        manifest.topics(Role.REPARTITION).stream()
+                .filter(topic -> topic.records() > 0
+                        && growth.used.values().stream()
+                                .anyMatch(store -> store.inputs().containsKey(topic.name())))
+                .forEach(topic -> problems.add("topic " + topic.name() + " has " + topic.records()
+                        + " unread records. Stop the producers, and run the application until its lag is 0"));
+        problems.addAll(misplacedInput());
+        problems.addAll(otherReaders());
+        if (!problems.isEmpty()) {
+            throw new SavepointException(
+                    "application " + target.id() + " cannot be rescaled:\n  " + String.join("\n  ", problems));
+        }
+    }
+
+    private Optional<String> problemOf(String name, StoreRecord store) {
+        Partitioning rows = store.partitioning().orElseThrow();
+        RowPlacement placement = RowPlacement.of(name, rows, growth, rescaling);
+        Growth keys = placement.keys();
+        if (!store.hasOwnChangelog()
+                && !rescaling.accepted.contains(name)
+                && (keys.grows() || growth.of(store.topic()).grows())) {
+            return Optional.of("store " + name
+                    + (store.topic().isEmpty()
+                            ? " has no changelog, so its rows cannot move. To start it empty, call cleanUp() on each instance and"
+                            : " is restored from topic " + store.topic()
+                                    + ", whose records do not move. It can get a changelog with the latest record of each key and that record's own timestamp."
+                                    + " For that, leave reuse.ktable.source.topics out of topology.optimization, call cleanUp() on each instance, and")
+                    + " use --accept " + name);
+        }
+        if (!keys.grows() || store.topic().isEmpty()) {
+            return Optional.empty();
+        }
+        boolean hasPartitioner = !Collections.disjoint(rows.keyedBy(), rescaling.partitioners.keySet());
+        if (rows.owner() == Partitioning.Owner.UNKNOWN && !hasPartitioner && !rescaling.recordKeys.containsKey(name)) {
+            return Optional.of("store " + name
+                    + " belongs to your own processor or partitioner. If each row has the key of its records, which are partitioned by Kafka's hash, use --by-key "
+                    + name + ". If the rows belong to their tasks, use --in-place " + name);
+        }
+        if (hasPartitioner && rows.kind().windowBytes() > 0 && keys.after() % keys.before() != 0) {
+            return Optional.of("store " + name + " has windows and a custom partitioner. Choose a multiple of "
+                    + keys.before() + " partitions");
+        }
+        boolean isUneven = rows.keyedBy().stream()
+                .map(growth::of)
+                .anyMatch(topic -> topic.before() == keys.before() && !topic.equals(keys));
+        return isUneven && !placement.isInTransit() && !rescaling.accepted.contains(name)
+                ? Optional.of("store " + name + " gets its keys from " + rows.keyedBy()
+                        + ", of which only some grow. List each with --topic. If the others need not meet its rows, use --accept "
+                        + name)
+                : Optional.empty();
+    }
+
+    /** Describes the inputs with unread records that are not in the new partitions of their keys. */
+    List<String> misplacedInput() {
+        List<String> problems = new ArrayList<>();
+        presentInputs().forEach((input, count) -> {
+            if (!rescaling.accepted.contains(input.name())) {
+                boolean hasGrown = count == growth.of(input.name()).after();
+                firstMisplaced(input, count, hasGrown)
+                        .ifPresent(partition ->
+                                problems.add("input " + partition + " has unread records that would miss their state. "
+                                        + (hasGrown
+                                                ? "Copy the unread records, move the group's offsets past them, and write them again"
+                                                : "Stop the producers, and run the application until its lag is 0")
+                                        + ". If neither their partitions nor their order matter, use --accept "
+                                        + input.name()));
+            }
+        });
+        return problems;
+    }
+
+    private Optional<TopicPartition> firstMisplaced(SavedTopic input, int count, boolean hasGrown) {
+        LogTopics topics = target.log().topics();
+        Set<TopicPartition> partitions = target.partitionsOf(Set.of(input.name()));
+        Map<TopicPartition, Long> ends = topics.endOffsets(partitions);
+        Rescaling.Partitioner partitioner = rescaling.partitionerOf(Set.of(input.name()));
+        return partitions.stream()
+                .sorted(Comparator.comparingInt(TopicPartition::partition))
+                .filter(partition -> !CommittedScan.scan(
+                        target.log(),
+                        partition,
+                        input.offsetOf(partition.partition()),
+                        requireNonNull(ends.get(partition)),
+                        record -> hasGrown
+                                && (record.key() == null
+                                        || partitioner.partition(record.key(), count) == partition.partition())))
+                .findFirst();
+    }
+
+    private List<String> otherReaders() {
+        LogTopics topics = target.log().topics();
+        Set<String> growing = new TreeSet<>();
+        presentInputs().forEach((input, count) -> {
+            if (count < growth.of(input.name()).after()) {
+                growing.add(input.name());
+            }
+        });
+        List<String> problems = new ArrayList<>();
+        for (String group : growing.isEmpty() ? Set.<String>of() : new TreeSet<>(topics.groupIds())) {
+            if (!group.equals(target.id()) && !rescaling.accepted.contains(group)) {
+                // A TopicWriter keeps its position at offset 0.
+                Maps.filterValues(topics.lastCommittedOffsets(group), committed -> committed.offset() > 0)
+                        .keySet()
+                        .stream()
+                        .map(TopicPartition::topic)
+                        .filter(growing::contains)
+                        .distinct()
+                        .forEach(topic -> problems.add("group " + group + " also reads topic " + topic
+                                + ". If it keeps state by key, stop it at lag 0 and rescale it next. Then, or if it keeps none, use --accept "
+                                + group));
+            }
+        }
+        return problems;
+    }
+
+    /** Returns the present partition counts of the rescaled inputs that are in the target's log. */
+    private Map<SavedTopic, Integer> presentInputs() {
+        Map<SavedTopic, Integer> counts = new LinkedHashMap<>();
+        manifest.topics(Role.INPUT).stream()
+                .filter(input -> growth.of(input.name()).grows()
+                        && input.isIn(target.log().topics()))
+                .forEach(input -> counts.put(
+                        input, target.partitionsOf(Set.of(input.name())).size()));
+        return counts;
+    }
+}

@@ -1,0 +1,70 @@
+package io.streamwright.savepoint;
+
+import com.google.common.collect.Maps;
+import com.google.common.io.MoreFiles;
+import io.streamwright.reset.stopped.StoppedApplication;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+
+/** The numbered savepoints that the rescales of an application leave in a directory. */
+record RescaleSavepoints(Path directory, StoppedApplication application) {
+    Path next() {
+        return numbered(lastNumber() + 1);
+    }
+
+    /** Returns the savepoint to continue from, if the log has only part of the state. */
+    Optional<Savepoint> ofInterruptedRescale() {
+        if (!application.isHalfRestored()) {
+            return Optional.empty();
+        }
+        return Optional.of(Optional.of(lastNumber())
+                .filter(number -> number > 0)
+                .map(number -> Savepoint.open(numbered(number)))
+                .filter(this::isCurrent)
+                .orElseThrow(() -> new SavepointException("a restore or rescale of application " + application.id()
+                        + " has not finished, and " + directory.toAbsolutePath().normalize()
+                        + " lacks its savepoint. Run that command again, with the same directory")));
+    }
+
+    /** A rescale changes no input offset, so a savepoint with other offsets is that of an earlier one. */
+    private boolean isCurrent(Savepoint savepoint) {
+        Map<TopicPartition, OffsetAndMetadata> offsets = application.offsets();
+        return savepoint.manifest.topics(SavedTopic.Role.INPUT).stream()
+                .allMatch(input -> input.isIn(application.log().topics())
+                        && Maps.filterKeys(
+                                        offsets, partition -> partition.topic().equals(input.name()))
+                                .entrySet()
+                                .stream()
+                                .allMatch(now -> now.getValue().offset()
+                                        == input.offsetOf(now.getKey().partition())));
+    }
+
+    private Path numbered(int number) {
+        return directory.resolve(prefix() + number);
+    }
+
+    private String prefix() {
+        return application.id() + "-before-rescale-";
+    }
+
+    private int lastNumber() {
+        try {
+            return !Files.isDirectory(directory)
+                    ? 0
+                    : MoreFiles.listFiles(directory).stream()
+                            .map(path -> String.valueOf(path.getFileName()))
+                            .filter(name -> name.matches(Pattern.quote(prefix()) + "\\d{1,9}"))
+                            .mapToInt(name -> Integer.parseInt(name.substring(prefix().length())))
+                            .max()
+                            .orElse(0);
+        } catch (IOException e) {
+            throw RecordFile.unwritable(directory, e);
+        }
+    }
+}

@@ -1,0 +1,155 @@
+package io.streamwright.savepoint;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.collect.Lists;
+import com.google.common.primitives.Ints;
+import io.streamwright.dsl.operator.RowBytes;
+import io.streamwright.dsl.operator.async.MovedCalls;
+import io.streamwright.dsl.operator.foreignkey.Subscription;
+import io.streamwright.dsl.operator.foreignkey.SubscriptionSerde;
+import io.streamwright.log.LogRecord;
+import io.streamwright.runtime.deployment.Partitioning;
+import io.streamwright.store.buffer.BufferFormat;
+import io.streamwright.store.versioned.VersionedKeys;
+import io.streamwright.task.timer.StoredTimers;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.header.internals.RecordHeaders;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Copies the rows of one store to the files of its new partitions. It has a method for each kind of row.
+ *
+ * @param files of the former partitions, in {@code directory}
+ */
+record RowMove(RowPlacement placement, Path directory, List<RecordFile> files, List<RecordFile.Writer> targets) {
+    void table() {
+        forEach((row, former) -> add(row, row.key(), former));
+    }
+
+    void versions() {
+        RecordFile.interleave(
+                files, directory, VersionedKeys::storeTimeOf, (row, former) -> add(row, row.key(), former));
+    }
+
+    /** A buffer takes its time from the records that it gets. That of a former task may be ahead of its new aggregation. */
+    void buffer() {
+        forEach((row, former) -> {
+            if (row.value() != null) {
+                add(
+                        new LogRecord(
+                                row.offset(),
+                                row.timestamp(),
+                                row.key(),
+                                row.value(),
+                                new RecordHeaders(row.headers())
+                                        .remove(BufferFormat.STREAM_TIME)
+                                        .toArray()),
+                        keyOf(row),
+                        former);
+            }
+        });
+    }
+
+    void windows(WindowMove windows) {
+        boolean isForAllKeys = placement.partitioning().owner() == Partitioning.Owner.PARTITION;
+        forEach((row, former) -> {
+            if (windows.isLive(row, former)) {
+                (isForAllKeys ? placement.successorsOf(former) : IntStream.of(placement.of(keyOf(row), former)))
+                        .forEach(next -> targets.get(next).add(windows.moved(row, next)));
+            }
+        });
+    }
+
+    /** A subscription is where its right row is, and names the partition of its left row. */
+    void subscriptions(RowPlacement left) {
+        var serde = new SubscriptionSerde();
+        forEach((row, former) -> {
+            Subscription old = serde.deserializer().deserialize(placement.store(), row.value());
+            if (old != null) {
+                byte[] leftKey = RowPlacement.withoutWindow(
+                        old.primaryKey().get(), left.partitioning().kind().windowBytes());
+                Subscription next = old.moved(partition -> left.of(leftKey, partition));
+                byte[] foreignKey = RowBytes.readBytes(ByteBuffer.wrap(requireNonNull(row.key())));
+                add(
+                        new LogRecord(
+                                row.offset(),
+                                row.timestamp(),
+                                row.key(),
+                                serde.serializer().serialize(placement.store(), next),
+                                row.headers()),
+                        foreignKey,
+                        former);
+            }
+        });
+    }
+
+    /** The lower bounds of the indexes are left out, since they hold only for their former tasks. */
+    void timers() {
+        RowPlacement chosen = placementFor((file, keys) -> file.forEach(
+                directory,
+                row -> Optional.ofNullable(keyOf(row))
+                        .filter(any -> !StoredTimers.isTraceMark(requireNonNull(row.key())))
+                        .ifPresent(keys)));
+        forEach((row, former) -> {
+            byte[] key = requireNonNull(row.key());
+            if (StoredTimers.isTraceMark(key)) {
+                chosen.successorsOf(former).forEach(next -> targets.get(next).add(row));
+            } else if (key.length > 1) {
+                targets.get(chosen.of(keyOf(row), former)).add(row);
+            }
+        });
+    }
+
+    void calls(long timestamp) {
+        RowPlacement chosen = placementFor(
+                (file, keys) -> MovedCalls.keysIn(numberedRows(file)).forEach(keys));
+        var calls = new MovedCalls(Lists.transform(
+                targets,
+                target -> (number, row) ->
+                        target.add(new LogRecord(-1, timestamp, Ints.toByteArray(number), row, LogRecord.NO_HEADERS))));
+        IntStream.range(0, files.size())
+                .forEach(former -> calls.move(former, numberedRows(files.get(former)), key -> chosen.of(key, former)));
+    }
+
+    private Map<Integer, byte[]> numberedRows(RecordFile file) {
+        Map<Integer, byte[]> rows = new HashMap<>();
+        file.forEach(
+                directory,
+                row -> rows.compute(Ints.fromByteArray(requireNonNull(row.key())), (number, earlier) -> row.value()));
+        return rows;
+    }
+
+    /** Lets all rows stay if they are {@linkplain RowPlacement#isInTransit in transit}, and not partitioned by their keys. */
+    private RowPlacement placementFor(BiConsumer<RecordFile, Consumer<byte[]>> keysOf) {
+        var isByKey = new AtomicBoolean(true);
+        if (placement.isInTransit()) {
+            IntStream.range(0, files.size())
+                    .forEach(former -> keysOf.accept(
+                            files.get(former), key -> isByKey.compareAndSet(true, placement.explains(key, former))));
+        }
+        return isByKey.get() ? placement : placement.staying();
+    }
+
+    private byte @Nullable [] keyOf(LogRecord row) {
+        return placement.partitioning().kind().keyOf(row);
+    }
+
+    private void add(LogRecord row, byte @Nullable [] key, int former) {
+        targets.get(placement.of(key, former)).add(row);
+    }
+
+    private void forEach(ObjIntConsumer<LogRecord> visitor) {
+        RecordFile.interleave(files, directory, LogRecord::timestamp, visitor);
+    }
+}

@@ -1,0 +1,138 @@
+package io.streamwright.testing.oracle;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.Maps;
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
+import io.streamwright.StreamsConfig;
+import io.streamwright.runtime.SimulatedApp;
+import io.streamwright.runtime.SimulatedInstance;
+import io.streamwright.savepoint.Rescaling;
+import io.streamwright.topology.Blueprint;
+import io.streamwright.topology.RepartitionTopic;
+import io.streamwright.topology.StoreNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+
+/** Rescales a simulated application, and changes its topology as the refusals tell a user to. */
+final class Rescales {
+    private static final int MAX_STOPS = 20;
+
+    private final SimulatedApp app;
+    private final Path directory;
+    private final Blueprint original;
+
+    /** The repartition topics that the generator has given the size of the inputs, so that they can be joined with those. */
+    private final Set<String> sized;
+
+    private Blueprint blueprint;
+
+    Rescales(SimulatedApp app, RandomTopology generated, Path directory) {
+        this.app = app;
+        this.directory = directory;
+        this.original = app.blueprint();
+        this.blueprint = original;
+        this.sized = Maps.filterValues(
+                        original.repartitionTopics(),
+                        topic -> topic.partitions().orElse(0)
+                                == generated.workload().partitions())
+                .keySet();
+    }
+
+    void deploy() {
+        app.deploy(blueprint);
+    }
+
+    List<String> stopAndRescale(int count, boolean crashes) throws IOException {
+        for (int stops = 1; !stopsAtLagZero(crashes); stops++) {
+            assertThat(stops).as("stops with unread records").isLessThan(MAX_STOPS);
+            deploy();
+        }
+        String id = (String) app.setting(StreamsConfig.APPLICATION_ID_CONFIG);
+        List<String> growing = inputs().map(TopicPartition::topic)
+                .filter(topic -> !topic.startsWith(id + "-") || sized.contains(topic.substring(id.length() + 1)))
+                .toList();
+        // The tool cannot know an input that has no offsets, and on which no store or topic depends.
+        Set<String> known = Stream.concat(
+                        app.cluster().committedOffsets().keySet().stream().map(TopicPartition::topic),
+                        growing.stream().filter(topic -> topic.startsWith(id + "-")))
+                .collect(Collectors.toSet());
+        growing.stream()
+                .filter(topic -> !known.contains(topic))
+                .forEach(topic -> app.cluster().topics().growTo(topic, count));
+        Rescaling rescaling = Rescaling.to(count)
+                .onlyTopics(growing.stream().filter(known::contains).toList());
+        for (StoreNode store : blueprint.stores().values()) {
+            rescaling = store.sourceAsChangelog().isPresent() ? rescaling.accepting(store.name()) : rescaling;
+            // The results of these timers are repartitioned before any operator needs their keys.
+            rescaling = store.name().startsWith("timers-") ? rescaling.inPlace(store.name()) : rescaling;
+        }
+        if (blueprint.stores().values().stream()
+                .anyMatch(store -> store.sourceAsChangelog().isPresent())) {
+            app.instances().forEach(SimulatedInstance::loseDisk);
+        }
+        blueprint = withPartitions(count);
+        try {
+            return app.savepoints().rescale(rescaling, Files.createDirectories(directory));
+        } finally {
+            MoreFiles.deleteRecursively(directory, RecursiveDeleteOption.ALLOW_INSECURE);
+        }
+    }
+
+    /** A call or a timer can end while the application stops. */
+    private boolean stopsAtLagZero(boolean crashes) {
+        app.runUntil("the lag is 0", this::hasReadAll);
+        app.stop(crashes);
+        return hasReadAll();
+    }
+
+    private boolean hasReadAll() {
+        Map<TopicPartition, OffsetAndMetadata> committed = app.cluster().committedOffsets();
+        return inputs().map(app.cluster()::partition)
+                .allMatch(input -> input.stableOffset() == input.endOffset()
+                        && input.read(
+                                        committed
+                                                .getOrDefault(input.name(), new OffsetAndMetadata(0))
+                                                .offset(),
+                                        Integer.MAX_VALUE)
+                                .records()
+                                .isEmpty());
+    }
+
+    private Stream<TopicPartition> inputs() {
+        return app.tasks().stream().flatMap(task -> task.inputs().keySet().stream());
+    }
+
+    private Blueprint withPartitions(int count) {
+        return new Blueprint(
+                original.subTopologies(),
+                original.globals(),
+                Maps.transformValues(
+                        original.stores(),
+                        store -> store.sourceAsChangelog().isEmpty()
+                                ? store
+                                : new StoreNode(
+                                        store.builder().withLoggingEnabled(Map.of()),
+                                        store.processors(),
+                                        Optional.empty(),
+                                        Optional.empty(),
+                                        store.content())),
+                Maps.transformEntries(
+                        original.repartitionTopics(),
+                        (name, topic) -> sized.contains(name)
+                                ? new RepartitionTopic(topic.topic(), OptionalInt.of(count))
+                                : topic),
+                original.copartitioned());
+    }
+}
