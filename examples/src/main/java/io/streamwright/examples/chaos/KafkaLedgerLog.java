@@ -2,6 +2,7 @@ package io.streamwright.examples.chaos;
 
 import io.streamwright.examples.Console;
 import io.streamwright.examples.broker.LocalCluster;
+import io.streamwright.examples.ledger.CommittedRecords;
 import io.streamwright.examples.ledger.LedgerJob;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.Logs;
@@ -89,7 +90,8 @@ final class KafkaLedgerLog implements LedgerLog {
     public boolean audit(Optional<String> databaseUrl, Console console) throws IOException, InterruptedException {
         console.printLine("reading the committed records with Kafka's own console consumer");
         try (LogClient log = Logs.open(address, Map.of());
-                ConsoleConsumers records = ConsoleConsumers.start(address, LedgerJob.AUDITED_TOPICS, directory)) {
+                ConsoleConsumers records = ConsoleConsumers.start(
+                        address, CommittedRecords.on(log), LedgerJob.AUDITED_TOPICS, directory)) {
             return LedgerJob.audit(log, records, databaseUrl, console);
         }
     }
