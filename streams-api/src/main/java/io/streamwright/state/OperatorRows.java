@@ -1,10 +1,14 @@
 package io.streamwright.state;
 
+import java.util.Optional;
+import java.util.function.BiFunction;
+import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.Deserializer;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serializer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The value serde of a store whose rows have a format of this library. It tells the engine and its tools which, since a store
@@ -13,6 +17,29 @@ import org.apache.kafka.common.serialization.Serializer;
 public interface OperatorRows {
     /** Returns the format. */
     Kind kind();
+
+    /**
+     * A serde of rows that contain a user's values, so that a deployment can check the serde of those.
+     *
+     * @param values null for the configured default
+     * @param finder returns the value in a row's key and value; empty if it has none
+     */
+    record Holding(Kind kind, @Nullable Serde<?> values, BiFunction<byte[], byte[], Optional<Held>> finder)
+            implements Serde<byte[]>, OperatorRows {
+        @Override
+        public Serializer<byte[]> serializer() {
+            return kind.serializer();
+        }
+
+        @Override
+        public Deserializer<byte[]> deserializer() {
+            return kind.deserializer();
+        }
+    }
+
+    /** A serialized value, with the headers that its deserializer gets. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record Held(byte[] value, Header[] headers) {}
 
     /** The formats. Each is also a serde of raw bytes that declares it. */
     enum Kind implements Serde<byte[]>, OperatorRows {

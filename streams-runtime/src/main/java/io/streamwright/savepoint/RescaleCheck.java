@@ -41,6 +41,10 @@ record RescaleCheck(Manifest manifest, TopicGrowth growth, Rescaling rescaling, 
         problems.addAll(misplacedInput());
         problems.addAll(otherReaders());
         if (!problems.isEmpty()) {
+            if (target.isHalfRestored()) {
+                problems.add(
+                        "an earlier attempt has not finished. If no input has grown yet, restore its savepoint so that the application can run");
+            }
             throw new SavepointException(
                     "application " + target.id() + " cannot be rescaled:\n  " + String.join("\n  ", problems));
         }

@@ -3,6 +3,7 @@ package io.streamwright.runtime;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.google.common.collect.Iterables;
@@ -11,15 +12,21 @@ import io.streamwright.StreamsConfig;
 import io.streamwright.Topology;
 import io.streamwright.errors.IncompatibleDeploymentException;
 import io.streamwright.json.JsonSerde;
+import io.streamwright.kstream.Async;
+import io.streamwright.kstream.Delayed;
 import io.streamwright.kstream.Grouped;
+import io.streamwright.kstream.Joined;
+import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.TimeWindows;
 import io.streamwright.runtime.deployment.DeploymentTopic;
 import io.streamwright.state.KeyValueStore;
+import io.streamwright.state.Stores;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
 import java.util.function.ToLongFunction;
 import org.apache.kafka.common.serialization.Serde;
@@ -119,6 +126,50 @@ final class SerdeChangeTest {
 
         harness.runToEnd(renamed, StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG, "totals");
         harness.runToEnd(renamed);
+    }
+
+    @Test
+    void fieldOfWaitingRecordsIsRenamed_eachOfTheirStoresIsRefused() {
+        try (StreamsApp app = harness.app(waiting(new Total(5), Total.class), harness.settings())) {
+            app.start();
+            await().atMost(AppHarness.LONG).until(() -> !harness.read("out").isEmpty());
+        }
+
+        assertRefused(
+                waiting(new Renamed(5), Renamed.class), "field cents", "call-pending", "delay-timers", "join-Buffer");
+    }
+
+    private static <T> Topology waiting(T value, Class<T> type) {
+        var serde = new JsonSerde<>(type);
+        var builder = new StreamsBuilder();
+        KStream<String, String> input = builder.stream("in");
+        input.to("out");
+        KStream<String, T> values = input.mapValues(text -> value);
+        values.mapValuesAsync(
+                (key, any) -> new CompletableFuture<String>(),
+                Async.with(Serdes.String(), serde).withName("call"));
+        values.delay(Delayed.<String, T>inEventTime(Duration.ofHours(1))
+                .withName("delay")
+                .withSerdes(Serdes.String(), serde));
+        values.join(
+                input.toTable(Materialized.as(Stores.persistentVersionedKeyValueStore("rows", Duration.ofDays(1)))),
+                (left, right) -> right,
+                Joined.<String, T, String>with(null, serde, null, "join", Duration.ofHours(1)));
+        return builder.build();
+    }
+
+    @Test
+    void deserializerReturnsNull_isRefused_alsoAfterAnEarlierFailureWasAccepted() throws InterruptedException {
+        harness.runToEnd(totals());
+        Topology lenient = sum(
+                Serdes.serdeFrom(new JsonSerde<>(Total.class).serializer(), (topic, bytes) -> null),
+                Total::new,
+                Total::cents);
+        assertRefused(lenient, "returned null");
+        harness.runToEnd(lenient, StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG, "totals");
+        harness.runToEnd(totals());
+
+        assertRefused(lenient, "returned null");
     }
 
     @Test

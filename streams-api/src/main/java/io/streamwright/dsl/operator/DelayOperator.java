@@ -14,18 +14,19 @@ import io.streamwright.processor.api.ProcessorSupplier;
 import io.streamwright.processor.api.Record;
 import io.streamwright.processor.api.Timer;
 import io.streamwright.processor.api.Timers;
+import io.streamwright.state.OperatorRows;
 import io.streamwright.state.StoreBuilder;
 import io.streamwright.state.TimerStore;
 import io.streamwright.topology.DelaysRecords;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.serialization.Serde;
-import org.apache.kafka.common.serialization.Serdes;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,7 +38,14 @@ public record DelayOperator<K extends @Nullable Object, V extends @Nullable Obje
         implements ProcessorSupplier<K, V, K, V>, DelaysRecords {
 
     private TimerStore<K, byte[]> timerStore() {
-        return new TimerStore<>(store, delay.keySerde(), Serdes.ByteArray());
+        return new TimerStore<>(
+                store,
+                delay.keySerde(),
+                new OperatorRows.Holding(OperatorRows.Kind.TIMERS, delay.valueSerde(), (key, payload) -> {
+                    ByteBuffer in = ByteBuffer.wrap(payload).position(Long.BYTES);
+                    return Optional.ofNullable(RowBytes.readBytes(in))
+                            .map(value -> new OperatorRows.Held(value, RowBytes.readHeaders(in)));
+                }));
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.streamwright.runtime.deployment;
 
+import static com.google.common.base.Preconditions.checkState;
+
 import com.google.common.base.Throwables;
 import com.google.common.collect.Maps;
 import io.streamwright.runtime.deployment.JsonFields.Field;
@@ -32,6 +34,9 @@ import org.jspecify.annotations.Nullable;
 final class RoundTrips {
     /** Each takes a further round trip, and a map can have any number of fields. */
     private static final int MAX_PROBES_PER_VALUE = 16;
+
+    /** The longest usual encoding of null, which is JSON's behind the prefix of a schema registry. */
+    private static final int MAX_NULL_BYTES = 9;
 
     private final String topic;
     private final boolean hasHeaders;
@@ -112,7 +117,15 @@ final class RoundTrips {
 
     private Optional<byte[]> attempt(String subject, Serde<?> serde, byte[] stored, Header[] headers) {
         try {
-            return Optional.ofNullable(roundTrip(serde, stored, headers));
+            byte[] again = roundTrip(serde, stored, headers);
+            // Some deserializers report a failure in this way. That of a key may be a stub.
+            checkState(
+                    again != null
+                            || subject.equals("keys")
+                            || stored.length <= MAX_NULL_BYTES
+                            || serde.deserializer() == null,
+                    "it returned null");
+            return Optional.ofNullable(again);
         } catch (Throwable e) { // other languages throw checked exceptions undeclared, and errors for missing code
             Throwables.throwIfInstanceOf(e, VirtualMachineError.class);
             add(

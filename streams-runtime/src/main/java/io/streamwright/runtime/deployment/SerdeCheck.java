@@ -10,7 +10,9 @@ import io.streamwright.StreamsConfig;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogRecord;
 import io.streamwright.runtime.deployment.RoundTrips.Finding;
+import io.streamwright.state.OperatorRows;
 import io.streamwright.state.StoreSpec;
+import io.streamwright.store.buffer.BufferedUpdate;
 import io.streamwright.topology.WindowSuffix;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -63,7 +65,8 @@ final class SerdeCheck {
     Result check(DeclaredStore store, @Nullable StoreRecord before, boolean hasChangelog) {
         StoreSpec<?> spec = store.spec();
         Serde<?> keys = spec.keySerde() == null ? defaultKeys.get() : spec.keySerde();
-        Serde<?> values = spec.valueSerde() == null ? defaultValues.get() : spec.valueSerde();
+        Serde<?> given = spec.valueSerde() instanceof OperatorRows.Holding rows ? rows.values() : spec.valueSerde();
+        Serde<?> values = given == null ? defaultValues.get() : given;
         if (keys == null || values == null) {
             return new Result(RecordedSerdes.UNKNOWN, Optional.empty(), List.of());
         }
@@ -74,9 +77,7 @@ final class SerdeCheck {
                 && !valueType.isEmpty()
                 && (old.accepted().isEmpty() || (keyType.equals(old.keyType()) && valueType.equals(old.valueType())));
         Collection<Finding> findings = hasChangelog && !isUnchanged
-                ? sampled.computeIfAbsent(
-                        store.spec().name(),
-                        any -> sample(store, before == null ? store.toRecord("", "") : before, keys, values))
+                ? sampled.computeIfAbsent(store.spec().name(), any -> sample(store, keys, values))
                 : List.of();
 
         List<String> conflicts = new ArrayList<>();
@@ -84,9 +85,12 @@ final class SerdeCheck {
         changedType("keys", old.keyType(), keyType).ifPresent(conflicts::add);
         changedType("values", old.valueType(), valueType).ifPresent(conflicts::add);
         Set<String> accepted = new HashSet<>(old.accepted().orElse(Set.of()));
+        if (hasChangelog && findings.isEmpty()) {
+            // These name no field, so an old one would hide the next.
+            accepted.removeAll(Set.of(idOf("keys"), idOf("values")));
+        }
         for (Finding finding : findings) {
-            if (accepted.add(
-                    Hashing.crc32c().hashString(finding.subject(), UTF_8).toString())) {
+            if (accepted.add(idOf(finding.subject()))) {
                 // Without a record, the application may have run with it for years.
                 (finding.isHarmful() && old.accepted().isPresent() ? conflicts : warnings).add(finding.text());
             }
@@ -95,6 +99,10 @@ final class SerdeCheck {
                 new RecordedSerdes(keyType, valueType, WindowSuffix.of(keys.serializer()), Optional.of(accepted)),
                 conflicts.stream().reduce((first, next) -> first + ". Also, " + next),
                 warnings);
+    }
+
+    private static String idOf(String subject) {
+        return Hashing.crc32c().hashString(subject, UTF_8).toString();
     }
 
     private static String typeOf(Serde<?> serde) {
@@ -114,17 +122,31 @@ final class SerdeCheck {
                         + ". Keep the former serde, or convert the store in a savepoint");
     }
 
-    private Collection<Finding> sample(DeclaredStore store, StoreRecord before, Serde<?> keys, Serde<?> values) {
-        RowKind kind = RowKind.of(store.spec().name(), before, List.of());
-        var trips = new RoundTrips(store.topic(), store.spec().format() == DslStoreFormat.HEADERS);
-        for (LogRecord row : kind.hasUserValues() ? ChangelogSample.of(log, store.topic()) : List.<LogRecord>of()) {
+    private Collection<Finding> sample(DeclaredStore store, Serde<?> keys, Serde<?> values) {
+        RowKind kind = store.partitioning().kind();
+        OperatorRows.Holding holding = store.spec().valueSerde() instanceof OperatorRows.Holding rows ? rows : null;
+        var trips =
+                new RoundTrips(store.topic(), holding != null || store.spec().format() == DslStoreFormat.HEADERS);
+        for (LogRecord row : kind.hasUserValues() || kind == RowKind.JOIN_BUFFER || holding != null
+                ? ChangelogSample.of(log, store.topic())
+                : List.<LogRecord>of()) {
+            byte[] value = requireNonNull(row.value());
             byte[] key = kind.keyOf(row);
-            if (key != null) {
+            if (holding != null) {
+                holding.finder()
+                        .apply(requireNonNull(row.key()), value)
+                        .ifPresent(held -> trips.tryValue(values, held.value(), held.headers()));
+            } else if (key != null) {
                 // A windowed key is checked in the store of its aggregation.
                 if (WindowSuffix.of(keys.serializer()) == 0) {
                     trips.tryKey(keys, key, row.headers());
                 }
-                trips.tryValue(values, requireNonNull(row.value()), row.headers());
+                trips.tryValue(
+                        values,
+                        kind == RowKind.JOIN_BUFFER
+                                ? requireNonNull(BufferedUpdate.of(value).now())
+                                : value,
+                        row.headers());
             }
         }
         return trips.findings();

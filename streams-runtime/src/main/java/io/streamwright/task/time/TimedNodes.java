@@ -114,7 +114,7 @@ record TimedNodes(
         return store.builder() instanceof SpecifiedStoreBuilder<?> builder
                 && builder.spec() instanceof KeyValueStoreSpec<?, ?> spec
                 && spec.keySerde() instanceof Serdes.BytesSerde
-                && (spec.valueSerde() == OperatorRows.Kind.TIMERS
+                && ((spec.valueSerde() instanceof OperatorRows own && own.kind() == OperatorRows.Kind.TIMERS)
                         || spec.valueSerde() instanceof Serdes.ByteArraySerde);
     }
 

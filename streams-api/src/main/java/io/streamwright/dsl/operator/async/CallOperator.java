@@ -45,7 +45,10 @@ public record CallOperator<K extends @Nullable Object, V extends @Nullable Objec
     @Override
     public Set<StoreBuilder<?>> stores() {
         return Set.of(Stores.keyValueStoreBuilder(
-                Stores.persistentKeyValueStore(store), Serdes.Integer(), OperatorRows.Kind.CALLS));
+                Stores.persistentKeyValueStore(store),
+                Serdes.Integer(),
+                new OperatorRows.Holding(
+                        OperatorRows.Kind.CALLS, valueSerde, (number, row) -> PendingRow.valueIn(row))));
     }
 
     @Override

@@ -9,10 +9,12 @@ import com.google.common.io.ByteArrayDataOutput;
 import com.google.common.io.ByteStreams;
 import io.streamwright.dsl.operator.RowBytes;
 import io.streamwright.errors.ProcessorStateException;
+import io.streamwright.state.OperatorRows;
 import io.streamwright.topology.Derivation;
 import io.streamwright.topology.InputId;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.utils.Bytes;
@@ -116,6 +118,16 @@ record PendingRow(
         Content input = place == INPUT_IS_THE_RECORD ? own : inline;
         return new PendingRow(
                 sequence, derivation, ordinal, timestamp, own, serialized.headers(), inputId, input, number);
+    }
+
+    /** Returns the value in a stored row; empty if it is null, or the row is not a whole record. */
+    static Optional<OperatorRows.Held> valueIn(byte[] row) {
+        if (row[0] > NumberedRows.RECORD) {
+            return Optional.empty();
+        }
+        PendingRow record = decode(row);
+        return Optional.ofNullable(record.content.value())
+                .map(value -> new OperatorRows.Held(value, record.serdeHeaders));
     }
 
     /** Returns a row for another task, in which it keeps its idempotency key. */
