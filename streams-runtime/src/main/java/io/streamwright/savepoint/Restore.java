@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * Writes a savepoint to a log.
  *
  * <p><b>Invariant:</b> from the first change to the last, a marker topic exists, with which the application refuses to start.
- * Every attempt begins by deleting the internal topics or their records, so it does not depend on how far an earlier one came. Their new topic
+ * Every attempt begins by deleting the topics that it writes, so it does not depend on how far an earlier one came. Their new topic
  * ids make each instance rebuild its local stores.
  */
 record Restore(
@@ -56,7 +56,7 @@ record Restore(
         LogTopics topics = target.log().topics();
         String marker = DeploymentTopic.restoreMarkerFor(target.id());
         target.openWriter().close(); // fails without the ACL, and ends the transaction of an earlier attempt
-        target.awaitTransactions(plan.keptTopics);
+        target.awaitTransactions(Set.of());
         if (topics.createIfMissing(new TopicSpec(marker, 1, Map.of()))) {
             requireAsManyReplicas(marker);
         }
@@ -126,28 +126,22 @@ record Restore(
     private void restore(SavedTopic topic, TransactionalWriter writer, Map<TopicPartition, OffsetAndMetadata> offsets) {
         boolean isOfSink = topic.isOfSink();
         boolean isKept = plan.keptTopics.contains(topic.name());
-        Map<TopicPartition, Long> starts = isKept
-                ? target.log().topics().endOffsets(target.partitionsOf(Set.of(topic.name())))
-                : plan.inputOffsets;
-        if (isKept && !isOfSink) {
-            target.log().topics().deleteRecordsBefore(starts);
-        }
         for (int number = 0; number < topic.partitions().size(); number++) {
             SavedTopic.Partition saved = topic.partitions().get(number);
             var partition = new TopicPartition(newName(topic.name()), number);
             long copiedBelow =
                     copy(saved.file(), partition, isOfSink ? FormerTopic::headersOfCopy : LogRecord::headers, writer);
-            if (isKept && isOfSink) {
+            if (isKept) {
                 offsets.put(partition, saved.committed());
             } else if (topic.role() != Role.CHANGELOG) {
                 String metadata = isOfSink
                         ? metadataOfSink(
                                 new FormerTopic(topic.id(), saved.committed().offset(), saved.endOffset(), copiedBelow))
                         : adapted(saved.committed().metadata(), topic.name());
-                offsets.put(partition, new OffsetAndMetadata(starts.getOrDefault(partition, 0L), metadata));
+                offsets.put(partition, new OffsetAndMetadata(plan.inputOffsets.getOrDefault(partition, 0L), metadata));
             }
         }
-        if (topic.role() != Role.INPUT) {
+        if (topic.role() != Role.INPUT && !isKept) {
             progress.accept("wrote " + topic.records() + " records to " + newName(topic.name()));
         }
     }

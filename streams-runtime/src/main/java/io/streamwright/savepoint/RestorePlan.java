@@ -40,7 +40,7 @@ final class RestorePlan {
     /** The new partition counts of the topics that are kept and grow. */
     final Map<String, Integer> grownTopics = new TreeMap<>();
 
-    /** The repartition topics that are not recreated, since idempotency keys and sinks rely on their offsets. */
+    /** The topics of sinks that are not recreated, so that the positions in their databases stay valid. */
     final Set<String> keptTopics = new HashSet<>();
 
     /** Of the internal topics, by their saved names. */
@@ -103,14 +103,12 @@ final class RestorePlan {
 
     /** A sink's topic is kept only if it is as it was saved, and has nothing left to write. */
     private boolean canKeep(SavedTopic topic) {
-        if (topic.role() != Role.REPARTITION || !topic.isIn(topics)) {
+        if (!topic.isOfSink() || !topic.isIn(topics)) {
             return false;
         }
         return topics.endOffsets(target.partitionsOf(Set.of(topic.name()))).entrySet().stream()
                 .allMatch(end -> topic.partition(end.getKey().partition())
-                        .filter(saved -> !topic.isOfSink()
-                                || (saved.file().records() == 0
-                                        && saved.committed().offset() == end.getValue()))
+                        .filter(saved -> saved.committed().offset() == end.getValue())
                         .isPresent());
     }
 
@@ -208,7 +206,7 @@ final class RestorePlan {
     }
 
     private void planInternalTopic(SavedTopic topic) {
-        if (topic.records() > 0 || !keptTopics.contains(topic.name())) {
+        if (!keptTopics.contains(topic.name())) {
             lines.add("write " + topic.records() + " records to topic " + newNames.get(topic.name()));
         }
         if (topic.records() == 0 || target.id().equals(manifest.applicationId())) {

@@ -152,19 +152,16 @@ final class SavepointTest {
     }
 
     @Test
-    void equalRecordPassesARepartitionAfterARestore_getsAnotherIdempotencyKey() throws InterruptedException {
-        Topology calls = topology(input -> input.repartition()
-                .mapValuesAsync(
-                        (key, value, call) -> CompletableFuture.completedFuture(call.idempotencyKey()),
-                        Async.as("charge"))
-                .to("out"));
-        harness.runToEnd(calls);
+    void savedAndRestoredTwiceWithoutARun_sinkContinues() throws InterruptedException {
+        var database = new InMemorySink<String, String>();
+        harness.runToEnd(writingTo(database));
 
-        tool().restore(save("saved"), OVERWRITING);
-        write(harness, 1_000, "ann=a", "bob=b", "ann=c");
-        harness.runToEnd(calls);
+        tool().restore(save("first"), OVERWRITING);
+        tool().restore(save("second"), OVERWRITING);
+        write(harness, 2_000, "ann=d");
+        harness.runToEnd(writingTo(database));
 
-        assertThat(harness.read("out")).hasSize(6).doesNotHaveDuplicates();
+        assertThat(database.records()).extracting(Record::value).containsExactlyInAnyOrder("a", "b", "c", "d");
     }
 
     @Test

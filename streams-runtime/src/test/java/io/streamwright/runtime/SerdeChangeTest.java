@@ -136,7 +136,10 @@ final class SerdeChangeTest {
         }
 
         assertRefused(
-                waiting(new Renamed(5), Renamed.class), "field cents", "call-pending", "delay-timers", "join-Buffer");
+                waiting(new Renamed(5), Renamed.class),
+                "call-pending: its value serde ignores",
+                "delay-timers: its value serde ignores",
+                "join-Buffer: its value serde ignores");
     }
 
     private static <T> Topology waiting(T value, Class<T> type) {
