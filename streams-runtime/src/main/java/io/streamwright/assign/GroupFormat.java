@@ -28,12 +28,13 @@ public final class GroupFormat {
     /**
      * The format version written at the start of subscription and assignment data. Version 2 adds a hash of the
      * topology to both. To assignments it also adds the topics that match source patterns, and the reason for rejecting
-     * a member. Version 3 adds no fields; see {@link #acceptsPartitions}.
+     * a member. Version 3 adds no fields; see {@link #acceptsPartitions}. Version 4 adds the hosts of routed queries.
      */
-    private static final short VERSION = 3;
+    private static final short VERSION = 4;
 
     private static final short WITH_FINGERPRINT = 2;
     private static final short WITH_PARTITIONS = 3;
+    private static final short WITH_QUERY_HOSTS = 4;
 
     private GroupFormat() {}
 
@@ -59,6 +60,7 @@ public final class GroupFormat {
             }
             out.writeUTF(state.stop());
             out.writeUTF(state.instance().fingerprint());
+            out.writeUTF(state.instance().queryHost());
         });
     }
 
@@ -85,8 +87,9 @@ public final class GroupFormat {
             }
             String stop = in.readUTF();
             String fingerprint = version >= WITH_FINGERPRINT ? in.readUTF() : "";
-            return new MemberState(
-                    new Instance(process, workers, host, rack, tags, fingerprint), generation, held, positions, stop);
+            String queryHost = version >= WITH_QUERY_HOSTS ? in.readUTF() : "";
+            var instance = new Instance(process, workers, host, rack, tags, fingerprint, queryHost);
+            return new MemberState(instance, generation, held, positions, stop);
         });
     }
 
@@ -118,6 +121,8 @@ public final class GroupFormat {
             }
             out.writeUTF(part.refusal());
             out.writeUTF(fingerprint);
+            write(out, part.activeByQueryHost());
+            write(out, part.standbyByQueryHost());
         });
     }
 
@@ -133,6 +138,9 @@ public final class GroupFormat {
         return read(bytes, (version, in) -> {
             MemberAssignment part = readAssignment(version, in);
             String decidedFor = version >= WITH_FINGERPRINT ? in.readUTF() : "";
+            if (version >= WITH_QUERY_HOSTS) {
+                part = part.withQueryHosts(readByHost(in), readByHost(in));
+            }
             return decidedFor.isEmpty() || decidedFor.equals(fingerprint) ? Optional.of(part) : Optional.empty();
         });
     }

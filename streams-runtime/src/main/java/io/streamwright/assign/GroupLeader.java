@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -117,8 +118,10 @@ public final class GroupLeader {
                 active,
                 standby,
                 moving);
-        Map<String, Set<TaskId>> activeByHost = byHost(members, active);
-        Map<String, Set<TaskId>> standbyByHost = byHost(members, standby);
+        Map<String, Set<TaskId>> activeByHost = byHost(members, active, Instance::host);
+        Map<String, Set<TaskId>> standbyByHost = byHost(members, standby, Instance::host);
+        Map<String, Set<TaskId>> activeByQueryHost = byHost(members, active, Instance::queryHost);
+        Map<String, Set<TaskId>> standbyByQueryHost = byHost(members, standby, Instance::queryHost);
         String stop = members.values().stream()
                 .map(MemberState::stop)
                 .filter(reason -> !reason.isEmpty())
@@ -136,7 +139,9 @@ public final class GroupLeader {
                         nextRebalances.getOrDefault(member, Duration.ZERO),
                         stop,
                         matching.get(),
-                        "")));
+                        "",
+                        activeByQueryHost,
+                        standbyByQueryHost)));
         return parts;
     }
 
@@ -164,11 +169,12 @@ public final class GroupLeader {
                 : "because tasks were released, or their instance left: " + free;
     }
 
-    private static Map<String, Set<TaskId>> byHost(Map<String, MemberState> members, Map<String, Set<TaskId>> tasks) {
+    private static Map<String, Set<TaskId>> byHost(
+            Map<String, MemberState> members, Map<String, Set<TaskId>> tasks, Function<Instance, String> host) {
         Map<String, Set<TaskId>> byHost = new LinkedHashMap<>();
         members.forEach((member, state) -> {
-            if (!state.instance().host().isEmpty()) {
-                byHost.computeIfAbsent(state.instance().host(), any -> new HashSet<>())
+            if (!host.apply(state.instance()).isEmpty()) {
+                byHost.computeIfAbsent(host.apply(state.instance()), any -> new HashSet<>())
                         .addAll(tasks.getOrDefault(member, Set.of()));
             }
         });

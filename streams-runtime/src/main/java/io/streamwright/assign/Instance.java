@@ -13,9 +13,16 @@ import java.util.UUID;
  * @param tags the {@code client.tag.} settings
  * @param fingerprint the hash of its topology, with which {@link TopologyAgreement} detects incompatible instances;
  *     empty if not reported
+ * @param queryHost the {@code host:port} at which it serves routed queries; empty if it serves none
  */
 public record Instance(
-        UUID process, int workers, String host, String rack, Map<String, String> tags, String fingerprint) {
+        UUID process,
+        int workers,
+        String host,
+        String rack,
+        Map<String, String> tags,
+        String fingerprint,
+        String queryHost) {
     public Instance {
         if (workers < 1) {
             throw new IllegalArgumentException("an instance has at least one worker, not " + workers);
@@ -23,8 +30,13 @@ public record Instance(
         tags = Map.copyOf(tags);
     }
 
+    /** Describes an instance that serves no routed queries. */
+    public Instance(UUID process, int workers, String host, String rack, Map<String, String> tags, String fingerprint) {
+        this(process, workers, host, rack, tags, fingerprint, "");
+    }
+
     public Instance with(int newWorkers) {
-        return new Instance(process, newWorkers, host, rack, tags, fingerprint);
+        return new Instance(process, newWorkers, host, rack, tags, fingerprint, queryHost);
     }
 
     /**

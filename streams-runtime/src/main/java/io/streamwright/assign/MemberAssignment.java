@@ -17,6 +17,8 @@ import java.util.Set;
  * @param stop the reason for shutting down all instances; otherwise empty
  * @param matching the topics that match the source patterns, from which all instances derive their tasks
  * @param refusal the reason why this instance is rejected and must shut down; otherwise empty
+ * @param activeByQueryHost the active tasks of all instances that serve routed queries, by {@link Instance#queryHost}
+ * @param standbyByQueryHost their standby tasks
  */
 public record MemberAssignment(
         Set<TaskId> active,
@@ -26,13 +28,44 @@ public record MemberAssignment(
         Duration nextRebalance,
         String stop,
         Set<String> matching,
-        String refusal) {
+        String refusal,
+        Map<String, Set<TaskId>> activeByQueryHost,
+        Map<String, Set<TaskId>> standbyByQueryHost) {
     public MemberAssignment {
         active = Set.copyOf(active);
         standby = Set.copyOf(standby);
         activeByHost = copy(activeByHost);
         standbyByHost = copy(standbyByHost);
         matching = Set.copyOf(matching);
+        activeByQueryHost = copy(activeByQueryHost);
+        standbyByQueryHost = copy(standbyByQueryHost);
+    }
+
+    /** Creates an assignment that names no servers of routed queries. */
+    public MemberAssignment(
+            Set<TaskId> active,
+            Set<TaskId> standby,
+            Map<String, Set<TaskId>> activeByHost,
+            Map<String, Set<TaskId>> standbyByHost,
+            Duration nextRebalance,
+            String stop,
+            Set<String> matching,
+            String refusal) {
+        this(active, standby, activeByHost, standbyByHost, nextRebalance, stop, matching, refusal, Map.of(), Map.of());
+    }
+
+    MemberAssignment withQueryHosts(Map<String, Set<TaskId>> actives, Map<String, Set<TaskId>> standbys) {
+        return new MemberAssignment(
+                active,
+                standby,
+                activeByHost,
+                standbyByHost,
+                nextRebalance,
+                stop,
+                matching,
+                refusal,
+                actives,
+                standbys);
     }
 
     /**
