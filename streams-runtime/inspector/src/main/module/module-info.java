@@ -9,6 +9,7 @@ open module io.streamwright.inspector {
     requires com.google.common;
     requires io.prometheus.metrics.model;
     requires io.prometheus.writer.text;
+    requires java.net.http;
     requires jdk.httpserver;
     requires org.eclipse.elk.alg.layered;
     requires org.eclipse.elk.core;

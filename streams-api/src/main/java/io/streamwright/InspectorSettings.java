@@ -44,7 +44,7 @@ final class InspectorSettings {
                                     ? null
                                     : "is empty or has other characters"),
                     "The secret that requests to the inspector must carry, except health checks. "
-                            + "Required on an address other than loopback."),
+                            + "Pages and metrics need it on an address other than loopback, and with query.secret."),
             new Setting(
                     StreamsConfig.INSPECT_ALLOWED_HOSTS_CONFIG,
                     LIST,

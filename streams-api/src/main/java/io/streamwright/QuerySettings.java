@@ -1,22 +1,29 @@
 package io.streamwright;
 
 import static org.apache.kafka.common.config.ConfigDef.Importance.LOW;
+import static org.apache.kafka.common.config.ConfigDef.Type.PASSWORD;
 import static org.apache.kafka.common.config.ConfigDef.Type.STRING;
 
 import io.streamwright.Setting.Presence;
 import io.streamwright.state.HostInfo;
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.config.types.Password;
 import org.jspecify.annotations.Nullable;
 
 /** Defines the interactive query settings. */
 final class QuerySettings {
     private static final String LEVELS =
             Arrays.stream(IsolationLevel.values()).map(IsolationLevel::name).collect(Collectors.joining(", "));
+
+    private static final int MIN_SECRET_CHARS = 16;
+    private static final int MAX_PORT = 65_535;
 
     static final List<Setting> SETTINGS = List.of(
             new Setting(
@@ -32,7 +39,25 @@ final class QuerySettings {
                     Presence.defaultsTo(StreamsConfig.DEFAULT_INTERACTIVE_QUERY_ISOLATION_LEVEL_DEFAULT),
                     LOW,
                     new Rule(LEVELS, value -> isLevel((String) value) ? null : "is not an allowed value"),
-                    "Queries see only committed data at either level."));
+                    "Queries see only committed data at either level."),
+            new Setting(
+                    StreamsConfig.QUERY_SECRET_CONFIG,
+                    PASSWORD,
+                    Presence.optional("Use a long random text."),
+                    LOW,
+                    new Rule(
+                            "at least " + MIN_SECRET_CHARS + " characters",
+                            value -> ((Password) value).value().length() < MIN_SECRET_CHARS ? "is too short" : null),
+                    "The secret with which instances sign routed queries. If unset, "
+                            + "none are sent or served. Needs inspect.listen."),
+            new Setting(
+                    StreamsConfig.QUERY_ADVERTISED_ADDRESS_CONFIG,
+                    STRING,
+                    new Presence(false, "", "For example, 10.0.0.7:8080."),
+                    LOW,
+                    new Rule("host:port", value -> problemOfHttpAddress((String) value)),
+                    "Where other instances reach inspect.listen. If empty, that address; a wildcard becomes "
+                            + "the host of application.server, or else the machine's address."));
 
     private QuerySettings() {}
 
@@ -42,6 +67,19 @@ final class QuerySettings {
             return null;
         } catch (ConfigException e) {
             return "is not a host and a port";
+        }
+    }
+
+    private static @Nullable String problemOfHttpAddress(String value) {
+        if (value.isEmpty()) {
+            return null;
+        }
+        try {
+            URI url = new URI("http://" + value).parseServerAuthority();
+            boolean hasPort = url.getPort() > 0 && url.getPort() <= MAX_PORT;
+            return hasPort && value.equals(url.getHost() + ":" + url.getPort()) ? null : "is not a host and a port";
+        } catch (URISyntaxException e) {
+            return "is not a host and a port: " + e.getReason();
         }
     }
 

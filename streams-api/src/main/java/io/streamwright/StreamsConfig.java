@@ -174,6 +174,18 @@ public class StreamsConfig extends AbstractConfig {
     public static final String INSPECT_TOKEN_CONFIG = "inspect.token";
 
     /**
+     * The secret with which instances sign the queries that they route to each other, on {@code inspect.listen}. No
+     * default: an instance then neither sends nor serves such queries.
+     */
+    public static final String QUERY_SECRET_CONFIG = "query.secret";
+
+    /**
+     * The {@code host:port} at which other instances reach {@code inspect.listen}. By default it is that address, in which
+     * the host of {@code application.server} or else the machine's address replaces a wildcard.
+     */
+    public static final String QUERY_ADVERTISED_ADDRESS_CONFIG = "query.advertised.address";
+
+    /**
      * The host names under which the inspector may be addressed, such as that of a proxy. Always allowed are {@code
      * localhost}, the host of {@code inspect.listen} and, on an address other than loopback, IP addresses. Default
      * empty.

@@ -48,8 +48,9 @@ final class InspectorSettingsTest {
 
     @Test
     void displayedSettings_hideEveryPasswordAndCustomSetting() {
+        String secret = "s3cret-that-is-long-enough";
         Map<String, Object> given = new HashMap<>(Map.of(
-                "basic.auth.user.info", "s3cret", "consumer.my.plugin.login", "s3cret", "producer.linger.ms", 5));
+                "basic.auth.user.info", secret, "consumer.my.plugin.login", secret, "producer.linger.ms", 5));
         Stream.of(
                         StreamsConfig.configDef(),
                         AdminClientConfig.configDef(),
@@ -58,8 +59,8 @@ final class InspectorSettingsTest {
                 .flatMap(definition -> definition.configKeys().values().stream())
                 .filter(key -> key.type == ConfigDef.Type.PASSWORD)
                 .forEach(key -> {
-                    given.put(key.name, "s3cret");
-                    given.put("producer." + key.name, "s3cret");
+                    given.put(key.name, secret);
+                    given.put("producer." + key.name, secret);
                 });
 
         Map<String, String> displayed = config(given).displayedSettings();
@@ -67,6 +68,6 @@ final class InspectorSettingsTest {
         assertThat(displayed)
                 .containsKeys("sasl.jaas.config", "inspect.token")
                 .containsEntry("producer.linger.ms", "5");
-        assertThat(displayed.values()).doesNotContain("s3cret");
+        assertThat(displayed.values()).doesNotContain(secret);
     }
 }

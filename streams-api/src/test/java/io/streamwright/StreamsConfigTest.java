@@ -105,6 +105,7 @@ final class StreamsConfigTest {
                 "source.idle.advance.ms",
                 "max.timestamp.ahead.ms",
                 "late.records.topic",
+                "query.advertised.address",
                 "bootstrap.servers",
                 "state.dir",
                 "default.timestamp.extractor",

@@ -4,6 +4,7 @@ import io.streamwright.StreamsConfig;
 import io.streamwright.Topology;
 import io.streamwright.log.LogClient;
 import io.streamwright.runtime.query.KeyLookup;
+import io.streamwright.runtime.query.RoutedQueries;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,8 +21,14 @@ record InspectedInstance(
         Supplier<InstanceStatus> statusSource,
         Supplier<Map<MetricName, ? extends Metric>> metricsSource,
         Supplier<Optional<RunningApp>> running,
-        KeyLookup keys)
+        KeyLookup keys,
+        RoutedQueries routed)
         implements Inspector.Instance {
+
+    @Override
+    public byte[] serveQuery(byte[] request) {
+        return routed.serve(request);
+    }
 
     @Override
     public SortedMap<String, String> settings() {

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Metric;
 import org.apache.kafka.common.MetricName;
 
@@ -25,6 +26,12 @@ public interface Inspector extends AutoCloseable {
 
     /** Returns the address that the server is bound to. */
     InetSocketAddress address();
+
+    /** Sends a routed query to {@link Instance#serveQuery} of the instance at a {@code host:port}, without blocking. */
+    default CompletableFuture<byte[]> sendQuery(String host, byte[] request) {
+        throw new UnsupportedOperationException(
+                "this inspector routes no queries: use the same version as the runtime");
+    }
 
     /** Stops the server and releases its port. */
     @Override
@@ -70,6 +77,11 @@ public interface Inspector extends AutoCloseable {
          * @throws io.streamwright.errors.InvalidStateStoreException if the store is unknown or cannot be read now
          */
         List<StoreEntry> lookUp(String store, String key, int limit);
+
+        /** Responds to a routed query from a holder of {@code query.secret}. The thread must not be interrupted. */
+        default byte[] serveQuery(byte[] request) {
+            throw new UnsupportedOperationException("this instance serves no routed queries");
+        }
     }
 
     /**

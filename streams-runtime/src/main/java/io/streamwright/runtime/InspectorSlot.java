@@ -1,13 +1,19 @@
 package io.streamwright.runtime;
 
+import com.google.common.net.InetAddresses;
 import io.streamwright.ClassLoading;
 import io.streamwright.Dialect;
 import io.streamwright.StreamsConfig;
 import io.streamwright.errors.StreamsException;
+import io.streamwright.errors.StreamsStoppedException;
+import io.streamwright.state.HostInfo;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
 import java.util.Optional;
 import java.util.ServiceLoader;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,6 +37,10 @@ final class InspectorSlot {
     synchronized void open(Inspector.Instance instance) {
         String listen = instance.config().getString(StreamsConfig.INSPECT_LISTEN_CONFIG);
         if (listen.isEmpty()) {
+            if (instance.config().getPassword(StreamsConfig.QUERY_SECRET_CONFIG) != null) {
+                throw new ConfigException(StreamsConfig.QUERY_SECRET_CONFIG + " needs a server: set "
+                        + StreamsConfig.INSPECT_LISTEN_CONFIG + " to an address that the other instances can reach.");
+            }
             return;
         }
         String setting = StreamsConfig.INSPECT_LISTEN_CONFIG + " = " + listen;
@@ -74,6 +84,44 @@ final class InspectorSlot {
 
     synchronized Optional<InetSocketAddress> address() {
         return Optional.ofNullable(inspector).map(Inspector::address);
+    }
+
+    /** Returns the {@code host:port} to which peers send routed queries; empty without {@code query.secret}. */
+    Optional<String> queryHost(StreamsConfig config) {
+        if (config.getPassword(StreamsConfig.QUERY_SECRET_CONFIG) == null) {
+            return Optional.empty();
+        }
+        String given = config.getString(StreamsConfig.QUERY_ADVERTISED_ADDRESS_CONFIG);
+        Optional<String> host = address().map(bound -> given.isEmpty() ? reachable(bound, config) : given);
+        host.ifPresent(advertised -> LOG.info("other instances send their queries to {}", advertised));
+        return host;
+    }
+
+    private static String reachable(InetSocketAddress bound, StreamsConfig config) {
+        InetAddress address = bound.getAddress();
+        if (address.isAnyLocalAddress()) {
+            HostInfo own = HostInfo.buildFromEndpoint(config.getString(StreamsConfig.APPLICATION_SERVER_CONFIG));
+            try {
+                address = own == null ? InetAddress.getLocalHost() : InetAddress.getByName(own.host());
+            } catch (UnknownHostException e) {
+                throw new StreamsException(
+                        "cannot tell other instances where to send queries: " + e.getMessage() + ". Set "
+                                + StreamsConfig.QUERY_ADVERTISED_ADDRESS_CONFIG,
+                        e);
+            }
+        }
+        return InetAddresses.toUriString(address) + ":" + bound.getPort();
+    }
+
+    CompletableFuture<byte[]> sendQuery(String host, byte[] request) {
+        Inspector open;
+        synchronized (this) {
+            open = inspector;
+        }
+        if (open == null) {
+            throw new StreamsStoppedException("no query can be sent any more: the application is closed");
+        }
+        return open.sendQuery(host, request);
     }
 
     /** Closes the inspector if it is open. */

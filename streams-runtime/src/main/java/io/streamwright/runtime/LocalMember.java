@@ -132,7 +132,8 @@ final class LocalMember implements RebalanceParticipant.Member {
                 config.getString(StreamsConfig.APPLICATION_SERVER_CONFIG),
                 rack(),
                 config.getClientTags(),
-                TopologyAgreement.markOf(services.topology()));
+                TopologyAgreement.markOf(services.topology()),
+                services.localTasks().queryHost());
         var placement = new AssignorPlacement(
                 AssignorPlacement.assignor(config),
                 AssignmentConfigs.of(config),

@@ -373,6 +373,10 @@ final class RunningApp {
         return hasStartedWorkers;
     }
 
+    GroupMembership membership() {
+        return membership;
+    }
+
     LogClient log() {
         return log;
     }

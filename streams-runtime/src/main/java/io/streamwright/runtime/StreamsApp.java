@@ -16,9 +16,11 @@ import io.streamwright.loop.Interrupts;
 import io.streamwright.loop.ShutdownHook;
 import io.streamwright.metrics.AppMetrics;
 import io.streamwright.metrics.MergedMetrics;
+import io.streamwright.query.RoutedStore;
 import io.streamwright.runtime.WorkerPool.Removal;
 import io.streamwright.runtime.disk.StateDirectory;
 import io.streamwright.runtime.query.KeyLookup;
+import io.streamwright.runtime.query.RoutedQueries;
 import io.streamwright.runtime.status.StatusBoard;
 import io.streamwright.runtime.status.TaskReports;
 import io.streamwright.task.TaskStatus;
@@ -86,6 +88,7 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
     private final StatusBoard board;
     private final Cleanup cleanup = new Cleanup();
     private final InspectorSlot inspector = new InspectorSlot();
+    private final RoutedQueries routed;
     private final Clock clock;
     // Volatile: may be set and read by any thread.
     private volatile @Nullable TransactionErrorHandler transactionHandler;
@@ -177,6 +180,7 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
         this.blueprint = topology.blueprint(config);
         this.config = topology.settings(config);
         this.logProvider = logProvider;
+        this.routed = new RoutedQueries(blueprint, this.config, queries(), localTasks());
         config.checkApplicationId();
         this.settings = RuntimeSettings.of(this.config, board.errors());
         this.clientId = settings.identity().clientId();
@@ -277,8 +281,10 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
 
     private RunningApp assemble() {
         var keys = new KeyLookup(queries(), settings.applicationId(), settings.keySerde());
-        inspector.open(new InspectedInstance(topology, config, this::status, this::metrics, this::running, keys));
+        inspector.open(
+                new InspectedInstance(topology, config, this::status, this::metrics, this::running, keys, routed));
         try {
+            inspector.queryHost(config).ifPresent(host -> routed.connect(host, inspector::sendQuery));
             return connect();
         } catch (Throwable e) {
             cleanup.add(inspector::close);
@@ -295,7 +301,10 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
         startingMetrics = Dialect.CURRENT.createsResourcesEarly() ? log.unusedClientMetrics() : Map.of();
         TransactionErrorHandler handler = transactionHandler;
         RuntimeSettings effective = handler == null ? settings : settings.with(handler);
-        return new RunningApp(services(effective), config, log, cleanup, () -> remainsInGroup);
+        var app = new RunningApp(services(effective), config, log, cleanup, () -> remainsInGroup);
+        cleanup.add(routed::close);
+        routed.joined(log, app.membership(), settings.workers().namePrefix() + "-queries");
+        return app;
     }
 
     private AppServices services(RuntimeSettings effective) {
@@ -458,6 +467,17 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
                         state == State.PENDING_ERROR || state == State.ERROR,
                         state.isRunningOrRebalancing(),
                         state == State.REBALANCING);
+    }
+
+    /**
+     * Returns a view that reads a store's keys from whichever instance has them. It can be obtained before {@link #start}.
+     * To reach other instances, all need {@code query.secret} and {@code inspect.listen}. Serdes must be thread-safe.
+     *
+     * @throws io.streamwright.errors.UnknownStateStoreException if the topology has no such store
+     * @throws io.streamwright.errors.InvalidStateStoreException if the store has a custom {@code StoreBuilder}
+     */
+    public <K, V> RoutedStore<K, V> routedStore(String storeName) {
+        return routed.store(storeName);
     }
 
     /** Returns the address on which the inspector listens; empty unless {@code inspect.listen} is set and it is open. */

@@ -66,14 +66,39 @@ public final class StoreSerdes<K, V> {
      * @param topic the topic name passed to the serdes
      * @throws ConfigException if {@code spec} lacks a serde and there is no default
      */
-    @SuppressWarnings("unchecked") // Default serdes of the wrong type fail with a clear message when used.
     public static <K, V> StoreSerdes<K, V> of(StoreSpec<?> spec, String topic, StateStoreContext context) {
+        return of(spec, topic, context::keySerde, context::valueSerde);
+    }
+
+    /** Creates a store's serdes outside a task. The suppliers throw a {@link ConfigException} if there is no default. */
+    @SuppressWarnings("unchecked") // Default serdes of the wrong type fail with a clear message when used.
+    public static <K, V> StoreSerdes<K, V> of(
+            StoreSpec<?> spec, String topic, Supplier<Serde<?>> defaultKeys, Supplier<Serde<?>> defaultValues) {
         String store = spec.name();
-        Part<K> keys = Part.of(
-                store, "key", (Serde<K>) spec.keySerde(), () -> (Serde<K>) context.keySerde(), context::keySerde);
+        Part<K> keys =
+                Part.of(store, "key", (Serde<K>) spec.keySerde(), () -> (Serde<K>) defaultKeys.get(), defaultKeys);
         Part<V> values = Part.of(
-                store, "value", (Serde<V>) spec.valueSerde(), () -> (Serde<V>) context.valueSerde(), context::keySerde);
+                store, "value", (Serde<V>) spec.valueSerde(), () -> (Serde<V>) defaultValues.get(), defaultKeys);
         return new StoreSerdes<>(store, topic, ValueLayout.of(spec), keys, values);
+    }
+
+    /** Returns serdes for the same store that pass bytes through. */
+    StoreSerdes<byte[], byte[]> passingBytes() {
+        return new StoreSerdes<>(
+                store,
+                topic,
+                layout,
+                new Part<>("key", Serdes.ByteArray(), false),
+                new Part<>("value", Serdes.ByteArray(), false));
+    }
+
+    public Serializer<K> keySerializer() {
+        return keys.serde.serializer();
+    }
+
+    /** Serializes a key as a query does, which has no record to take headers from. */
+    public byte[] queriedKey(K key) {
+        return key(key, headers(null, LogRecord.NO_HEADERS)).get();
     }
 
     ValueLayout layout() {
@@ -152,6 +177,12 @@ public final class StoreSerdes<K, V> {
     /** Deserializes a value. Returns null if the deserializer does. */
     public @Nullable V readValue(byte[] value) {
         return values.deserialize(store, topic, null, value.clone());
+    }
+
+    /** Deserializes a value in another layout than the store's. Returns null if the deserializer does. */
+    public @Nullable V readValue(byte[] encoded, ValueLayout other) {
+        return values.deserialize(
+                store, topic, headers(null, other.headers(encoded, LogRecord.NO_HEADERS)), other.value(encoded));
     }
 
     /**

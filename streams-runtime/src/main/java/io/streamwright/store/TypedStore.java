@@ -80,6 +80,16 @@ public abstract class TypedStore<K, V> implements StateStore {
         };
     }
 
+    /** Returns a store of the same kind and entries whose keys and values are the serialized {@code byte[]}. */
+    @SuppressWarnings("unchecked") // Only the serdes depend on the types.
+    public final StateStore serialized() {
+        Binding<K, V> ours = binding();
+        var view = (TypedStore<byte[], byte[]>) unopenedCopy();
+        view.binding = new Binding<>(ours.bytes, ours.serdes.passingBytes(), ours.task, ours.meter);
+        view.opened(ours.bytes);
+        return view;
+    }
+
     /** Returns the view of this store's entries without headers, with the same serdes. It is created once per opening. */
     final StateStore viewWithoutHeaders(Supplier<TypedStore<K, V>> unopened) {
         TypedStore<K, V> view = withoutHeaders;

@@ -3,6 +3,7 @@ package io.streamwright.inspector;
 import static io.streamwright.StreamsConfig.INSPECT_ALLOWED_HOSTS_CONFIG;
 import static io.streamwright.StreamsConfig.INSPECT_LISTEN_CONFIG;
 import static io.streamwright.StreamsConfig.INSPECT_TOKEN_CONFIG;
+import static io.streamwright.StreamsConfig.QUERY_SECRET_CONFIG;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.toUnmodifiableSet;
 
@@ -36,16 +37,20 @@ final class Admission {
     private final Set<String> hostNames;
     private final Optional<byte[]> token;
 
-    private Admission(boolean isLoopback, Set<String> hostNames, Optional<byte[]> token) {
+    /** Whether peers use the port. They may do so through a proxy, so that even a loopback address is not private. */
+    private final boolean servesPeers;
+
+    private Admission(boolean isLoopback, Set<String> hostNames, Optional<byte[]> token, boolean servesPeers) {
         this.isLoopback = isLoopback;
         this.hostNames = hostNames;
         this.token = token;
+        this.servesPeers = servesPeers;
     }
 
     /**
      * Returns the rules for a server on the given address.
      *
-     * @throws ConfigException if other machines can reach the address and no token is set
+     * @throws ConfigException if other machines can reach the address and neither a token nor {@code query.secret} is set
      */
     static Admission of(InetSocketAddress address, StreamsConfig config) {
         boolean isLoopback = address.getAddress().isLoopbackAddress();
@@ -53,7 +58,8 @@ final class Admission {
                 .map(Password::value)
                 .filter(value -> !value.isBlank())
                 .map(value -> value.strip().getBytes(UTF_8));
-        if (!isLoopback && token.isEmpty()) {
+        boolean servesPeers = config.getPassword(QUERY_SECRET_CONFIG) != null;
+        if (!isLoopback && token.isEmpty() && !servesPeers) {
             throw new ConfigException(INSPECT_LISTEN_CONFIG + "=" + config.getString(INSPECT_LISTEN_CONFIG)
                     + " can be reached from other machines: set " + INSPECT_TOKEN_CONFIG + ", or listen on 127.0.0.1");
         }
@@ -62,7 +68,7 @@ final class Admission {
                         config.getList(INSPECT_ALLOWED_HOSTS_CONFIG).stream())
                 .flatMap(name -> hostOf(name).stream())
                 .collect(toUnmodifiableSet());
-        return new Admission(isLoopback, hostNames, token);
+        return new Admission(isLoopback, hostNames, token, servesPeers);
     }
 
     /** Throws an {@link HttpError} with a 4xx status unless the request may be served. */
@@ -76,7 +82,16 @@ final class Admission {
                 || !headers.getOrDefault("Content-Length", List.of()).stream().allMatch("0"::equals)) {
             throw new HttpError(413, "a request cannot have a body");
         }
-        if (!Routes.HEALTH_CHECKS.contains(target.getPath()) && !hasToken(headers)) {
+        if (Routes.HEALTH_CHECKS.contains(target.getPath())) {
+            return;
+        }
+        if (servesPeers && token.isEmpty()) {
+            throw new HttpError(
+                    403,
+                    "with " + QUERY_SECRET_CONFIG + ", the inspector's pages and metrics are off until "
+                            + INSPECT_TOKEN_CONFIG + " is set");
+        }
+        if (!hasToken(headers)) {
             throw new HttpError(
                     401, "send " + INSPECT_TOKEN_CONFIG + " as a bearer token, or as the password of any user name");
         }

@@ -4,10 +4,13 @@ import com.google.common.util.concurrent.Futures;
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.streamwright.StreamsConfig;
 import io.streamwright.runtime.Inspector;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -32,8 +35,13 @@ final class HttpInspector implements Inspector {
             "Cache-Control",
             "no-store");
 
+    /** Peers open a connection for each concurrent query, and one that finds the backlog full waits for a second. */
+    private static final int BACKLOG = 1024;
+
     private final Admission admission;
     private final Routes routes;
+    private final Optional<QueryEndpoint> queries;
+    private final Optional<QueryClient> peers;
     private final HttpServer server;
     private final ExchangeThreads exchanges;
     private final ScheduledExecutorService sampler;
@@ -43,7 +51,12 @@ final class HttpInspector implements Inspector {
         History history = new History();
         this.admission = Admission.of(address, instance.config());
         this.routes = new Routes(instance, history, threads);
-        this.server = HttpServer.create(address, 0);
+        Optional<QuerySignatures> signatures = Optional.ofNullable(
+                        instance.config().getPassword(StreamsConfig.QUERY_SECRET_CONFIG))
+                .map(secret -> new QuerySignatures(secret, threads.applicationId()));
+        this.queries = signatures.map(signing -> new QueryEndpoint(signing, instance::serveQuery, threads));
+        this.peers = signatures.map(QueryClient::new);
+        this.server = HttpServer.create(address, BACKLOG);
         this.exchanges = new ExchangeThreads(threads.named("http"));
         this.sampler = Executors.newSingleThreadScheduledExecutor(threads.named("history"));
 
@@ -78,8 +91,13 @@ final class HttpInspector implements Inspector {
         }
     }
 
-    private Response respond(HttpExchange exchange) {
+    private Response respond(HttpExchange exchange) throws IOException {
         try {
+            if (queries.isPresent()
+                    && exchange.getRequestMethod().equals("POST")
+                    && QueryEndpoint.PATH.equals(exchange.getRequestURI().getPath())) {
+                return queries.get().post(exchange.getRequestHeaders(), exchange.getRequestBody());
+            }
             admission.check(exchange.getRequestMethod(), exchange.getRequestURI(), exchange.getRequestHeaders());
             return routes.get(exchange.getRequestURI());
         } catch (HttpError error) {
@@ -97,10 +115,16 @@ final class HttpInspector implements Inspector {
     }
 
     @Override
+    public CompletableFuture<byte[]> sendQuery(String host, byte[] request) {
+        return peers.orElseThrow().send(host, request);
+    }
+
+    @Override
     public void close() {
         server.stop(0);
         exchanges.close();
         sampler.shutdown();
         routes.close();
+        queries.ifPresent(QueryEndpoint::close);
     }
 }

@@ -24,8 +24,12 @@ final class ReadThreads implements AutoCloseable {
     private final ThreadPoolExecutor pool;
 
     ReadThreads(ThreadFactory threads) {
+        this(threads, THREADS, MAX_WAITING);
+    }
+
+    ReadThreads(ThreadFactory threads, int count, int maxWaiting) {
         pool = new ThreadPoolExecutor(
-                THREADS, THREADS, 10, TimeUnit.SECONDS, new ArrayBlockingQueue<>(MAX_WAITING), threads);
+                count, count, 10, TimeUnit.SECONDS, new ArrayBlockingQueue<>(maxWaiting), threads);
         pool.allowCoreThreadTimeOut(true);
     }
 

@@ -7,16 +7,13 @@ import io.streamwright.kstream.Window;
 import io.streamwright.kstream.Windowed;
 import io.streamwright.processor.StateStore;
 import io.streamwright.processor.TaskId;
-import io.streamwright.state.AggregationWithHeaders;
 import io.streamwright.state.KeyValueIterator;
 import io.streamwright.state.ReadOnlyKeyValueStore;
 import io.streamwright.state.ReadOnlySessionStore;
 import io.streamwright.state.ReadOnlyWindowStore;
 import io.streamwright.state.SpecifiedStoreBuilder;
-import io.streamwright.state.ValueAndTimestamp;
-import io.streamwright.state.ValueTimestampHeaders;
 import io.streamwright.state.VersionedKeyValueStore;
-import io.streamwright.state.VersionedRecord;
+import io.streamwright.store.query.UnwrappedValue;
 import io.streamwright.store.view.TaskView;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -137,21 +134,9 @@ public final class KeyLookup {
 
     /** Returns the entry for a stored value; none if the value is null. */
     private static List<Entry> entry(TaskId task, @Nullable Object stored, Optional<Window> window) {
-        Object value = stored;
-        OptionalLong timestampMs = OptionalLong.empty();
-        if (stored instanceof ValueAndTimestamp<?> timed) {
-            value = timed.value();
-            timestampMs = OptionalLong.of(timed.timestamp());
-        } else if (stored instanceof ValueTimestampHeaders<?> timed) {
-            value = timed.value();
-            timestampMs = OptionalLong.of(timed.timestamp());
-        } else if (stored instanceof VersionedRecord<?> version) {
-            value = version.value();
-            timestampMs = OptionalLong.of(version.timestamp());
-        } else if (stored instanceof AggregationWithHeaders<?> session) {
-            value = session.aggregation();
-        }
-        return value == null ? List.of() : List.of(new Entry(task, value, timestampMs, window));
+        UnwrappedValue parts = UnwrappedValue.of(stored);
+        Object value = parts.value();
+        return value == null ? List.of() : List.of(new Entry(task, value, parts.timestampMs(), window));
     }
 
     /** A value of the key, with the task that has it. */

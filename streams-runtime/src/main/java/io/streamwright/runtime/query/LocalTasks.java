@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +24,24 @@ public final class LocalTasks {
     // Volatile: replaced by the group's thread.
     private volatile @Nullable MemberAssignment assignment;
     private volatile @Nullable TaskView globals;
+
+    // Volatile, both: set at startup.
+    private volatile String queryHost = "";
+    private volatile Consumer<TaskView> onOpened = view -> {};
+
+    /** Returns the {@code host:port} at which these tasks serve routed queries; empty if they serve no other instance. */
+    public String queryHost() {
+        return queryHost;
+    }
+
+    void queryHost(String advertised) {
+        queryHost = advertised;
+    }
+
+    /** Sets the listener that gets each task before queries can find it. */
+    void whenOpened(Consumer<TaskView> listener) {
+        onOpened = listener;
+    }
 
     /** Sets the tasks of the whole application. */
     public void allTasks(List<TaskSpec> tasks) {
@@ -37,6 +56,7 @@ public final class LocalTasks {
      * Makes the stores of a newly opened task available to queries, replacing any earlier registration of that task.
      */
     public void opened(TaskView view) {
+        onOpened.accept(view);
         views.put(view.task(), view);
     }
 

@@ -1,0 +1,96 @@
+package io.streamwright.runtime.query;
+
+import io.streamwright.StreamsConfig;
+import io.streamwright.assign.MemberAssignment;
+import io.streamwright.assign.TaskSpec;
+import io.streamwright.errors.StreamsRebalancingException;
+import io.streamwright.processor.TaskId;
+import io.streamwright.runtime.query.RoutedCall.Route;
+import io.streamwright.store.query.KeyRead;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Lists the instances that may serve a key under the current assignment. Thread-safe. */
+final class KeyRouter {
+    private final StoreQueries stores;
+    private final LocalTasks tasks;
+    private final KeyServer local;
+
+    // Volatile: set at startup, before the first assignment. Null without query.secret.
+    private volatile @Nullable QueryTransport peers;
+
+    KeyRouter(StoreQueries stores, LocalTasks tasks, KeyServer local) {
+        this.stores = stores;
+        this.tasks = tasks;
+        this.local = local;
+    }
+
+    void connect(QueryTransport others) {
+        peers = others;
+    }
+
+    /** Returns this instance if it has the key's task, then the active task's instance, then those of standbys. */
+    List<Route> routes(String store, KeyRead read, long maxStalenessMs, ToIntFunction<List<TaskSpec>> partitioning) {
+        stores.requireRunning(store);
+        if (stores.isGlobal(store)) {
+            return List.of(Route.local(() -> local.serve(new KeyRequest(store, 0, 1, maxStalenessMs, read))));
+        }
+        try {
+            List<TaskSpec> all = stores.tasksOf(store);
+            int partition = partitioning.applyAsInt(all);
+            return routes(all.get(partition).id(), new KeyRequest(store, partition, all.size(), maxStalenessMs, read));
+        } catch (StreamsRebalancingException unassigned) {
+            return List.of(Route.none(String.valueOf(unassigned.getMessage())));
+        }
+    }
+
+    private List<Route> routes(TaskId task, KeyRequest request) {
+        MemberAssignment assignment = tasks.assignment().orElseThrow();
+        List<Route> routes = new ArrayList<>();
+        if (assignment.active().contains(task)
+                || (request.acceptsStandbys() && assignment.standby().contains(task))) {
+            routes.add(Route.local(() -> local.serve(request)));
+        }
+        QueryTransport others = peers;
+        if (others != null) {
+            Stream<String> standbys =
+                    request.acceptsStandbys() ? hosts(assignment.standbyByQueryHost(), task) : Stream.empty();
+            Stream.concat(hosts(assignment.activeByQueryHost(), task), standbys)
+                    .filter(host -> !host.equals(tasks.queryHost()))
+                    .forEach(host -> routes.add(new Route(
+                            "Instance " + host,
+                            () -> others.send(host, QueryFormat.write(request)).thenApply(QueryFormat::readResponse))));
+        }
+        return routes.isEmpty() ? List.of(Route.none("task " + task + " " + whyUnreachable(task, assignment))) : routes;
+    }
+
+    private static Stream<String> hosts(Map<String, Set<TaskId>> byHost, TaskId task) {
+        return byHost.entrySet().stream()
+                .filter(host -> host.getValue().contains(task))
+                .map(Map.Entry::getKey);
+    }
+
+    private String whyUnreachable(TaskId task, MemberAssignment assignment) {
+        String remedy = "set " + StreamsConfig.QUERY_SECRET_CONFIG + " and " + StreamsConfig.INSPECT_LISTEN_CONFIG
+                + " on all instances";
+        if (peers == null) {
+            return "is not on this instance, which queries no others: " + remedy;
+        }
+        if (assignment.activeByQueryHost().isEmpty()) {
+            return "is not on this instance, and the group's leader passes on no addresses: finish the upgrade";
+        }
+        if (assignment
+                .activeByQueryHost()
+                .getOrDefault(tasks.queryHost(), Set.of())
+                .contains(task)) {
+            return "is on another instance that also advertises " + tasks.queryHost() + ": give each its own "
+                    + StreamsConfig.QUERY_ADVERTISED_ADDRESS_CONFIG;
+        }
+        return "is moving, or its instance serves no queries: finish any upgrade, and " + remedy;
+    }
+}

@@ -1,0 +1,113 @@
+package io.streamwright.runtime.query;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.io.ByteArrayDataOutput;
+import com.google.common.io.ByteStreams;
+import io.streamwright.store.query.KeyEntry;
+import io.streamwright.store.query.KeyRead;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import org.apache.kafka.common.errors.SerializationException;
+
+/**
+ * Serializes the requests and responses of routed queries.
+ *
+ * <p>A message starts with the lowest version that can read it, and readers ignore appended fields. Numbers are
+ * big-endian. Arrays and UTF-8 texts follow their length. Keys and values are as the store's serdes wrote them.
+ */
+final class QueryFormat {
+    private static final short VERSION = 1;
+
+    private QueryFormat() {}
+
+    static byte[] write(KeyRequest request) {
+        ByteArrayDataOutput out = begin();
+        put(out, request.store().getBytes(UTF_8));
+        out.writeInt(request.partition());
+        out.writeInt(request.partitions());
+        out.writeLong(request.maxStalenessMs());
+        put(out, request.read().kind().name().getBytes(UTF_8));
+        put(out, request.read().key());
+        out.writeLong(request.read().fromMs());
+        out.writeLong(request.read().toMs());
+        return out.toByteArray();
+    }
+
+    static byte[] write(KeyResponse response) {
+        ByteArrayDataOutput out = begin();
+        put(out, response.outcome().name().getBytes(UTF_8));
+        out.writeInt(response.entries().size());
+        for (KeyEntry entry : response.entries()) {
+            put(out, entry.value());
+            out.writeLong(entry.startMs());
+            out.writeLong(entry.endMs());
+        }
+        put(out, response.reason().getBytes(UTF_8));
+        return out.toByteArray();
+    }
+
+    private static ByteArrayDataOutput begin() {
+        ByteArrayDataOutput out = ByteStreams.newDataOutput();
+        out.writeShort(VERSION);
+        return out;
+    }
+
+    private static void put(ByteArrayDataOutput out, byte[] bytes) {
+        out.writeInt(bytes.length);
+        out.write(bytes);
+    }
+
+    static KeyRequest readRequest(byte[] message) {
+        return read(
+                message,
+                in -> new KeyRequest(
+                        text(in),
+                        in.getInt(),
+                        in.getInt(),
+                        in.getLong(),
+                        new KeyRead(KeyRead.Kind.valueOf(text(in)), bytes(in), in.getLong(), in.getLong())));
+    }
+
+    static KeyResponse readResponse(byte[] message) {
+        return read(message, in -> {
+            var outcome = KeyResponse.Outcome.valueOf(text(in));
+            List<KeyEntry> entries = new ArrayList<>();
+            for (int left = in.getInt(); left > 0; left--) {
+                entries.add(new KeyEntry(bytes(in), in.getLong(), in.getLong()));
+            }
+            return new KeyResponse(outcome, entries, text(in));
+        });
+    }
+
+    private static <T> T read(byte[] message, Function<ByteBuffer, T> fields) {
+        try {
+            ByteBuffer in = ByteBuffer.wrap(message);
+            short version = in.getShort();
+            if (version != VERSION) {
+                throw new SerializationException("a query message has version " + version + " instead of " + VERSION
+                        + ": run the same release on all instances");
+            }
+            return fields.apply(in);
+        } catch (BufferUnderflowException | IllegalArgumentException e) {
+            throw new SerializationException("a query message of " + message.length + " bytes is malformed", e);
+        }
+    }
+
+    private static String text(ByteBuffer in) {
+        return new String(bytes(in), UTF_8);
+    }
+
+    private static byte[] bytes(ByteBuffer in) {
+        int length = in.getInt();
+        if (length < 0 || length > in.remaining()) {
+            throw new BufferUnderflowException();
+        }
+        byte[] bytes = new byte[length];
+        in.get(bytes);
+        return bytes;
+    }
+}
