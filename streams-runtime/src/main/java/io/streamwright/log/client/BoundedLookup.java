@@ -49,19 +49,14 @@ public final class BoundedLookup<K, V> {
      * @throws PendingException if there is no result yet
      */
     public V get(K key) {
-        return get(key, WAIT_MS);
-    }
-
-    /** Like {@link #get(Object)}, for a lookup that normally takes longer. */
-    public V get(K key, long waitMs) {
         Request<V> request = request(key);
         try {
-            request.result().get(request.sentMs() + waitMs - clock.monotonicMs(), TimeUnit.MILLISECONDS);
+            request.result().get(request.sentMs() + WAIT_MS - clock.monotonicMs(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             throw new InterruptException(e);
         } catch (ExecutionException | java.util.concurrent.TimeoutException e) {
             if (!request.result().isDone()) {
-                throw new PendingException("the lookup of " + key + " has had no response for " + waitMs + " ms");
+                throw new PendingException("the lookup of " + key + " has had no response for " + WAIT_MS + " ms");
             }
         }
         taken(key, request);

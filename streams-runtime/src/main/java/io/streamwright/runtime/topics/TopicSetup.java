@@ -40,12 +40,8 @@ public final class TopicSetup implements TopicCatalog {
     /** How long a missing output topic may take to appear: the default {@code max.block.ms} of a producer. */
     private static final Duration DEMAND_LIMIT = Duration.ofMinutes(1);
 
-    /** How long a worker waits for that, before the task rewinds and lets the others run. */
-    private static final long DEMAND_WAIT_MS = 3_000;
-
     private final LogTopics topics;
     private final Strictness strictness;
-    private final BoundedLookup<String, Boolean> demands;
 
     /** The topics that did not appear on demand. Further records for them are refused without that wait. */
     private final Set<String> demandedInVain = ConcurrentHashMap.newKeySet();
@@ -63,9 +59,8 @@ public final class TopicSetup implements TopicCatalog {
     /** Unless strict, the first record for a missing output topic asks the brokers for it, as a producer does. */
     public TopicSetup(LogClient log, boolean autoCreate, int defaultPartitions, Strictness strictness) {
         this.strictness = strictness;
-        this.demands = new BoundedLookup<>(log.blockingCalls(), Clock.system(), this::demand);
         this.topics = log.topics();
-        this.unknownOutputs = new BoundedLookup<>(log.blockingCalls(), Clock.system(), this::lookUpOrCreate);
+        this.unknownOutputs = new BoundedLookup<>(log.blockingCalls(), Clock.system(), this::lookUpOrDemand);
         this.autoCreate = autoCreate;
         this.defaultPartitions = defaultPartitions;
     }
@@ -139,25 +134,26 @@ public final class TopicSetup implements TopicCatalog {
             return expected::intValue; // no task reads a partition that was added to a repartition topic
         }
         AtomicInteger known = mayUseKnown ? outputPartitions.get(topic) : null;
-        return (known != null ? known : update(topic, lookUpOrDemand(topic)))::get;
+        return (known != null ? known : update(topic, unknownOutputs.get(topic)))::get;
     }
 
+    /** Runs away from the workers, as one lookup, so that all of its requests share one bound on their wait. */
     private int lookUpOrDemand(String topic) {
         try {
-            return unknownOutputs.get(topic);
+            return lookUpOrCreate(topic);
         } catch (UnknownTopicOrPartitionException missing) {
-            if (demandedInVain.contains(topic)) {
+            if (internalPartitions.containsKey(topic) || demandedInVain.contains(topic)) {
                 throw missing;
             }
             strictness.reject(missing);
-            demands.get(topic, DEMAND_WAIT_MS);
-            return unknownOutputs.get(topic, DEMAND_WAIT_MS);
+            topics.demand(topic, DEMAND_LIMIT);
+            OptionalInt created = partitionCount(topic);
+            if (created.isEmpty()) {
+                demandedInVain.add(topic);
+                throw missing;
+            }
+            return created.getAsInt();
         }
-    }
-
-    private boolean demand(String topic) {
-        topics.demand(topic, DEMAND_LIMIT);
-        return partitionCount(topic).isEmpty() && demandedInVain.add(topic);
     }
 
     /** Looks up the partition counts of the output topics again, updating the views that tasks hold. */
