@@ -62,6 +62,9 @@ final class RestorePlan {
         planLaterInputs();
         manifest.topics(Role.CHANGELOG, Role.REPARTITION).forEach(this::planInternalTopic);
         lines.addAll(manifest.omissions());
+        if (topics.areMadeByOthers() && !deletedTopics.isEmpty()) {
+            lines.add("if Kafka Streams is to run this application again, call its cleanUp() on each instance first");
+        }
     }
 
     Map<String, String> configOf(SavedTopic topic) {

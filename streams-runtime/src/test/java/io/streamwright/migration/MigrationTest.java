@@ -143,6 +143,8 @@ final class MigrationTest {
         moveThereAndBack(application, "rescaled-" + application.name + "-", moving -> {
             assertThat(Savepoints.of(moving.settings()).rescale(Rescaling.to(PARTITIONS + 1), directory))
                     .isNotEmpty();
+            // Kafka Streams would not notice that its local state is of former changelogs.
+            moving.settings().put("state.dir", directory.resolve("empty").toString());
             producer.close();
             openProducer();
         });
