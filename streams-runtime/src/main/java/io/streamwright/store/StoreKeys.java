@@ -41,6 +41,11 @@ public interface StoreKeys {
      */
     StoreUpdate restoring(TransactionalStore store, List<LogRecord> records, ValueLayout values, StoreUpdate update);
 
+    /** Returns whether {@link #restoring} looks up the key of each record in the store. */
+    default boolean readsRowsToRestore() {
+        return false;
+    }
+
     /**
      * A serialized changelog record.
      *

@@ -295,6 +295,11 @@ final class SuppressionBuffer<K, V> extends TypedStore<K, V>
         }
 
         @Override
+        public boolean readsRowsToRestore() {
+            return true;
+        }
+
+        @Override
         public StoreUpdate restoring(
                 TransactionalStore bytes, List<LogRecord> records, ValueLayout values, StoreUpdate update) {
             BufferSummary summary = BufferSummary.of(bytes.committedValue(BufferSummary.KEY));

@@ -88,6 +88,17 @@ public final class TaskReplica implements Replica {
         stores.restore(name(), fetched.records(), fetched.nextOffset());
     }
 
+    /** A restore that looks up the earlier entry of each key is faster with the entries on the heap, within its budget. */
+    @Override
+    public void spill(boolean isLast) {
+        boolean hasIndex = store.bytes().parts().size() > 1;
+        if (!store.keys().readsRowsToRestore()
+                && !hasIndex
+                && store.definition().writesChangelog()) {
+            store.storage().spill(name(), isLast);
+        }
+    }
+
     /**
      * Empties a store that no longer matches its changelog, so that it is restored from scratch. Throws instead if the
      * store may hold the only remaining copy of committed changes.

@@ -3,7 +3,6 @@ package io.streamwright.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.streamwright.loop.Clock;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.StoreLocation;
 import io.streamwright.state.Stores;
@@ -23,7 +22,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -380,25 +378,6 @@ final class ChangelogFollowerTest {
         @Override
         public void applied(ChangelogCursor cursor, int records) {
             applied += records;
-        }
-    }
-
-    /** Starts at the real time, which dates the store's files. */
-    private static final class ManualClock implements Clock {
-        private long nowMs = System.currentTimeMillis();
-
-        void advance(Duration time) {
-            nowMs += time.toMillis();
-        }
-
-        @Override
-        public long nowMs() {
-            return nowMs;
-        }
-
-        @Override
-        public long nanoTime() {
-            return TimeUnit.MILLISECONDS.toNanos(nowMs);
         }
     }
 }

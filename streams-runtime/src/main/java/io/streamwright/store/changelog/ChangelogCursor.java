@@ -3,6 +3,7 @@ package io.streamwright.store.changelog;
 import com.google.common.collect.Lists;
 import io.streamwright.log.FetchedRecords;
 import io.streamwright.log.LogRecord;
+import io.streamwright.loop.Clock;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -14,19 +15,37 @@ import org.jspecify.annotations.Nullable;
  * changes it; listeners read it.
  */
 public final class ChangelogCursor {
+    /** A store that is this many offsets behind is restored in bulk: it takes turns with others, and bypasses the heap. */
+    private static final long BULK_OFFSETS = 50_000;
+
+    /** The time without records after which a partition that is being fetched counts as stalled. */
+    private static final long STALL_MS = 1_000;
+
     private final Replica replica;
     private final TopicPartition partition;
     private final boolean stopsAtEnd;
+    private final Clock clock;
     private long endOffset;
+
+    /** Whether the store was far behind, and has not reached the end since. */
+    private boolean isBulk;
+
+    /** Whether the store waits for a snapshot instead of reading. */
+    private boolean isHeld;
+
+    /** When the partition last returned records or waited for its turn. */
+    private long expectedSinceMs;
+
     /** Fetched records that are not in the store yet. */
     private @Nullable FetchedRecords pending;
 
     private @Nullable RuntimeException failure;
 
-    ChangelogCursor(Replica replica, TopicPartition partition, boolean stopsAtEnd) {
+    ChangelogCursor(Replica replica, TopicPartition partition, boolean stopsAtEnd, Clock clock) {
         this.replica = replica;
         this.partition = partition;
         this.stopsAtEnd = stopsAtEnd;
+        this.clock = clock;
     }
 
     /** Returns the store's name. */
@@ -58,21 +77,53 @@ public final class ChangelogCursor {
     }
 
     boolean wantsRecords() {
-        return !hasFetched() && !(stopsAtEnd && isAtEnd());
+        return !isHeld && !hasFetched() && !(stopsAtEnd && isAtEnd());
+    }
+
+    long remaining() {
+        return endOffset - position();
+    }
+
+    boolean isBulk() {
+        return isBulk && !isHeld;
+    }
+
+    boolean isHeld() {
+        return isHeld;
+    }
+
+    void hold(boolean held) {
+        if (isHeld) {
+            expectRecords();
+        }
+        isHeld = held;
+    }
+
+    /** Starts the time after which the cursor counts as stalled. */
+    void expectRecords() {
+        expectedSinceMs = clock.monotonicMs();
+    }
+
+    boolean isStalled() {
+        return clock.monotonicMs() - expectedSinceMs >= STALL_MS;
     }
 
     void restart(long end) {
         endOffset = end;
+        isBulk = remaining() >= BULK_OFFSETS;
+        expectRecords();
         pending = null;
         failure = null;
     }
 
     void raiseEnd(long end) {
         endOffset = Math.max(endOffset, end);
+        isBulk |= remaining() >= BULK_OFFSETS;
     }
 
     /** Queues the fetched records that lie before the end offset. */
     void offer(FetchedRecords fetched) {
+        expectRecords();
         List<LogRecord> records = fetched.records();
         long nextOffset = Math.min(fetched.nextOffset(), endOffset);
         if (nextOffset > position()) {
@@ -99,6 +150,10 @@ public final class ChangelogCursor {
     int applyPending() {
         FetchedRecords batch = Objects.requireNonNull(pending);
         replica.apply(batch);
+        if (isBulk) {
+            isBulk = !isAtEnd();
+            replica.spill(isAtEnd());
+        }
         long position = position();
         List<LogRecord> records = batch.records();
         int applied = countBefore(records, position);

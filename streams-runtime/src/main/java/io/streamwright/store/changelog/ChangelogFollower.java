@@ -213,7 +213,7 @@ public final class ChangelogFollower implements AutoCloseable {
             this.replica = replica;
             this.verifier = new ReplicaVerifier(replica, log.topics().canDelete(), clock);
             this.cursors = replica.partitions().stream()
-                    .map(partition -> new ChangelogCursor(replica, partition, stopsAtEnd))
+                    .map(partition -> new ChangelogCursor(replica, partition, stopsAtEnd, clock))
                     .toList();
             this.newBounds = new PeriodicLookup<>(BOUNDS_INTERVAL_MS, () -> lookUpBounds(false));
             this.newCommittedOffsets = new PeriodicLookup<>(

@@ -7,6 +7,7 @@ import io.streamwright.log.ReaderOptions;
 import io.streamwright.log.ReaderOptions.Purpose;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,6 +28,12 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to the thread that owns the stores, but any thread may call {@link #wakeup}.
  */
 public final class ChangelogReader implements AutoCloseable {
+    /** The number of bulk restores at a time, whose write buffers fit into RocksDB's share of the memory. */
+    private static final int BULK_RESTORES = 3;
+
+    /** Polled records are several objects each, and those that survive a collection make the heap grow. */
+    private static final int POLL_RECORDS = 5_000;
+
     private final LogClient log;
     private final Purpose purpose;
     private final Map<TopicPartition, ChangelogCursor> cursors = new LinkedHashMap<>();
@@ -44,7 +51,7 @@ public final class ChangelogReader implements AutoCloseable {
     LogReader open() {
         LogReader current = consumer;
         if (current == null) {
-            current = log.openReader(ReaderOptions.DEFAULT.with(purpose));
+            current = log.openReader(new ReaderOptions(purpose, POLL_RECORDS, ReaderOptions.DEFAULT.maxPollBytes()));
             consumer = current;
         }
         return current;
@@ -110,13 +117,33 @@ public final class ChangelogReader implements AutoCloseable {
     private void updatePaused(LogReader reader) {
         List<TopicPartition> toPause = new ArrayList<>();
         List<TopicPartition> toResume = new ArrayList<>();
+        Set<ChangelogCursor> waiting = waitingForTheirTurn();
+        waiting.forEach(ChangelogCursor::expectRecords);
         cursors.forEach((partition, cursor) -> {
-            if (cursor.wantsRecords() ? paused.remove(partition) : paused.add(partition)) {
-                (cursor.wantsRecords() ? toResume : toPause).add(partition);
+            boolean reads = cursor.wantsRecords() && !waiting.contains(cursor);
+            if (reads ? paused.remove(partition) : paused.add(partition)) {
+                (reads ? toResume : toPause).add(partition);
             }
         });
         reader.pause(toPause);
         reader.resume(toResume);
+    }
+
+    /**
+     * Returns the bulk restores that wait for shorter ones. All at once would share the write buffers, and RocksDB would
+     * spend its time on compacting small files; and no task would start before the end. A stalled restore goes on, but
+     * admits two others, so that any number of unavailable partitions delays the rest only briefly.
+     */
+    private Set<ChangelogCursor> waitingForTheirTurn() {
+        List<ChangelogCursor> bulk = cursors.values().stream()
+                .filter(cursor -> cursor.isBulk() && purpose == Purpose.RESTORE)
+                .sorted(Comparator.comparingLong(ChangelogCursor::remaining))
+                .toList();
+        int admitted = 0;
+        for (int free = BULK_RESTORES; free > 0 && admitted < bulk.size(); admitted++) {
+            free += bulk.get(admitted).isStalled() ? 1 : -1;
+        }
+        return new HashSet<>(bulk.subList(admitted, bulk.size()));
     }
 
     private void offer(LogReader reader, FetchedRecords fetched) {

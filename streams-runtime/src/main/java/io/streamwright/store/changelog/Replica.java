@@ -65,6 +65,13 @@ public interface Replica {
     void apply(FetchedRecords fetched);
 
     /**
+     * Called after each batch of a bulk restore, whose entries should not stay on the heap.
+     *
+     * @param isLast whether the store has reached the end of its changelog
+     */
+    default void spill(boolean isLast) {}
+
+    /**
      * Empties the store for a rebuild, and sets its positions to 0.
      *
      * @throws io.streamwright.store.committed.StoreInvariantException if that is not safe; nothing was changed

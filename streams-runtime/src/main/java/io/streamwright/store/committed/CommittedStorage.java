@@ -34,6 +34,14 @@ public interface CommittedStorage extends AutoCloseable {
     /** Starts making the writes so far survive a crash, if the storage can; does not wait for it. */
     default void flush() {}
 
+    /**
+     * Moves a store's entries from the heap to the disk, if the storage has both. A bulk restore calls this after each
+     * write, so that it needs little heap and evicts nothing of running tasks.
+     *
+     * @param isLast whether the restore has reached its end
+     */
+    default void spill(String name, boolean isLast) {}
+
     /** Empties a store and sets its position to zero, for a restore from the start. */
     void reset(String name);
 

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Three rules hold: <ul> <li>An entry in memory is the last committed one for its key. <li>Every key at or above
  * {@code completeFrom} is in memory if it exists. Scans and lookups of absent keys in that range need no disk access.
  * Window keys start with their time, so the range covers the newest windows. <li>For any other key the disk has the
- * last committed value, once any pending range deletion has been written to it. </ul>
+ * last committed value, once any pending range deletion or spill has reached it. </ul>
  *
  * <p>Guarded by the lock of the task's storage.
  */
@@ -231,11 +231,12 @@ final class ResidentEntries {
         return sizes.getSum();
     }
 
-    /** Forgets all entries, after the store on disk was emptied or closed. */
+    /** Forgets all entries. None may be dirty, unless the store on disk is closed. */
     void clear(OptionalLong diskPosition) {
         table = new EntryTable();
         completeFrom = null;
         position = diskPosition;
+        checkpoint = null;
     }
 
     /**

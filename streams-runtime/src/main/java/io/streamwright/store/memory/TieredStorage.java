@@ -30,6 +30,9 @@ public final class TieredStorage implements CommittedStorage {
      */
     private static final long MAX_DIRTY_BYTES = 16L << 20;
 
+    /** The heap that a store fills during a bulk restore, unless its keys repeat. More would make the collector grow the heap. */
+    private static final long SPILL_BYTES = 1L << 20;
+
     private final CommittedStorage disk;
     private final StateMemory memory;
     private final long memoryMaxBytes;
@@ -146,12 +149,39 @@ public final class TieredStorage implements CommittedStorage {
     }
 
     @Override
+    public void spill(String name, boolean isLast) {
+        TieredStore store = named(name);
+        if (!store.writesBehind()) {
+            return;
+        }
+        lock.exclusively(() -> {
+            if (isLast) {
+                flush(); // or its write buffer would shrink those of the stores that follow
+            } else if (store.evictableBytes() >= (store.hasRepeatingKeys() ? MAX_DIRTY_BYTES : SPILL_BYTES)) {
+                writeBehind.startWrite();
+                // The disk flushes each full write buffer. More flushes would only cause more compaction.
+                unflushedBytes = 0;
+                unflushedRecords = 0;
+            } else {
+                return;
+            }
+            if (!isLast || !store.isComplete()) {
+                store.forgetWritten();
+            }
+        });
+    }
+
+    @Override
     public void reset(String name) {
+        replace(name, () -> disk.reset(name));
+    }
+
+    private void replace(String name, Runnable onDisk) {
         TieredStore store = named(name);
         lock.exclusively(() -> {
             store.prepareChange(Optional.empty());
             writeBehind.writeNow();
-            disk.reset(name);
+            onDisk.run();
             store.clear(disk.position(name));
             store.loadMore();
         });

@@ -35,6 +35,9 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
     private static final int CPU_CACHE_BYTES = 128 << 10;
 
     private static final int MISSES_PER_LOAD = 16;
+
+    /** With one repeat in this many changes, a store has about 16 times as many keys as it has seen. */
+    private static final int CHANGES_PER_REPEAT = 32;
     /** The fraction of the memory budget below which cache misses also preload other entries from disk. */
     private static final double LOAD_BELOW = 0.75;
     /**
@@ -58,8 +61,11 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
 
     /** Counts commits, so that a value read from disk is not cached after a later commit. */
     private long version;
-    /** Whether the disk may still hold keys that a commit has dropped as a range. */
-    private boolean hasUnwrittenDrop;
+    /** Whether the disk may be outdated for keys that are not in memory: after a range deletion, or {@link #forgetWritten}. */
+    private boolean isDiskBehind;
+
+    /** The number of changes since the entries in memory were last forgotten. */
+    private long appliedChanges;
 
     private long misses;
     private boolean hasEvicted;
@@ -117,12 +123,12 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
     }
 
     /**
-     * Acquires the read lock, first writing any pending range deletion to disk, so that the disk is up to date for all
+     * Acquires the read lock, first completing pending writes if necessary, so that the disk is up to date for all
      * keys that are not in memory.
      */
     private void lockForDiskRead() {
         lock.shared().lock();
-        if (hasUnwrittenDrop) {
+        if (isDiskBehind) {
             lock.shared().unlock();
             lock.exclusively(() -> {
                 syncDisk();
@@ -298,7 +304,8 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
     /** Applies a commit, after {@link #prepareChange}. Needs the write lock. */
     void apply(CommitChanges changes) {
         version++;
-        hasUnwrittenDrop |= changes.update().dropped().isPresent();
+        isDiskBehind |= changes.update().dropped().isPresent();
+        appliedChanges += changes.keys().size();
         resident.apply(changes);
         account();
     }
@@ -306,8 +313,25 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
     /** Forgets the entries in memory. Needs the write lock. */
     void clear(OptionalLong diskPosition) {
         version++;
+        appliedChanges = 0;
         resident.clear(diskPosition);
         account();
+    }
+
+    /** Forgets the entries in memory, all of which are on disk or in the batch in flight. Needs the write lock. */
+    void forgetWritten() {
+        clear(position());
+        isDiskBehind = true;
+    }
+
+    /** Returns whether changes overwrite each other often enough that keeping them longer saves writes to the disk. */
+    boolean hasRepeatingKeys() {
+        return appliedChanges - resident.table().values() > appliedChanges / CHANGES_PER_REPEAT;
+    }
+
+    /** Returns whether all entries are in memory. */
+    boolean isComplete() {
+        return resident.isComplete();
     }
 
     /** Evicts if this store or the process is over its limit. The caller must hold no lock. */
@@ -386,7 +410,7 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
         } else {
             writeBehind.await();
         }
-        hasUnwrittenDrop = false;
+        isDiskBehind = false;
     }
 
     private void account() {

@@ -80,6 +80,11 @@ public record VersionedKeys(BuiltInVersionedStore supplier) implements StoreKeys
     }
 
     @Override
+    public boolean readsRowsToRestore() {
+        return true;
+    }
+
+    @Override
     public StoreUpdate restoring(
             TransactionalStore store, List<LogRecord> records, ValueLayout values, StoreUpdate update) {
         Versions versions = new Versions(store, supplier);
