@@ -13,12 +13,15 @@ module io.streamwright.runtime {
     exports io.streamwright.savepoint;
     exports io.streamwright.runtime;
     exports io.streamwright.testing;
+    exports io.streamwright.store.snapshot to
+            io.streamwright.s3;
     exports io.streamwright.log.kafka to
             kafka.clients; // the consumer instantiates the group assignor
 
     uses io.streamwright.log.LogProvider;
     uses io.streamwright.runtime.Inspector.Provider;
     uses io.streamwright.store.committed.PersistentStorageProvider;
+    uses io.streamwright.store.snapshot.Bucket.Provider;
     uses io.streamwright.topology.Tracer.Provider;
 
     provides io.streamwright.log.LogProvider with

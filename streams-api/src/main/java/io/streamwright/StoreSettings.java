@@ -13,6 +13,7 @@ import io.streamwright.state.RocksDBConfigSetter;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.config.ConfigDef;
+import org.jspecify.annotations.Nullable;
 
 /** Defines the state store settings. */
 final class StoreSettings {
@@ -58,6 +59,19 @@ final class StoreSettings {
                     0,
                     MEDIUM,
                     "Heap for committed state, shared by all tasks in the process."),
+            new Setting(
+                    StreamsConfig.STATE_SNAPSHOT_LOCATION_CONFIG,
+                    STRING,
+                    Presence.defaultsTo(""),
+                    MEDIUM,
+                    new Rule("a directory, or s3://BUCKET/PREFIX", value -> problemOfSnapshotLocation((String) value)),
+                    "Where snapshots of the stores are kept, from which an empty disk starts. Empty for none."),
+            Setting.ms(
+                    StreamsConfig.STATE_SNAPSHOT_INTERVAL_MS_CONFIG,
+                    TimeUnit.MINUTES.toMillis(15),
+                    1,
+                    LOW,
+                    "How often a store that changes is uploaded. More than a day counts as a day."),
             bytes(
                     CACHE_MAX_BYTES_BUFFERING,
                     10 * MEBIBYTE,
@@ -128,6 +142,15 @@ final class StoreSettings {
                     LOW,
                     Rule.oneOfAnyCase(StreamsConfig.DSL_STORE_FORMAT_DEFAULT, StreamsConfig.DSL_STORE_FORMAT_HEADERS),
                     "Whether stores of DSL operators keep headers (KIP-1285)."));
+
+    private static @Nullable String problemOfSnapshotLocation(String location) {
+        if (location.matches("[A-Za-z][A-Za-z0-9+.-]+:.*")) {
+            return location.matches("s3://[\\w.-]+([/?].*)?")
+                    ? null
+                    : "is neither a path nor the address of an S3 bucket";
+        }
+        return location.isEmpty() ? null : LogAddress.problemOfPath(location);
+    }
 
     private static Setting bytes(
             String name, long defaultBytes, long lowest, ConfigDef.Importance importance, String documentation) {

@@ -281,6 +281,15 @@ public class StreamsConfig extends AbstractConfig {
     public static final String STATE_MEMORY_MAX_BYTES_CONFIG = "state.memory.max.bytes";
 
     /**
+     * Where tasks keep snapshots of their stores, from which an empty disk starts: a directory that the instances share, or
+     * {@code s3://BUCKET/PREFIX}. Default: empty, for no snapshots.
+     */
+    public static final String STATE_SNAPSHOT_LOCATION_CONFIG = "state.snapshot.location";
+
+    /** How often a store that changes is uploaded, in full. Milliseconds; default 15 minutes, and at most a day. */
+    public static final String STATE_SNAPSHOT_INTERVAL_MS_CONFIG = "state.snapshot.interval.ms";
+
+    /**
      * Turns record caching on or off. With 0, tables forward every update; with any other value, one update per key and
      * transaction. Memory use is set by {@link #STATE_MEMORY_MAX_BYTES_CONFIG} instead. Bytes; default 10 MiB.
      */

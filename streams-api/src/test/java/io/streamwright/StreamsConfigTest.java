@@ -116,6 +116,8 @@ final class StreamsConfigTest {
                 "transaction.error.handler",
                 "transaction.error.classifier",
                 "transaction.scope",
+                "state.snapshot.location",
+                "state.snapshot.interval.ms",
                 "state.memory.max.bytes");
         StreamsConfig ours = config(Map.of());
         // then

@@ -12,6 +12,8 @@ import io.streamwright.runtime.offsets.OffsetHistory;
 import io.streamwright.runtime.topics.RecordPurge;
 import io.streamwright.runtime.topics.TopicSetup;
 import io.streamwright.store.Restorer;
+import io.streamwright.store.snapshot.Bucket;
+import io.streamwright.store.snapshot.Snapshots;
 import io.streamwright.store.view.PendingWrites;
 import io.streamwright.task.GlobalTask;
 import io.streamwright.task.InstanceServices;
@@ -54,6 +56,7 @@ final class Engine {
     private final InstanceServices forTasks;
     private final Set<String> repartitionTopics;
     private final RecordPurge purge;
+    private final Optional<Snapshots> snapshots;
     private final Optional<GlobalLoop> globalLoop;
     private final AtomicLong commits = new AtomicLong();
 
@@ -63,7 +66,7 @@ final class Engine {
      *
      * @param layout supplies the application's current tasks and internal topics
      * @param time the settings for watermarks
-     * @param sampler the background thread on which the event-time progress of upstream tasks is fetched; null in the
+     * @param background runs the requests for the progress of upstream tasks, and transfers snapshots; null in the
      *     test driver, which has no threads
      */
     Engine(
@@ -75,7 +78,7 @@ final class Engine {
             GroupMembership membership,
             TaskWriters writers,
             TimeSettings time,
-            @Nullable Executor sampler,
+            @Nullable Executor background,
             SharedWork work,
             Cleanup cleanup) {
         this.services = services;
@@ -94,7 +97,7 @@ final class Engine {
                 log.topics(),
                 services.clock(),
                 membership::requestRound,
-                sampler);
+                background);
         this.forTasks = new InstanceServices(upstream, new MetadataLimit(log), work, definitions.tracing());
         this.repartitionTopics = services.topology().repartitionTopics().values().stream()
                 .map(topic -> topic.topic().resolve(settings.applicationId()))
@@ -105,9 +108,26 @@ final class Engine {
                 repartitionTopics,
                 settings.workers().purgeIntervalMs(),
                 services.clock().monotonicMs());
+        this.snapshots = background == null ? Optional.empty() : openSnapshots(services, background);
+        snapshots.ifPresent(opened -> cleanup.add(opened::close));
         Optional<GlobalTask> globalTask = definitions.openGlobal();
         globalTask.ifPresent(task -> cleanup.add(task::close)); // not by its loop, since workers may still be reading
         this.globalLoop = globalTask.map(task -> new GlobalLoop(layout.get().globalInputs(), task, log, services));
+    }
+
+    private static Optional<Snapshots> openSnapshots(AppServices services, Executor threads) {
+        RuntimeSettings settings = services.settings();
+        return settings.snapshots().location().map(location -> {
+            var opened = new Snapshots(
+                    Bucket.at(location),
+                    settings.applicationId(),
+                    settings.stateDirectory(),
+                    settings.snapshots().intervalMs(),
+                    threads,
+                    services.clock());
+            opened.publishMetrics(services.metrics().instanceGroup("stream-metrics"));
+            return opened;
+        });
     }
 
     AppServices services() {
@@ -196,12 +216,14 @@ final class Engine {
      * @throws io.streamwright.errors.LockException if the stores are already open elsewhere
      */
     StandbyTask createStandby(TaskSpec spec) {
-        return definitions.openStandby(spec, globalStores());
+        StandbyTask task = definitions.openStandby(spec, globalStores());
+        snapshots.ifPresent(task::useSnapshots);
+        return task;
     }
 
     /** Creates the restorer for the tasks of one worker. */
     Restorer createRestorer() {
-        return new Restorer(log, services.restoreReports());
+        return new Restorer(log, services.restoreReports(), snapshots);
     }
 
     private TaskDefinition.GlobalStores globalStores() {

@@ -137,8 +137,8 @@ final class RunningApp {
                 "check the committed offsets",
                 () -> offsets.verify(member.tasks().values(), layout.current().internalTopics()));
 
-        var sampler = new BlockingCalls(threadName("watermarks"));
-        cleanup.add(sampler::close);
+        var background = new BlockingCalls(threadName("background"));
+        cleanup.add(background::close);
         var loops = new ThreadedLoops(settings.workers().namePrefix(), services.clock(), services.supervisor()::fatal);
         cleanup.add(loops::close);
         this.engine = new Engine(
@@ -157,7 +157,7 @@ final class RunningApp {
                         layout.current().tasks(),
                         loops),
                 settings.task().time(),
-                sampler,
+                background,
                 SharedWork.withThreads(),
                 cleanup);
         // After joining, because Kafka Streams would not purge them.

@@ -15,6 +15,7 @@ import io.streamwright.transaction.ErrorListener;
 import io.streamwright.transaction.ErrorRules;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
@@ -42,6 +43,7 @@ record RuntimeSettings(
         Supplier<@Nullable Serde<?>> keySerde,
         Supplier<@Nullable Serde<?>> valueSerde,
         long extraRetentionMs,
+        SnapshotSettings snapshots,
         TaskSettings task) {
 
     private static ErrorRules errorRules(StreamsConfig config, ErrorListener listener) {
@@ -77,6 +79,7 @@ record RuntimeSettings(
                 keySerde,
                 valueSerde,
                 extraRetentionMs,
+                snapshots,
                 task);
     }
 
@@ -110,6 +113,10 @@ record RuntimeSettings(
                 () -> serdeOrStandIn(config, config::defaultKeySerde),
                 () -> serdeOrStandIn(config, config::defaultValueSerde),
                 config.getLong(StreamsConfig.WINDOW_STORE_CHANGE_LOG_ADDITIONAL_RETENTION_MS_CONFIG),
+                new SnapshotSettings(
+                        Optional.of(config.getString(StreamsConfig.STATE_SNAPSHOT_LOCATION_CONFIG))
+                                .filter(location -> !location.isEmpty()),
+                        config.getLong(StreamsConfig.STATE_SNAPSHOT_INTERVAL_MS_CONFIG)),
                 new TaskSettings(
                         config.commitLimits().commitIntervalMs(),
                         config.commitLimits().transactionTimeoutMs(),
@@ -126,4 +133,7 @@ record RuntimeSettings(
                                 errors),
                         TimeSettings.of(config)));
     }
+
+    /** Where and how often snapshots are taken. Without a location they are off. */
+    record SnapshotSettings(Optional<String> location, long intervalMs) {}
 }

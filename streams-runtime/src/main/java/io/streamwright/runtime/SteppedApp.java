@@ -119,6 +119,7 @@ public final class SteppedApp {
                 given.keySerde(),
                 given.valueSerde(),
                 given.extraRetentionMs(),
+                given.snapshots(),
                 given.strictness() == Strictness.STRICT ? given.task() : skippingUnreadableGlobals(given.task()));
     }
 

@@ -25,7 +25,9 @@ final class Checkpointer {
 
     private final TaskStore store;
     private final CommittedStorage storage;
-    private @Nullable Checkpoint current;
+    // Volatile: a snapshot reads it under the lock of the task's view, outside of which marks are added.
+    private volatile @Nullable Checkpoint current;
+
     private boolean verified;
     private long openPartitionTime = Checkpoint.NO_PARTITION_TIME;
     private long sealedPartitionTime = Checkpoint.NO_PARTITION_TIME;
@@ -62,8 +64,9 @@ final class Checkpointer {
      * @param keptFromMs the earliest one whose records the changelog must keep
      */
     void mark(long observedMs, long keptFromMs) {
-        if (current != null) {
-            current = current.with(current.marks().after(new TimeMarks.Mark(position(), observedMs), keptFromMs));
+        Checkpoint known = current;
+        if (known != null) {
+            current = known.with(known.marks().after(new TimeMarks.Mark(position(), observedMs), keptFromMs));
         }
     }
 
@@ -142,6 +145,11 @@ final class Checkpointer {
                 current = next;
             }
         }
+    }
+
+    /** Adopts the checkpoint with which the store was loaded from a snapshot. */
+    void loaded(Checkpoint checkpoint) {
+        current = checkpoint;
     }
 
     private StoreUpdate unchanged() {

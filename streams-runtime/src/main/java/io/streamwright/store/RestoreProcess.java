@@ -45,6 +45,8 @@ public final class RestoreProcess implements AutoCloseable {
         boolean complete = follower.isCaughtUp() && prerequisite.isDone();
         if (complete) {
             stores.view().caughtUp();
+            stores.flushIfDue(); // before the first commit, so that the snapshots are compared with the end of the
+            // changelog
         }
         return complete;
     }

@@ -8,11 +8,13 @@ import io.streamwright.store.changelog.ChangelogFollower;
 import io.streamwright.store.changelog.ChangelogReader;
 import io.streamwright.store.changelog.RestoreProgress;
 import io.streamwright.store.changelog.RestoreTracker;
+import io.streamwright.store.snapshot.Snapshots;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Future;
@@ -34,12 +36,18 @@ public final class Restorer implements AutoCloseable {
     private final LogClient log;
     private final RestoreProgress progress;
     private final PartitionLookups lookups;
+    private final Optional<Snapshots> snapshots;
     private final Map<Integer, ChangelogReader> readersBySubTopology = new TreeMap<>();
     private final Set<RestoreProcess> running = new HashSet<>();
     /** Grows while polls return nothing, so that a flowing restore loses little time and a stalled one costs little. */
     private long waitMs;
 
     public Restorer(LogClient log, RestoreProgress progress) {
+        this(log, progress, Optional.empty());
+    }
+
+    public Restorer(LogClient log, RestoreProgress progress, Optional<Snapshots> snapshots) {
+        this.snapshots = snapshots;
         this.log = log;
         this.progress = progress;
         this.lookups = new PartitionLookups(log);
@@ -51,6 +59,7 @@ public final class Restorer implements AutoCloseable {
      * @param prerequisite other work of the opening task; the process is not complete before this is done
      */
     public RestoreProcess start(TaskStores stores, Future<?> prerequisite) {
+        snapshots.ifPresent(stores::useSnapshots);
         TaskStoresOptions options = stores.options();
         var tracker = new RestoreTracker(progress, stores.view());
         var follower = new ChangelogFollower(

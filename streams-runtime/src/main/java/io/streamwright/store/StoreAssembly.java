@@ -92,7 +92,7 @@ final class StoreAssembly {
             Map<String, CustomStore> customs,
             TaskView view) {
         StoreAssembly assembly = new StoreAssembly(options, owner, storages, view);
-        if (options.stores().stream().anyMatch(StoreAssembly::isUserDefined)) {
+        if (options.stores().stream().anyMatch(TaskStore::isUserDefined)) {
             // The database locks the task directory. Opening such a store clears it, so its last owner must be gone.
             assembly.persistent();
         }
@@ -109,11 +109,6 @@ final class StoreAssembly {
                 assembly.openCustom(definition, stores, customs);
             }
         }
-    }
-
-    private static boolean isUserDefined(TaskStore store) {
-        return !(store.builder() instanceof SpecifiedStoreBuilder<?> builder)
-                || builder.spec().location().isEmpty();
     }
 
     private void publish(OpenStore store, Function<StoreBytes, StateStore> forQueries) {

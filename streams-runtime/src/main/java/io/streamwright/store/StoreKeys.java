@@ -17,6 +17,12 @@ public interface StoreKeys {
     /** Uses the same keys in store and changelog. */
     StoreKeys PLAIN = new Plain();
 
+    /**
+     * Describes all that decides how changelog records become entries. A snapshot serves only stores with the same
+     * description, so it must change when the stored format does.
+     */
+    String format();
+
     /** Returns the changelog record for a write, or null if the write is not logged. */
     @Nullable
     Logged toChangelog(Overlay.Write write, ValueLayout values);
@@ -65,6 +71,11 @@ public interface StoreKeys {
     /** Uses the same keys in store and changelog. */
     final class Plain implements StoreKeys {
         private Plain() {}
+
+        @Override
+        public String format() {
+            return "rows";
+        }
 
         @Override
         public Logged toChangelog(Overlay.Write write, ValueLayout values) {

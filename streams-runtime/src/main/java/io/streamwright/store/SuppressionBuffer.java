@@ -300,6 +300,11 @@ final class SuppressionBuffer<K, V> extends TypedStore<K, V>
         }
 
         @Override
+        public String format() {
+            return "updates";
+        }
+
+        @Override
         public StoreUpdate restoring(
                 TransactionalStore bytes, List<LogRecord> records, ValueLayout values, StoreUpdate update) {
             BufferSummary summary = BufferSummary.of(bytes.committedValue(BufferSummary.KEY));

@@ -7,11 +7,15 @@ import io.streamwright.store.committed.BytesIterator;
 import io.streamwright.store.committed.Checkpoint;
 import io.streamwright.store.committed.KeyRange;
 import io.streamwright.store.committed.StoreInvariantException;
+import io.streamwright.store.snapshot.Downloads;
+import io.streamwright.store.snapshot.SnapshotManifest;
 import io.streamwright.store.versioned.VersionedKeys;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 
 /**
  * Exposes a store of an active or standby task to the {@code ChangelogFollower}, which restores it from its changelog.
@@ -81,6 +85,12 @@ public final class TaskReplica implements Replica {
     @Override
     public void checkpoint(Checkpoint checkpoint) {
         stores.checkpoint(name(), checkpoint);
+    }
+
+    @Override
+    public Optional<Downloads.Download> downloadSnapshot(
+            Uuid topicId, Function<SnapshotManifest, Optional<String>> objection) {
+        return stores.snapshotsOf(name()).map(snapshots -> snapshots.download(topicId, objection));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.streamwright.store;
 
+import io.streamwright.state.SpecifiedStoreBuilder;
 import io.streamwright.state.StoreBuilder;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
@@ -28,5 +29,11 @@ public record TaskStore(
     /** Returns the store's name. */
     public String name() {
         return builder.name();
+    }
+
+    /** Returns whether the user's builder or supplier provides the store. */
+    boolean isUserDefined() {
+        return !(builder instanceof SpecifiedStoreBuilder<?> specified)
+                || specified.spec().location().isEmpty();
     }
 }

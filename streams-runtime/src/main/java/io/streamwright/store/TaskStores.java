@@ -16,6 +16,7 @@ import io.streamwright.store.committed.Checkpoint;
 import io.streamwright.store.committed.CommittedStorage;
 import io.streamwright.store.committed.StoreInvariantException;
 import io.streamwright.store.committed.StoreUpdate;
+import io.streamwright.store.snapshot.Snapshots;
 import io.streamwright.store.view.Catchup;
 import io.streamwright.store.view.PendingWrites;
 import io.streamwright.store.view.StoreBytes;
@@ -62,6 +63,7 @@ public final class TaskStores implements AutoCloseable {
     private final List<SuppressionBuffer<?, ?>> buffers = new ArrayList<>();
     private final Map<String, RestoreThrough> restoredThrough = new HashMap<>();
     private final Map<String, Runnable> feedClosers = new HashMap<>();
+    private final Map<String, StoreSnapshots> snapshots = new LinkedHashMap<>();
     private final TaskView view;
     private final PeriodicFlush flushes;
     /** Whether a transaction has started to commit, and its writes have not been applied or rolled back yet. */
@@ -188,6 +190,18 @@ public final class TaskStores implements AutoCloseable {
     /** Returns the next changelog offset that is not in the committed store; 0 for a fresh store. */
     public long position(String store) {
         return named(store).position();
+    }
+
+    /** Lets empty stores start from snapshots, and current ones upload them. Further calls have no effect. */
+    public void useSnapshots(Snapshots shared) {
+        stores.values().stream()
+                .filter(StoreSnapshots::suit)
+                .forEach(store ->
+                        snapshots.computeIfAbsent(store.name(), any -> new StoreSnapshots(store, view, shared)));
+    }
+
+    Optional<StoreSnapshots> snapshotsOf(String store) {
+        return Optional.ofNullable(snapshots.get(store));
     }
 
     OpenStore named(String name) {
@@ -524,17 +538,21 @@ public final class TaskStores implements AutoCloseable {
             }
         }
         stores.values().forEach(store -> store.bytes().beforeWrite());
-        view.commit(consumed, () -> updates.forEach(CommittedStorage::write));
+        view.commit(consumed, () -> {
+            updates.forEach(CommittedStorage::write);
+            stores.values()
+                    .forEach(store -> store.checkpoints().written(updates.getOrDefault(store.storage(), List.of())));
+        });
         long elapsedNanos = Clock.system().nanoTime() - startNanos;
         stores.values().forEach(store -> store.committed(elapsedNanos));
         stores.values().forEach(store -> store.bytes().iterators().checkForLeaks(options.taskId()));
         sealed = false;
-        stores.values().forEach(store -> store.checkpoints().written(updates.getOrDefault(store.storage(), List.of())));
+
         if (!updates.isEmpty()) {
             stores.values().forEach(OpenStore::mark);
             flushes.changed();
         }
-        flushes.flushIfDue();
+        flushIfDue();
         customs.forEach((name, custom) -> {
             custom.committed(position(name));
             if (!bytes(name).open().isEmpty()) {
@@ -544,8 +562,9 @@ public final class TaskStores implements AutoCloseable {
         });
     }
 
-    /** Starts the periodic flush of committed changes if it is due, and returns whether it was. Call it while idle too. */
+    /** Starts the snapshots and the periodic flush that are due, and returns whether a flush was. Call it while idle too. */
     public boolean flushIfDue() {
+        snapshots.values().forEach(StoreSnapshots::uploadIfDue);
         return flushes.flushIfDue();
     }
 
@@ -571,6 +590,7 @@ public final class TaskStores implements AutoCloseable {
         closed = true;
         view.close().forEach(this::warnOfQueries);
         List<Runnable> steps = new ArrayList<>();
+        snapshots.values().forEach(store -> steps.add(store::close));
         customs.values().forEach(custom -> steps.add(custom::close));
         stores.values().forEach(store -> steps.add(() -> store.bytes().close(options.taskId())));
         // In reverse, so that the directory lock is released last.

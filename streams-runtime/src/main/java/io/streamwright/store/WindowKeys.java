@@ -109,6 +109,12 @@ record WindowKeys(WindowLayout layout, StoreBytes entries) implements StoreKeys 
     }
 
     @Override
+    public String format() {
+        return layout.spec().form() + " " + layout.spec().retentionMs() + " " + layout.segmentIntervalMs() + " "
+                + layout.order();
+    }
+
+    @Override
     public StoreUpdate restoring(
             TransactionalStore store, List<LogRecord> records, ValueLayout values, StoreUpdate update) {
         KeyForm form = layout.spec().form();

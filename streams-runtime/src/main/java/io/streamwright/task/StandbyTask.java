@@ -5,6 +5,7 @@ import io.streamwright.metrics.MetricGroup;
 import io.streamwright.processor.TaskId;
 import io.streamwright.store.TaskReplica;
 import io.streamwright.store.changelog.Replica;
+import io.streamwright.store.snapshot.Snapshots;
 import io.streamwright.store.view.TaskView;
 import io.streamwright.task.graph.StoreFeed;
 import io.streamwright.task.graph.TaskContext;
@@ -62,6 +63,11 @@ public final class StandbyTask implements AutoCloseable {
         metrics = group;
         group.totalAndRate("update", "changelog records applied", context.stores()::restoredRecords);
         context.stores().publishMetrics(group);
+    }
+
+    /** Lets empty stores start from snapshots. */
+    public void useSnapshots(Snapshots snapshots) {
+        context.stores().useSnapshots(snapshots);
     }
 
     public TaskId id() {

@@ -64,6 +64,7 @@ final class PackageMap {
             cli           : PUBLIC log log.embedded reset savepoint replay
             jdbc          : PUBLIC
             opentelemetry : PUBLIC topology
+            s3            : . store
             examples      : PUBLIC jdbc log runtime reset testing cli
             """;
 

@@ -170,6 +170,7 @@ final class SteppedMember implements AutoCloseable {
                     given.keySerde(),
                     given.valueSerde(),
                     given.extraRetentionMs(),
+                    given.snapshots(),
                     given.task());
             return new AppServices(
                     blueprint,

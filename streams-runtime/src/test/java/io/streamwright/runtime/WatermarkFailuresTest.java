@@ -170,7 +170,7 @@ final class WatermarkFailuresTest {
     private static Object intercept(Class<?> type, Object target, AtomicBoolean isNextSlow) {
         return Reflection.newProxy(type, (proxy, method, arguments) -> {
             if (method.getName().equals("lastCommittedOffsets")
-                    && Thread.currentThread().getName().contains("-watermarks-")
+                    && Thread.currentThread().getName().contains("-background-")
                     && isNextSlow.getAndSet(false)) {
                 TimeUnit.MILLISECONDS.sleep(SLOW_REQUEST_MS);
             }

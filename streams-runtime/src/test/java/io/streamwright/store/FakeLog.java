@@ -35,6 +35,7 @@ import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.UnstableOffsetCommitException;
+import org.apache.kafka.common.header.Header;
 
 /** A log that holds what a test puts there, offset by offset. */
 final class FakeLog implements LogClient {
@@ -89,8 +90,20 @@ final class FakeLog implements LogClient {
         }
 
         Partition record(byte[] key, byte[] value, long timestamp) {
-            entries.add(Optional.of(new LogRecord(entries.size(), timestamp, key, value, LogRecord.NO_HEADERS)));
+            return record(key, value, timestamp, LogRecord.NO_HEADERS);
+        }
+
+        Partition record(byte[] key, byte[] value, long timestamp, Header[] headers) {
+            entries.add(Optional.of(new LogRecord(entries.size(), timestamp, key, value, headers)));
             return this;
+        }
+
+        int endOffset() {
+            return entries.size();
+        }
+
+        void truncateTo(int offset) {
+            entries.subList(offset, entries.size()).clear();
         }
 
         Partition invisible() {

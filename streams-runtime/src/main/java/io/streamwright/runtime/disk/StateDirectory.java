@@ -4,6 +4,7 @@ import io.streamwright.errors.StreamsException;
 import io.streamwright.lock.ProcessLock;
 import io.streamwright.processor.TaskId;
 import io.streamwright.store.TaskStores;
+import io.streamwright.store.snapshot.Snapshots;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -201,7 +202,7 @@ public record StateDirectory(Path path) {
         boolean isTask = TASK_ID.matcher(name).matches()
                 && (TaskId.parse(name).subtopology() <= MAX_PLAUSIBLE_SUBTOPOLOGY
                         || Files.exists(entry.resolve(TaskStores.LOCK_FILE)));
-        return (isTask || name.equals(GLOBAL)) && Files.isDirectory(entry);
+        return (isTask || name.equals(GLOBAL) || name.equals(Snapshots.SCRATCH_DIRECTORY)) && Files.isDirectory(entry);
     }
 
     private static String name(Path entry) {
@@ -251,7 +252,7 @@ public record StateDirectory(Path path) {
     Set<TaskId> tasks() {
         return entries(StateDirectory::isState).stream()
                 .map(StateDirectory::name)
-                .filter(name -> !name.equals(GLOBAL))
+                .filter(TASK_ID.asMatchPredicate())
                 .map(TaskId::parse)
                 .collect(Collectors.toCollection(TreeSet::new));
     }

@@ -4,6 +4,7 @@ import io.streamwright.log.LogClient;
 import io.streamwright.log.ReaderOptions.Purpose;
 import io.streamwright.log.client.PartitionLookups;
 import io.streamwright.loop.Clock;
+import io.streamwright.store.snapshot.Downloads;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,6 +29,9 @@ import org.slf4j.LoggerFactory;
  * validated against them ({@link ReplicaVerifier}), and reading starts at its position. That position is written
  * atomically with the store's records, so any failure has the same recovery: the next steps position the stores again.
  * The caller decides when to take them.
+ *
+ * <p>A store that starts empty also requests a snapshot. If one arrives that is ahead, it replaces the store's content, and
+ * the store is positioned again.
  *
  * <p>Confined to the thread that owns the stores, but any thread may call {@link #wakeup}.
  */
@@ -100,6 +104,7 @@ public final class ChangelogFollower implements AutoCloseable {
     public void remove(Replica replica) {
         Followed store = stores.remove(replica);
         if (store != null) {
+            store.endDownload();
             store.unposition();
         }
     }
@@ -208,6 +213,11 @@ public final class ChangelogFollower implements AutoCloseable {
         /** The failed read that the next validation must explain. */
         private @Nullable OffsetOutOfRangeException gap;
 
+        /** The snapshot on its way. Only one is requested, so a store that fails its checks then reads the changelog. */
+        private Downloads.@Nullable Download download;
+
+        private boolean hasRequestedSnapshot;
+
         Followed(Replica replica) {
             boolean stopsAtEnd = role == Role.RESTORE || replica.endsAtCommittedOffset();
             this.replica = replica;
@@ -251,6 +261,7 @@ public final class ChangelogFollower implements AutoCloseable {
                     return true;
                 }
             }
+            requestSnapshot(bounds);
             cursors.forEach(listener::positioned);
             newBounds.restart(clock.monotonicMs());
             newCommittedOffsets.restart(clock.monotonicMs());
@@ -266,6 +277,57 @@ public final class ChangelogFollower implements AutoCloseable {
                 throw gap; // the log's bounds do not explain it, so it counts as a failed read
             }
             gap = null;
+        }
+
+        private void requestSnapshot(ChangelogBounds bounds) {
+            ChangelogCursor cursor = cursors.get(0);
+            boolean wasInterrupted = verifier.wasRestoredFromScratch() && cursor.isBulk();
+            if (!hasRequestedSnapshot && (verifier.isRebuilding() || wasInterrupted) && !cursor.isAtEnd()) {
+                long position = cursor.position();
+                hasRequestedSnapshot = true;
+                download = replica.downloadSnapshot(
+                                bounds.topicId(),
+                                snapshot -> snapshot.position() <= position
+                                        ? Optional.of("the restore starts at offset " + position)
+                                        : verifier.objectionTo(snapshot, cursor.partition(), bounds))
+                        .orElse(null);
+                cursor.hold(download != null);
+            }
+        }
+
+        /** Loads a snapshot that has arrived, and returns whether the store must be positioned again. */
+        private boolean loadSnapshot() {
+            if (download == null) {
+                return false;
+            }
+            ChangelogCursor cursor = cursors.get(0);
+            cursor.hold(download.isWorthWaitingFor());
+            if (!download.isDone() && !verifier.isCaughtUp()) {
+                return false;
+            }
+            try {
+                boolean changed = download.loadIfAhead(cursor.position());
+                if (changed) {
+                    verifier.loadedFromSnapshot();
+                }
+                return changed;
+            } finally {
+                endDownload();
+            }
+        }
+
+        void endDownload() {
+            if (download != null) {
+                download.close();
+                download = null;
+                cursors.get(0).hold(false);
+            }
+        }
+
+        private boolean hasNewsOfSnapshot() {
+            return download != null
+                    && (download.isDone()
+                            || download.isWorthWaitingFor() != cursors.get(0).isHeld());
         }
 
         private List<Long> positions() {
@@ -284,13 +346,17 @@ public final class ChangelogFollower implements AutoCloseable {
         }
 
         boolean isWaiting() {
-            return positioned ? !hasFetched() : lookup != null && !lookup.isDone();
+            return positioned ? !hasFetched() && !hasNewsOfSnapshot() : lookup != null && !lookup.isDone();
         }
 
         /** Applies the fetched records, and returns whether there were any or the store must be positioned again. */
         boolean advance(long nowMs) {
             if (!positioned) {
                 return false;
+            }
+            if (loadSnapshot()) {
+                unposition();
+                return true;
             }
             boolean applied = false;
             for (ChangelogCursor cursor : cursors) {

@@ -2,10 +2,14 @@ package io.streamwright.store.changelog;
 
 import io.streamwright.log.FetchedRecords;
 import io.streamwright.store.committed.Checkpoint;
+import io.streamwright.store.snapshot.Downloads;
+import io.streamwright.store.snapshot.SnapshotManifest;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 
 /** A store that is the local copy of partitions of one topic. Called by the thread of its {@link ChangelogFollower}. */
 public interface Replica {
@@ -57,6 +61,16 @@ public interface Replica {
      * before the records that were applied so far.
      */
     void checkpoint(Checkpoint checkpoint);
+
+    /**
+     * Starts to fetch a snapshot of the store; empty if it has none by its kind or by the settings.
+     *
+     * @param objection returns why a snapshot does not fit the changelog, if so; called on another thread
+     */
+    default Optional<Downloads.Download> downloadSnapshot(
+            Uuid topicId, Function<SnapshotManifest, Optional<String>> objection) {
+        return Optional.empty();
+    }
 
     /**
      * Applies changelog records to the store and advances its changelog offset atomically. It may apply only the first

@@ -4,10 +4,12 @@ import io.streamwright.log.FetchedRecords;
 import io.streamwright.loop.Clock;
 import io.streamwright.store.changelog.Divergence.Kind;
 import io.streamwright.store.committed.Checkpoint;
+import io.streamwright.store.snapshot.SnapshotManifest;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
@@ -103,6 +105,32 @@ final class ReplicaVerifier {
         goal = bounds;
     }
 
+    /**
+     * Returns why the store could not continue from a snapshot of its changelog topic, if so. This saves downloads; a loaded
+     * store is verified like any other. Any thread may call it.
+     */
+    Optional<String> objectionTo(SnapshotManifest snapshot, TopicPartition partition, ChangelogBounds bounds) {
+        var copy = new Copy(
+                snapshot.position(),
+                snapshot.checkpoint().endOffset(),
+                0,
+                () -> !snapshot.tables().isEmpty());
+        return outOfBounds(copy, partition, bounds)
+                .or(() -> outdated(snapshot.checkpoint(), 0, bounds.endOffset(partition), bounds))
+                .map(Divergence::reason);
+    }
+
+    /** Treats the store as if it had just been found on disk. */
+    void loadedFromSnapshot() {
+        phase = Phase.RESUMING;
+        verifiedHorizons = Map.of();
+    }
+
+    /** Returns whether the store was empty when it was verified, and has not caught up since. */
+    boolean isRebuilding() {
+        return phase == Phase.REBUILDING;
+    }
+
     private boolean isEmpty() {
         return replica.partitions().stream().allMatch(partition -> replica.position(partition) == 0);
     }
@@ -118,7 +146,19 @@ final class ReplicaVerifier {
     }
 
     private Optional<Divergence> outOfBounds(TopicPartition partition, ChangelogBounds bounds) {
-        long position = replica.position(partition);
+        long completeUpTo = replica.partitions().size() == 1
+                ? replica.checkpoint().map(Checkpoint::endOffset).orElse(0L)
+                : 0;
+        var copy = new Copy(
+                replica.position(partition),
+                completeUpTo,
+                verifiedHorizons.getOrDefault(partition, 0L),
+                replica::hasEntriesOfInternalTopic);
+        return outOfBounds(copy, partition, bounds);
+    }
+
+    private Optional<Divergence> outOfBounds(Copy copy, TopicPartition partition, ChangelogBounds bounds) {
+        long position = copy.position();
         String where = "it is at offset " + position + " of " + partition;
         if (position > bounds.highWatermark(partition)) {
             return Optional.of(
@@ -128,37 +168,40 @@ final class ReplicaVerifier {
             return Optional.of(
                     new Divergence(Kind.REWOUND, where + ", whose committed offset is " + bounds.endOffset(partition)));
         }
-        if (position > 0 && isCutOff(position, bounds.startOffset(partition))) {
+        if (position > 0 && isCutOff(copy, bounds.startOffset(partition))) {
             return Optional.of(
                     new Divergence(Kind.OUTDATED, where + ", which starts at " + bounds.startOffset(partition)));
         }
         long horizon = bounds.tombstoneHorizons().getOrDefault(partition, 0L);
-        if (position > 0 && position < horizon && horizon > verifiedHorizons.getOrDefault(partition, 0L)) {
+        if (position > 0 && position < horizon && horizon > copy.verifiedHorizon()) {
             return Optional.of(new Divergence(
                     Kind.OUTDATED, where + ", whose tombstones before offset " + horizon + " were removed"));
         }
         return Optional.empty();
     }
 
-    private boolean isCutOff(long position, long startOffset) {
+    private boolean isCutOff(Copy copy, long startOffset) {
+        long position = copy.position();
         if (!logDeletesTopics) {
             // On such a log a reset deletes the records instead of the topic, so the topic id stays.
-            return position < startOffset || (position == startOffset && replica.hasEntriesOfInternalTopic());
+            return position < startOffset
+                    || (position == startOffset && copy.hasEntries().getAsBoolean());
         }
         // Retention may have removed nothing more than the commit marker that follows the position.
-        long completeUpTo = replica.partitions().size() == 1
-                ? replica.checkpoint().map(Checkpoint::endOffset).orElse(0L)
-                : 0;
-        return Math.max(position, completeUpTo) < startOffset;
+        return Math.max(position, copy.completeUpTo()) < startOffset;
     }
 
     private Optional<Divergence> outdated(ChangelogBounds bounds) {
-        Checkpoint last = replica.checkpoint().orElse(null);
-        if (last == null || !bounds.tombstoneHorizons().isEmpty() || endOffset(bounds) <= last.endOffset()) {
+        long minAgeMs = phase == Phase.RESUMING ? 0 : MIN_STALL_MS;
+        return replica.checkpoint().flatMap(last -> outdated(last, minAgeMs, endOffset(bounds), bounds));
+    }
+
+    private Optional<Divergence> outdated(Checkpoint last, long minAgeMs, long endOffset, ChangelogBounds bounds) {
+        if (!bounds.tombstoneHorizons().isEmpty() || endOffset <= last.endOffset()) {
             return Optional.empty();
         }
         long ageMs = Math.abs(clock.nowMs() - last.timeMs()); // a checkpoint far in the future proves nothing either
-        if (phase != Phase.RESUMING && ageMs < MIN_STALL_MS) {
+        if (ageMs < minAgeMs) {
             return Optional.empty();
         }
         long retentionMs = bounds.tombstoneRetentionMs().orElse(Long.MAX_VALUE);
@@ -227,7 +270,7 @@ final class ReplicaVerifier {
     }
 
     /** The checkpoint of an empty store stays until its restore ends, even across a restart. */
-    private boolean wasRestoredFromScratch() {
+    boolean wasRestoredFromScratch() {
         return replica.checkpoint().filter(last -> last.endOffset() == 0).isPresent();
     }
 
@@ -274,6 +317,14 @@ final class ReplicaVerifier {
     boolean isCaughtUp() {
         return phase == Phase.FOLLOWING;
     }
+
+    /**
+     * How far a store or a snapshot has one partition.
+     *
+     * @param completeUpTo an offset before which it lacks no record
+     * @param verifiedHorizon a tombstone horizon that it may be behind
+     */
+    private record Copy(long position, long completeUpTo, long verifiedHorizon, BooleanSupplier hasEntries) {}
 
     private enum Phase {
         /** The store is catching up from the changelog offset saved in its existing local state. */

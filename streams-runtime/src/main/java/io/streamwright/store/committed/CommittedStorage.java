@@ -1,9 +1,12 @@
 package io.streamwright.store.committed;
 
 import io.streamwright.metrics.MetricGroup;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Holds the committed entries and changelog positions of some of a task's stores.
@@ -42,6 +45,25 @@ public interface CommittedStorage extends AutoCloseable {
      */
     default void spill(String name, boolean isLast) {}
 
+    /**
+     * Takes a view of the last write for a long scan, which then costs later writes nothing. Any thread may call this
+     * while no write is in progress. The result waits only for the local disk.
+     */
+    default CompletableFuture<List<CommittedSnapshot>> freeze(List<String> names) {
+        return CompletableFuture.completedFuture(
+                names.stream().map(name -> store(name).snapshot()).toList());
+    }
+
+    /**
+     * Does the part of loading {@link TableFiles} that needs no store. Any thread may call this, also after {@link #close}.
+     *
+     * @param files with ascending, disjoint key ranges; the load may take them away
+     * @throws UnsupportedOperationException if the entries are kept by the user's code
+     */
+    default Load prepareLoad(List<Path> files) throws IOException {
+        throw new UnsupportedOperationException(getClass().getSimpleName() + " cannot load files");
+    }
+
     /** Empties a store and sets its position to zero, for a restore from the start. */
     void reset(String name);
 
@@ -51,4 +73,10 @@ public interface CommittedStorage extends AutoCloseable {
     /** Makes everything written durable and releases the storage. */
     @Override
     void close();
+
+    /** Entries that are ready to become the content of a store. */
+    interface Load {
+        /** Fills an empty store. A crash leaves it empty or complete; after an exception it must be reset. */
+        void into(String name, long position, Checkpoint checkpoint);
+    }
 }

@@ -1,6 +1,8 @@
 package io.streamwright.store.committed;
 
 import io.streamwright.metrics.MetricGroup;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -44,6 +46,19 @@ public final class InMemoryStorage implements CommittedStorage {
         }
         next.forEach(Entries::become);
         updates.forEach(update -> positions.put(update.store(), update.position()));
+    }
+
+    @Override
+    public Load prepareLoad(List<Path> files) throws IOException {
+        EntryTreeEdit edit = EntryTree.EMPTY.edit();
+        for (Path file : files) {
+            PersistentStorageProvider.installed().tableFiles().read(file, edit::set);
+        }
+        EntryTree tree = edit.done();
+        return (name, position, checkpoint) -> {
+            entries(name).become(tree);
+            positions.put(name, position);
+        };
     }
 
     @Override

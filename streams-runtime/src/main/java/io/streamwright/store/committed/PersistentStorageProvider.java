@@ -25,6 +25,9 @@ public interface PersistentStorageProvider {
     CommittedStorage open(
             TaskId taskId, Path directory, List<StoreLayout> stores, FlushLimits limits, Map<String, Object> configs);
 
+    /** Returns the format of the files that {@link CommittedStorage#prepareLoad} takes. */
+    TableFiles tableFiles();
+
     /** Returns the provider on the class path. */
     static PersistentStorageProvider installed() {
         return ClassLoading.providers(

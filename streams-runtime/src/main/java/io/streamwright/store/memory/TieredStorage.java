@@ -5,15 +5,19 @@ import io.streamwright.loop.LastSteps;
 import io.streamwright.metrics.MetricGroup;
 import io.streamwright.processor.TaskId;
 import io.streamwright.store.committed.Checkpoint;
+import io.streamwright.store.committed.CommittedSnapshot;
 import io.streamwright.store.committed.CommittedStorage;
 import io.streamwright.store.committed.CommittedStore;
 import io.streamwright.store.committed.FlushLimits;
 import io.streamwright.store.committed.StoreUpdate;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -169,6 +173,22 @@ public final class TieredStorage implements CommittedStorage {
                 store.forgetWritten();
             }
         });
+    }
+
+    @Override
+    public CompletableFuture<List<CommittedSnapshot>> freeze(List<String> names) {
+        lock.exclusive().lock();
+        try {
+            return writeBehind.readAfterWrite(() -> disk.freeze(names).join());
+        } finally {
+            lock.exclusive().unlock();
+        }
+    }
+
+    @Override
+    public Load prepareLoad(List<Path> files) throws IOException {
+        Load load = disk.prepareLoad(files);
+        return (name, position, checkpoint) -> replace(name, () -> load.into(name, position, checkpoint));
     }
 
     @Override

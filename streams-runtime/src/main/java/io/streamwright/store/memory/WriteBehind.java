@@ -8,9 +8,11 @@ import io.streamwright.store.committed.StoreInvariantException;
 import io.streamwright.store.committed.StoreUpdate;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -90,6 +92,25 @@ final class WriteBehind implements AutoCloseable {
     void startWrite() {
         await();
         start(takeBatch());
+    }
+
+    /** Like {@link #startWrite}, and then reads the disk before any later commit reaches it. */
+    <T> CompletableFuture<T> readAfterWrite(Supplier<T> read) {
+        await();
+        Runnable write = takeBatch();
+        var result = new CompletableFuture<T>();
+        start(() -> {
+            try {
+                write.run();
+                if (!result.isDone()) { // the retry of a failed batch has no reader
+                    result.complete(read.get());
+                }
+            } catch (Throwable e) {
+                result.completeExceptionally(e);
+                throw e;
+            }
+        });
+        return result;
     }
 
     private void start(Runnable write) {

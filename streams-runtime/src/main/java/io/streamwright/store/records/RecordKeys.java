@@ -53,6 +53,11 @@ public final class RecordKeys implements StoreKeys {
     }
 
     @Override
+    public String format() {
+        return "records";
+    }
+
+    @Override
     public StoreUpdate restoring(
             TransactionalStore store, List<LogRecord> records, ValueLayout values, StoreUpdate update) {
         return new StoreUpdate(update.store(), update.position(), receiver -> {

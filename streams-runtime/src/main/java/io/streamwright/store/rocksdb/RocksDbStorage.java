@@ -15,8 +15,11 @@ import io.streamwright.store.committed.StoreLayout;
 import io.streamwright.store.committed.StoreUpdate;
 import io.streamwright.store.committed.TimeMarks;
 import java.io.File;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -28,6 +31,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.FlushOptions;
+import org.rocksdb.IngestExternalFileOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
@@ -100,6 +104,9 @@ final class RocksDbStorage implements CommittedStorage {
         String name = layout.name();
         RocksDbStore store = new RocksDbStore(name, families.database(), families.store(name), families.metrics());
         stores.put(name, store);
+        if (read(store, loadingKey(name)) != null) {
+            rebuild(taskId, layout, "was being loaded from a snapshot when the process ended");
+        }
         byte[] position = read(store, bytesOf(name));
         if (position == null) {
             if (!store.isEmpty()) {
@@ -166,7 +173,7 @@ final class RocksDbStorage implements CommittedStorage {
                     layout.name(),
                     change + ", which does not have its entries. Deploy the previous"
                             + " topology and settings, or reset the application together with its input topics."
-                            + " Deleting only the local state would lose the entries");
+                            + " Deleting only the local state would lose the entries, unless a rescale has written that changelog; then call cleanUp()");
         }
         rebuild(taskId, layout, change);
     }
@@ -324,11 +331,54 @@ final class RocksDbStorage implements CommittedStorage {
         try (WriteBatch batch = new WriteBatch()) {
             drop(batch, store, KeyRange.ALL);
             putPosition(batch, name, 0);
+            batch.delete(families.positions(), loadingKey(name));
             DiskSpaceWait.retry(lock.directory(), () -> families.database().write(withoutLog, batch));
         } catch (RocksDBException e) {
             throw store.failed("empty the store", e);
         }
         positions.put(name, 0L);
+    }
+
+    @Override
+    public Load prepareLoad(List<Path> files) throws IOException {
+        for (Path file : files) {
+            try (FileChannel written = FileChannel.open(file, StandardOpenOption.WRITE)) {
+                written.force(true); // or the ingestion would wait for it
+            }
+        }
+        return (name, position, checkpoint) -> load(named(name), name, files, position, checkpoint);
+    }
+
+    /**
+     * An ingestion is durable at once, and cannot share a batch with the position. So a durable marker takes the place of
+     * the position meanwhile, and a restart that finds it empties the store.
+     */
+    private void load(RocksDbStore store, String name, List<Path> files, long position, Checkpoint checkpoint) {
+        RocksDB database = families.database();
+        try (var before = new WriteBatch();
+                var after = new WriteBatch();
+                var options = new IngestExternalFileOptions()) {
+            if (!files.isEmpty()) {
+                before.delete(families.positions(), bytesOf(name));
+                before.put(families.positions(), loadingKey(name), new byte[0]);
+                database.write(withoutLog, before);
+                flush(true);
+                database.ingestExternalFile(
+                        store.family(), files.stream().map(Path::toString).toList(), options.setMoveFiles(true));
+            }
+            after.delete(families.positions(), loadingKey(name));
+            putPosition(after, name, position);
+            putCheckpoint(after, name, checkpoint);
+            database.write(withoutLog, after);
+        } catch (RocksDBException e) {
+            throw store.failed("load a snapshot", e);
+        }
+        positions.put(name, position);
+        flush();
+    }
+
+    private static byte[] loadingKey(String name) {
+        return bytesOf("\0loading " + name);
     }
 
     @Override

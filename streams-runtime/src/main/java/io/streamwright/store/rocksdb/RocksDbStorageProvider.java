@@ -6,6 +6,7 @@ import io.streamwright.store.committed.CommittedStorage;
 import io.streamwright.store.committed.FlushLimits;
 import io.streamwright.store.committed.PersistentStorageProvider;
 import io.streamwright.store.committed.StoreLayout;
+import io.streamwright.store.committed.TableFiles;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +16,12 @@ public final class RocksDbStorageProvider implements PersistentStorageProvider {
 
     /** Creates the provider. Called by {@link java.util.ServiceLoader}. */
     public RocksDbStorageProvider() {}
+
+    @Override
+    public TableFiles tableFiles() {
+        RocksDbLibrary.load();
+        return new SstFiles();
+    }
 
     @Override
     public CommittedStorage open(

@@ -85,6 +85,11 @@ public record VersionedKeys(BuiltInVersionedStore supplier) implements StoreKeys
     }
 
     @Override
+    public String format() {
+        return "versions " + supplier.historyRetentionMs() + " " + supplier.segmentIntervalMs();
+    }
+
+    @Override
     public StoreUpdate restoring(
             TransactionalStore store, List<LogRecord> records, ValueLayout values, StoreUpdate update) {
         Versions versions = new Versions(store, supplier);

@@ -66,6 +66,8 @@ enum Feature {
     SLOW_REQUESTS(2),
     FAILING_REQUESTS(3),
     PAUSES(3),
+    /** Empty stores start from snapshots, of which some are damaged. They stay on in the run with a savepoint. */
+    SNAPSHOTS(3),
 
     // ---- properties
     /** Records in one source partition close all windows behind a repartition, once the others are idle. */

@@ -50,6 +50,7 @@ final class SimulatedRun implements AutoCloseable {
     private final Exposure exposure;
     private final Bystanders bystanders;
     private final Disturbances disturbances;
+    private final SnapshotFaults snapshots;
 
     /** Null unless the run is {@linkplain #audit audited}. */
     private TransactionAudit transactions;
@@ -81,6 +82,8 @@ final class SimulatedRun implements AutoCloseable {
         settings.put(StreamsConfig.COMMIT_INTERVAL_MS_CONFIG, String.valueOf(commitMs));
         history.add(new TreeMap<>(settings));
         settings.putAll(generated.settings());
+        snapshots = new SnapshotFaults(choices, directory);
+        settings.putAll(snapshots.settings());
         app = new SimulatedApp(generated.topology(), settings, directory, choices.seed());
         generated.sources().forEach(topic -> app.createTopic(topic, workload.partitions()));
         app.createTopic(Workload.ROWS, workload.partitions());
@@ -177,6 +180,7 @@ final class SimulatedRun implements AutoCloseable {
         app.write(generated.rows(ofTicks).stream().map(Workload.Input::toRecord).toList());
         long endMs = scheduleRecords();
         disturbances.schedule(endMs);
+        snapshots.schedule(app, endMs);
         if (generated.needsLiveSources()) {
             writeHeartbeats();
         }
@@ -296,7 +300,8 @@ final class SimulatedRun implements AutoCloseable {
     @Override
     public void close() {
         history.addAll(app.cluster().timeline().events());
-        try (app) {
+        try (snapshots;
+                app) {
             Optional.ofNullable(stores).ifPresent(StoreAudit::close);
         }
     }

@@ -1,0 +1,96 @@
+package io.streamwright.store.rocksdb;
+
+import io.streamwright.store.committed.FlushLimits;
+import io.streamwright.store.committed.StoreUpdate;
+import io.streamwright.store.committed.TableFiles;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.apache.kafka.common.utils.Bytes;
+import org.rocksdb.ColumnFamilyOptions;
+import org.rocksdb.DBOptions;
+import org.rocksdb.EnvOptions;
+import org.rocksdb.Options;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.SstFileReader;
+import org.rocksdb.SstFileReaderIterator;
+import org.rocksdb.SstFileWriter;
+
+/** RocksDB's external SST files, with the default compression, index and filter of a store. */
+final class SstFiles implements TableFiles {
+    @Override
+    public Writer create(Path file) throws IOException {
+        var writer = new SstWriter(file);
+        try {
+            writer.sst.open(file.toString());
+            return writer;
+        } catch (RocksDBException e) {
+            writer.close();
+            throw writer.failed(e);
+        }
+    }
+
+    @Override
+    public void read(Path file, StoreUpdate.Receiver receiver) throws IOException {
+        try (Options options = options();
+                var reader = new SstFileReader(options);
+                var reading = new ReadOptions()) {
+            reader.open(file.toString());
+            try (SstFileReaderIterator entries = reader.newIterator(reading.setFillCache(false))) {
+                for (entries.seekToFirst(); entries.isValid(); entries.next()) {
+                    receiver.accept(Bytes.wrap(entries.key()), entries.value());
+                }
+                entries.status();
+            }
+        } catch (RocksDBException e) {
+            throw new IOException("cannot read " + file + ": " + e.getMessage(), e);
+        }
+    }
+
+    private static Options options() {
+        try (var database = new DBOptions();
+                ColumnFamilyOptions family = RocksDbSettings.columnFamily(FlushLimits.DEFAULT.writeBufferBytes())) {
+            return new Options(database, family);
+        }
+    }
+
+    private static final class SstWriter implements Writer {
+        private final Path file;
+        private final Options options = options();
+        private final EnvOptions environment = new EnvOptions();
+        private final SstFileWriter sst = new SstFileWriter(environment, options);
+
+        SstWriter(Path file) {
+            this.file = file;
+        }
+
+        @Override
+        public void add(Bytes key, byte[] value) throws IOException {
+            try {
+                sst.put(key.get(), value);
+            } catch (RocksDBException e) {
+                throw failed(e);
+            }
+        }
+
+        @Override
+        public void finish() throws IOException {
+            try {
+                sst.finish();
+            } catch (RocksDBException e) {
+                throw failed(e);
+            }
+        }
+
+        IOException failed(RocksDBException cause) {
+            return new IOException("cannot write " + file + ": " + cause.getMessage(), cause);
+        }
+
+        @Override
+        public void close() {
+            sst.close();
+            environment.close();
+            options.close();
+        }
+    }
+}
