@@ -25,6 +25,7 @@
         <module>streams-runtime/inspector</module>
         <module>streams-runtime/jdbc</module>
         <module>streams-runtime/opentelemetry</module>
+        <module>streams-runtime/s3</module>
         <module>streams-runtime/replacement</module>
         <module>examples</module>
     </modules>
@@ -46,6 +47,7 @@
         <jackson.version>2.21.7</jackson.version>
         <jspecify.version>1.0.1</jspecify.version>
         <sqlite.version>3.53.4.0</sqlite.version>
+        <aws.version>2.59.7</aws.version>
         <micrometer.version>1.16.9</micrometer.version>
         <opentelemetry.version>1.68.0</opentelemetry.version>
         <opentelemetry.agent.version>2.34.0</opentelemetry.agent.version>

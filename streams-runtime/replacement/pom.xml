@@ -22,6 +22,7 @@
         <module>inspector</module>
         <module>jdbc</module>
         <module>opentelemetry</module>
+        <module>s3</module>
         <module>compatibility</module>
     </modules>
 
