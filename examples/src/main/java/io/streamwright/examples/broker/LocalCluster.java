@@ -35,6 +35,13 @@ public final class LocalCluster implements AutoCloseable {
      */
     public static LocalCluster start(List<Path> directories, String classPath, Map<String, String> settings)
             throws IOException, InterruptedException {
+        return start(directories, classPath, KafkaLauncher.JVM_OPTIONS, settings);
+    }
+
+    /** As {@link #start(List, String, Map)}, with other JVM options. */
+    public static LocalCluster start(
+            List<Path> directories, String classPath, List<String> jvmOptions, Map<String, String> settings)
+            throws IOException, InterruptedException {
         int size = directories.size();
         List<Integer> ports = freePorts(2 * size);
         List<Integer> controllerPorts = ports.subList(size, 2 * size);
@@ -45,8 +52,7 @@ public final class LocalCluster implements AutoCloseable {
                 Map<String, String> overrides = new HashMap<>(BrokerSettings.ofNode(index + 1, controllerPorts));
                 overrides.putAll(settings);
                 var node = new LocalBroker.Node(clusterId, ports.get(index), controllerPorts.get(index), overrides);
-                cluster.brokers.add(
-                        LocalBroker.launch(directories.get(index), node, KafkaLauncher.JVM_OPTIONS, classPath));
+                cluster.brokers.add(LocalBroker.launch(directories.get(index), node, jvmOptions, classPath));
             }
             for (LocalBroker broker : cluster.brokers) {
                 broker.awaitServing();

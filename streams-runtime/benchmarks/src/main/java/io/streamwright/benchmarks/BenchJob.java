@@ -139,8 +139,9 @@ public final class BenchJob extends Job {
                 scale);
         try (Testbed testbed = new Testbed(directory, jvmOptions, settings, seconds)) {
             Suite suite = new Suite(testbed, console, runs, scale, ledgerInputs);
-            if (plan.values().stream()
-                            .flatMap(List::stream)
+            if (plan.entrySet().stream()
+                            .filter(part -> part.getKey() != Workload.RESTORE) // it has its own brokers
+                            .flatMap(part -> part.getValue().stream())
                             .filter(engine -> !engine.isEmbedded())
                             .count()
                     > 1) {

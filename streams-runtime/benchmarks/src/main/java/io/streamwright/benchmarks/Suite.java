@@ -94,6 +94,7 @@ final class Suite {
                 }
             }
             case RECOVERY -> recovery(engines, input);
+            case RESTORE -> RestoreRun.compare(testbed, engines, input.apply(engines.get(0)), runs, console);
             case WATERMARKS -> watermarks(engines, input);
             case INSPECTOR -> inspector(engines, input);
             case DATABASE -> database(engines, input.apply(engines.get(0)).records());

@@ -47,6 +47,14 @@ final class Testbed implements AutoCloseable {
         Runtime.getRuntime().addShutdownHook(cleanUpAtExit);
     }
 
+    Map<String, String> overrides() {
+        return overrides;
+    }
+
+    Path newDirectory(String name) throws IOException {
+        return Files.createTempDirectory(directory, name);
+    }
+
     int seconds() {
         return seconds;
     }

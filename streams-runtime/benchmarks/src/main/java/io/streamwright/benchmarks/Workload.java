@@ -37,6 +37,8 @@ enum Workload {
     LATENCY_64,
     PARTITIONS,
     RECOVERY,
+    /** A start with an empty disk, on three brokers. */
+    RESTORE,
     WATERMARKS,
     INSPECTOR,
     /** Inserts into PostgreSQL through the JDBC sink, beside a plain JDBC loop. */
@@ -57,6 +59,7 @@ enum Workload {
                 new Input(Pipeline.SUM, (embedded ? 16 : 10) * MILLION, 4, MILLION);
             case PARTITIONS_64, LATENCY_64, INSPECTOR ->
                 new Input(Pipeline.SUM, (embedded ? 16 : 10) * MILLION, 64, MILLION);
+            case RESTORE -> new Input(Pipeline.ROWS, 10 * MILLION, 32, 0);
             case JOIN -> new Input(Pipeline.JOIN, (embedded ? 12 : 8) * MILLION, 4, 0);
             case JSON -> new Input(Pipeline.JSON, 4 * MILLION, 4, 0);
             case CALLS_200, KEYED_CALLS_200 -> new Input(Pipeline.SLOW_CALLS, 80_000, 1, 0);
@@ -86,7 +89,7 @@ enum Workload {
                     case CALLS_200, CALLS_5 -> Set.of(Engine.FLINK_HEAP);
                     case BEYOND_MEMORY -> Set.of(Engine.KS_SAME_MEMORY, Engine.FLINK_ROCKSDB);
                     case PARTITIONS_64, LATENCY, LATENCY_64 -> Set.of(Engine.KS_TUNED);
-                    case PARTITIONS -> Set.of(Engine.KS_DEFAULT);
+                    case PARTITIONS, RESTORE -> Set.of(Engine.KS_DEFAULT);
                     case TENFOLD_INPUT, WATERMARKS, INSPECTOR, DATABASE, KEYED_CALLS_200, KEYED_CALLS_5, CALL_LATENCY ->
                         Set.<Engine>of();
                     case RECOVERY -> Set.of(Engine.KS_DEFAULT, Engine.KS_TRANSACTIONAL);
@@ -112,7 +115,7 @@ enum Workload {
             case LATENCY, LATENCY_64, UNIQUE_KEYS -> engine != Engine.PLAIN_CLIENTS && !engine.isFlink();
             case WATERMARKS, INSPECTOR, DATABASE, KEYED_CALLS_200, KEYED_CALLS_5, CALL_LATENCY ->
                 engine == Engine.STREAMWRIGHT_KAFKA || engine.isEmbedded();
-            case PARTITIONS, RECOVERY -> engine.isKafkaStreams() || engine == Engine.STREAMWRIGHT_KAFKA;
+            case PARTITIONS, RECOVERY, RESTORE -> engine.isKafkaStreams() || engine == Engine.STREAMWRIGHT_KAFKA;
         };
     }
 

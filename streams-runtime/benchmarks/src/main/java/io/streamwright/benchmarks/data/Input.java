@@ -20,6 +20,7 @@ public record Input(Pipeline pipeline, int records, int partitions, int keys, in
             case JSON -> new Orders(records, partitions);
             case Q5, Q7, Q8, Q11, Q17, Q19, UNIQUE_KEYS -> new Nexmark(pipeline, records);
             case LEDGER -> payments();
+            case ROWS -> throw new IllegalStateException("rows are written to a changelog, and are no input");
         };
     }
 

@@ -13,6 +13,8 @@ public enum Pipeline {
     JSON,
     /** Not implemented for Flink. */
     LEDGER,
+    /** Lookups in a restored store. Not implemented for Flink. */
+    ROWS,
     SLOW_CALLS,
     FAST_CALLS,
     /** The auction with the most bids in each hopping window. */

@@ -56,6 +56,7 @@ public final class DslApplication {
                 NexmarkQueries.addTo(
                         builder, trial.input().pipeline(), trial.inputTopic(), trial.outputTopic(), Merging.UNDECLARED);
             case LEDGER -> ledger(builder, trial);
+            case ROWS -> RowLookups.addTo(builder, trial);
             case SLOW_CALLS, FAST_CALLS ->
                 throw new IllegalArgumentException("calls need an operator that Kafka Streams lacks");
         }

@@ -85,7 +85,12 @@ public record Throughput(
     }
 
     static double readPeakRss() throws IOException {
-        Path status = Path.of("/proc/self/status");
+        return peakRssOf(ProcessHandle.current().pid());
+    }
+
+    /** Returns the most megabytes that a process has had in memory, or NaN. */
+    public static double peakRssOf(long pid) throws IOException {
+        Path status = Path.of("/proc/" + pid + "/status");
         if (!Files.exists(status)) {
             return Double.NaN;
         }

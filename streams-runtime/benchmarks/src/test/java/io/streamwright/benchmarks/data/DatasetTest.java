@@ -21,20 +21,20 @@ final class DatasetTest {
     private static final int PARTITIONS = 4;
 
     @ParameterizedTest
-    @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = "LEDGER|UNIQUE_KEYS|Q\\d+")
+    @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = "LEDGER|ROWS|UNIQUE_KEYS|Q\\d+")
     void exactlyOnce_isAccepted(Pipeline pipeline) {
         assertThat(dataset(pipeline).check(process(pipeline, 1)))
                 .isEqualTo(dataset(pipeline).steps());
     }
 
     @ParameterizedTest
-    @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = "LEDGER|UNIQUE_KEYS|Q\\d+")
+    @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = "LEDGER|ROWS|UNIQUE_KEYS|Q\\d+")
     void lostRecord_isRefused(Pipeline pipeline) {
         assertThatThrownBy(() -> dataset(pipeline).check(process(pipeline, 0))).isInstanceOf(VerifyException.class);
     }
 
     @ParameterizedTest
-    @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = "LEDGER|UNIQUE_KEYS|Q\\d+")
+    @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = "LEDGER|ROWS|UNIQUE_KEYS|Q\\d+")
     void repeatedRecord_isRefused(Pipeline pipeline) {
         assertThatThrownBy(() -> dataset(pipeline).check(process(pipeline, 2))).isInstanceOf(VerifyException.class);
     }
@@ -94,6 +94,7 @@ final class DatasetTest {
                 case Q5, Q7, Q8, Q11, Q17, Q19, UNIQUE_KEYS ->
                     throw new IllegalArgumentException("NexmarkTest checks the queries");
                 case LEDGER -> throw new IllegalArgumentException("PaymentsTest has the model of the ledger");
+                case ROWS -> throw new IllegalArgumentException("rows are no input");
                 case JSON -> {
                     Orders.Order order = Json.read(row.value, Orders.Order.class);
                     Orders.Sale sale = order.soldTo(Json.read(matches.get(0).value, Orders.Customer.class));
