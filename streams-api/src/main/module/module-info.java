@@ -26,6 +26,12 @@ module io.streamwright {
     exports io.streamwright.query;
     exports io.streamwright.sink;
     exports io.streamwright.state;
+    exports io.streamwright.dsl.operator to
+            io.streamwright.runtime;
+    exports io.streamwright.dsl.operator.async to
+            io.streamwright.runtime;
+    exports io.streamwright.dsl.operator.foreignkey to
+            io.streamwright.runtime;
     exports io.streamwright.topology to
             io.streamwright.inspector,
             io.streamwright.opentelemetry,

@@ -12,6 +12,7 @@ import io.streamwright.loop.Clock;
 import io.streamwright.reset.stopped.OwnTopics;
 import io.streamwright.reset.stopped.StoppedApplication;
 import io.streamwright.runtime.deployment.DeploymentTopic;
+import io.streamwright.runtime.deployment.RecordedKinds;
 import io.streamwright.runtime.deployment.RowKind;
 import io.streamwright.runtime.deployment.StoreRecord;
 import io.streamwright.savepoint.SavedTopic.Role;
@@ -63,7 +64,7 @@ record Capture(StoppedApplication application, DraftDirectory draft, Consumer<St
         Set<String> compacted = Maps.filterEntries(
                         deployment,
                         store -> store.getValue().isStore()
-                                && RowKind.of(store.getKey(), store.getValue(), List.of()) != RowKind.VERSIONS)
+                                && RecordedKinds.of(store.getKey(), store.getValue(), List.of()) != RowKind.VERSIONS)
                 .values()
                 .stream()
                 .filter(StoreRecord::hasOwnChangelog)

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.streamwright.log.KeyPartitioner;
 import io.streamwright.log.LogRecord;
+import io.streamwright.runtime.deployment.RecordedKinds;
 import io.streamwright.runtime.deployment.RowKind;
 import io.streamwright.runtime.deployment.StoreRecord;
 import java.nio.ByteBuffer;
@@ -36,7 +37,7 @@ record StoreImage(Path directory, String name, StoreRecord description, SavedTop
                 .forEach(file -> file.forFirst(ROWS_TO_TELL_THE_KIND - (long) first.size(), directory, first::add));
         first.removeIf(row -> row.key() == null || row.value() == null);
         StoreRecord description = requireNonNull(manifest.deployment().get(name));
-        return new StoreImage(directory, name, description, topic, RowKind.of(name, description, first));
+        return new StoreImage(directory, name, description, topic, RecordedKinds.of(name, description, first));
     }
 
     void requireUserValues() {

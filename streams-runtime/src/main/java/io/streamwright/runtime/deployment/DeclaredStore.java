@@ -1,15 +1,9 @@
 package io.streamwright.runtime.deployment;
 
 import io.streamwright.assign.TaskLayout;
-import io.streamwright.state.BufferStoreSpec;
-import io.streamwright.state.KeyValueStoreSpec;
-import io.streamwright.state.RecordBufferSpec;
-import io.streamwright.state.SessionStoreSpec;
 import io.streamwright.state.SpecifiedStoreBuilder;
 import io.streamwright.state.StoreLocation;
 import io.streamwright.state.StoreSpec;
-import io.streamwright.state.VersionedStoreSpec;
-import io.streamwright.state.WindowStoreSpec;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.SinkNode;
 import io.streamwright.topology.StoreContent;
@@ -42,12 +36,6 @@ record DeclaredStore(
         Partitioning partitioning) {
     /** Matches the number in a generated name. */
     static final Pattern GENERATED_NUMBER = Pattern.compile("(?<=[A-Z]-)\\d{10}");
-
-    static final String KEY_VALUE_STORE = "key-value store";
-    static final String SUPPRESSION_BUFFER = "suppression buffer";
-    static final String WITH_DUPLICATES = "window store with duplicates";
-    static final String JOIN_BUFFER = "join buffer";
-    static final String VERSIONED_STORE = "versioned store";
 
     /**
      * Returns, by name, the topology's stores whose content survives a restart, on disk or in a changelog. Global
@@ -104,13 +92,9 @@ record DeclaredStore(
                         && topics.contains(fixed.topic().resolve(applicationId)));
     }
 
-    static String shapeOf(StoreSpec<?> spec, Optional<String> windows) {
-        return spec.match(new Shapes(windows));
-    }
-
     StoreRecord toRecord(String topicId, String deploymentTopicId) {
         return new StoreRecord(
-                shapeOf(spec, content.windows()),
+                spec.match(new StoreShapes(content.windows())),
                 topic,
                 topicId,
                 deploymentTopicId,
@@ -122,45 +106,5 @@ record DeclaredStore(
                 Map.of(),
                 content.emitsOnClose(),
                 false);
-    }
-
-    /**
-     * Describes a store's kind and windows. The texts are stored and compared at later starts, so their wording must
-     * not change.
-     */
-    private record Shapes(Optional<String> windows) implements StoreSpec.Cases<String> {
-        @Override
-        public <K, V> String keyValue(KeyValueStoreSpec<K, V> spec) {
-            return KEY_VALUE_STORE;
-        }
-
-        @Override
-        public <K, V> String window(WindowStoreSpec<K, V> spec) {
-            // A stream join stores single records, which remain valid for another join window.
-            return spec.supplier().retainDuplicates()
-                    ? WITH_DUPLICATES
-                    : "window store ("
-                            + windows.orElse("size " + spec.supplier().windowSize() + " ms") + ")";
-        }
-
-        @Override
-        public <K, V> String session(SessionStoreSpec<K, V> spec) {
-            return "session store" + windows.map(gap -> " (" + gap + ")").orElse("");
-        }
-
-        @Override
-        public <K, V> String buffer(BufferStoreSpec<K, V> spec) {
-            return SUPPRESSION_BUFFER;
-        }
-
-        @Override
-        public <K, V> String versioned(VersionedStoreSpec<K, V> spec) {
-            return VERSIONED_STORE;
-        }
-
-        @Override
-        public <K, V> String recordBuffer(RecordBufferSpec<K, V> spec) {
-            return JOIN_BUFFER;
-        }
     }
 }

@@ -24,7 +24,7 @@ enum PendingWork {
 
     /** Returns the kinds that a store may be of. If its kind is not recorded, its rows decide. */
     static List<PendingWork> candidates(String name, StoreRecord store, boolean emitsOnClose) {
-        return switch (RowKind.of(name, store, List.of())) {
+        return switch (RecordedKinds.of(name, store, List.of())) {
             case SUPPRESSED, JOIN_BUFFER -> List.of(BUFFERED);
             case UNMATCHED -> List.of(UNMATCHED);
             case TIMERS -> List.of(TIMERS);

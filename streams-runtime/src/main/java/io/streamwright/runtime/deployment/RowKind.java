@@ -1,7 +1,5 @@
 package io.streamwright.runtime.deployment;
 
-import static java.util.Objects.requireNonNull;
-
 import io.streamwright.log.LogRecord;
 import io.streamwright.state.OperatorRows;
 import io.streamwright.state.StoreSpec;
@@ -10,14 +8,11 @@ import io.streamwright.store.window.KeyForm;
 import io.streamwright.topology.WindowSuffix;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells the record key that a changelog record belongs to. The names of the constants are stored. Earlier releases did not
- * record a store's kind, which then follows from its name and rows.
+ * Tells the record key that a changelog record belongs to. The names of the constants are stored.
  */
 public enum RowKind {
     TABLE,
@@ -31,36 +26,18 @@ public enum RowKind {
     TIMERS,
     CALLS;
 
-    private static final Pattern OF_UNMATCHED =
-            Pattern.compile("(KSTREAM-OUTERSHARED-\\d{10}|.+-(left|outer)-shared-join)-store");
-    private static final Pattern OF_SUBSCRIPTIONS =
-            Pattern.compile("KTABLE-FK-JOIN-SUBSCRIPTION-STATE-STORE-\\d{10}|.+-subscription-store");
-
     /** The length of a type and a time, with which the keys of buffers and indexes begin. */
     private static final int TIME_PREFIX = 1 + Long.BYTES;
 
     /** Where a pending call has its key: behind its type, sequence, ordinal and timestamp. */
     private static final int CALL_KEY_AT = 21;
 
-    /**
-     * Returns the kind of a store.
-     *
-     * @param firstRows some of its rows, without tombstones; they decide if the kind is not recorded
-     */
-    public static RowKind of(String name, StoreRecord store, List<LogRecord> firstRows) {
-        if (store.partitioning().isPresent()) {
-            return store.partitioning().get().kind();
-        }
-        RowKind kind = ofShape(store.shape());
-        return kind == TABLE ? ofKeyValues(name, store.serdes(), firstRows) : kind;
-    }
-
-    private static RowKind ofShape(String shape) {
+    static RowKind ofShape(String shape) {
         return switch (shape) {
-            case DeclaredStore.KEY_VALUE_STORE -> TABLE;
-            case DeclaredStore.VERSIONED_STORE -> VERSIONS;
-            case DeclaredStore.SUPPRESSION_BUFFER -> SUPPRESSED;
-            case DeclaredStore.JOIN_BUFFER -> JOIN_BUFFER;
+            case StoreShapes.KEY_VALUE_STORE -> TABLE;
+            case StoreShapes.VERSIONED_STORE -> VERSIONS;
+            case StoreShapes.SUPPRESSION_BUFFER -> SUPPRESSED;
+            case StoreShapes.JOIN_BUFFER -> JOIN_BUFFER;
             default -> shape.startsWith("session") ? SESSIONS : WINDOWS;
         };
     }
@@ -75,28 +52,7 @@ public enum RowKind {
                 case IDS -> WINDOWS;
             };
         }
-        return ofShape(DeclaredStore.shapeOf(spec, Optional.empty()));
-    }
-
-    private static RowKind ofKeyValues(String name, RecordedSerdes serdes, List<LogRecord> rows) {
-        // The library's own stores have these key serdes.
-        boolean mayHaveBytes = serdes.accepted().isEmpty() || serdes.keyType().equals("Bytes");
-        boolean mayHaveNumbers = serdes.accepted().isEmpty()
-                || (serdes.keyType().equals("Integer") && serdes.valueType().equals("ByteArray"));
-        if (mayHaveBytes && OF_UNMATCHED.matcher(name).matches()) {
-            return UNMATCHED;
-        }
-        if (mayHaveBytes && OF_SUBSCRIPTIONS.matcher(name).matches()) {
-            return SUBSCRIPTIONS;
-        }
-        if (mayHaveNumbers && name.endsWith("-pending") && areAll(rows, PendingWork.CALLS)) {
-            return CALLS;
-        }
-        return mayHaveBytes && !rows.isEmpty() && areAll(rows, PendingWork.TIMERS) ? TIMERS : TABLE;
-    }
-
-    private static boolean areAll(List<LogRecord> rows, PendingWork kind) {
-        return rows.stream().allMatch(row -> kind.canHave(requireNonNull(row.key()), requireNonNull(row.value())));
+        return ofShape(spec.match(new StoreShapes(Optional.empty())));
     }
 
     /** Returns how many bytes an aggregation in such a store adds to the keys of its results. */

@@ -72,7 +72,7 @@ public record StoreRecord(
 
     /** Describes a key-value store that no topology has used yet. */
     public static StoreRecord ofNewStore(String changelog) {
-        return withoutOperator(DeclaredStore.KEY_VALUE_STORE, changelog, Map.of(), Optional.empty());
+        return withoutOperator(StoreShapes.KEY_VALUE_STORE, changelog, Map.of(), Optional.empty());
     }
 
     private static StoreRecord withoutOperator(
@@ -150,7 +150,7 @@ public record StoreRecord(
 
     /** Returns whether an operator may keep its time in this window or session store. Stream joins do not. */
     public boolean mayHaveClock() {
-        return !shape.equals(DeclaredStore.WITH_DUPLICATES);
+        return !shape.equals(StoreShapes.WITH_DUPLICATES);
     }
 
     public boolean hasOwnChangelog() {
