@@ -36,7 +36,7 @@ public final class LocalBroker implements AutoCloseable {
     private static final int END_OF_PORTS = 32_000;
     private static final int PORT_ATTEMPTS = 100;
 
-    private static final Duration START_LIMIT = Duration.ofMinutes(2);
+    private static final Duration START_LIMIT = Duration.ofMinutes(5);
     private static final Duration STOP_LIMIT = Duration.ofSeconds(30);
     private static final int SHOWN_LINES = 8;
 

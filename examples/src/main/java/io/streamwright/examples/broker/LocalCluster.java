@@ -19,7 +19,7 @@ import org.apache.kafka.common.Uuid;
 
 /** A new Kafka cluster of one or more {@link LocalBroker}s. Not thread-safe. */
 public final class LocalCluster implements AutoCloseable {
-    private static final Duration REPLICATION_LIMIT = Duration.ofMinutes(2);
+    private static final Duration REPLICATION_LIMIT = Duration.ofMinutes(5);
     private static final long REPLICATION_POLL_MS = 500;
 
     private final List<LocalBroker> brokers = new ArrayList<>();

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -132,6 +133,10 @@ public final class ChaosJob extends Job {
             description = "Kills of a ledger that stays down until the others have taken its tasks (default: 0).")
     @Between(min = 0, max = MAX_KILLS)
     long failovers;
+
+    @Option(names = "--calm-seconds", paramLabel = "N", description = "The time before each fault (default: 0).")
+    @Between(min = 0, max = 86_400)
+    long calmSeconds;
 
     @Option(
             names = "--pause-seconds",
@@ -266,6 +271,7 @@ public final class ChaosJob extends Job {
                 injectFaults(ledgerLog, ledgers, postgres);
                 ledgers.stopAll();
                 passed = ledgers.finish();
+                passed &= !usesKafka() || checkRemovals(ledgers.removals());
             }
             passed &= ledgerLog.audit(databaseUrl, console);
             console.printLine(
@@ -275,6 +281,15 @@ public final class ChaosJob extends Job {
                 console.printLine("topics in %s", ledgerLog.place());
             }
         }
+        return passed;
+    }
+
+    /** Neither load nor a fault of the brokers may make a ledger look dead. */
+    private boolean checkRemovals(long removals) {
+        boolean passed = removals == 0 || kills + failovers + pauses > 0 || otherBuild.isPresent();
+        console.printLine(
+                "%d removal(s) of a ledger by its peers%s",
+                removals, passed ? "" : ": FAILED, since no ledger had a fault");
         return passed;
     }
 
@@ -355,6 +370,7 @@ public final class ChaosJob extends Job {
         try (var injector =
                 new FaultInjector(console, ledgerLog, ledgers, postgres, Duration.ofSeconds(pauseSeconds), seed)) {
             for (Fault fault : schedule) {
+                TimeUnit.SECONDS.sleep(calmSeconds);
                 injector.inject(fault);
             }
         }

@@ -18,6 +18,7 @@ final class FaultInjector implements AutoCloseable {
     private final Ledgers ledgers;
     private final @Nullable DatabaseFaults database;
     private final Duration pauseLength;
+    private final long seed;
     private final SplittableRandom random;
     private @Nullable OutputWatch output;
 
@@ -33,6 +34,7 @@ final class FaultInjector implements AutoCloseable {
         this.ledgers = ledgers;
         this.database = database;
         this.pauseLength = pauseLength;
+        this.seed = seed;
         this.random = new SplittableRandom(seed);
     }
 
@@ -58,7 +60,7 @@ final class FaultInjector implements AutoCloseable {
     }
 
     private void restartBroker(Fault fault) throws IOException, InterruptedException {
-        int index = chooseBroker();
+        int index = chooseBroker(fault);
         LocalBroker broker = cluster().brokers().get(index);
         boolean kill = fault.number() % 2 == 1;
         long start = System.nanoTime();
@@ -76,14 +78,14 @@ final class FaultInjector implements AutoCloseable {
                 (System.nanoTime() - start) / 1e9);
     }
 
-    /** Returns the index of a broker, once the others can do without it. */
-    private int chooseBroker() throws InterruptedException {
+    /** Returns the index of a broker, once the others can do without it. Faults of one kind take the brokers in turn. */
+    private int chooseBroker(Fault fault) throws InterruptedException {
         int brokers = cluster().brokers().size();
         if (brokers == 1) {
             return 0;
         }
         cluster().awaitReplicas();
-        return random.nextInt(brokers);
+        return Math.floorMod(seed + fault.number(), brokers);
     }
 
     private LocalCluster cluster() {
@@ -110,7 +112,7 @@ final class FaultInjector implements AutoCloseable {
     }
 
     private void pauseBroker(Fault fault) throws InterruptedException {
-        int index = chooseBroker();
+        int index = chooseBroker(fault);
         pause(
                 "broker pause " + fault.which() + ": broker " + (index + 1),
                 cluster().brokers().get(index).pid());

@@ -3,6 +3,7 @@ package io.streamwright.examples.chaos;
 import io.streamwright.examples.Console;
 import io.streamwright.examples.Main;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** The ledger processes of a chaos run. Confined to the job's thread. */
 final class Ledgers implements AutoCloseable {
@@ -168,6 +170,18 @@ final class Ledgers implements AutoCloseable {
             throw new IllegalStateException("ledger " + (number + 1) + " did not stop cleanly: " + ledger.lastOutput());
         }
         remove(number);
+    }
+
+    /** Returns how often the ledgers have logged that they removed one of them from the group. */
+    long removals() throws IOException {
+        long count = 0;
+        for (int number = 1; number <= ledgerLog.ledgers(); number++) {
+            try (Stream<String> lines = Files.lines(directory.resolve("ledger-" + number + ".log"))) {
+                count += lines.filter(line -> line.contains("was removed from group"))
+                        .count();
+            }
+        }
+        return count;
     }
 
     /** Runs one ledger on the remaining payments, and returns whether it exited with code 0. */
