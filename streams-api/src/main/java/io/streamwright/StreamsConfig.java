@@ -73,6 +73,12 @@ public class StreamsConfig extends AbstractConfig {
     /** Value of {@link #TRANSACTION_SCOPE_CONFIG} with which each task has a transactional id of its own. */
     public static final String TRANSACTION_SCOPE_TASK = "task";
 
+    /**
+     * The silence after which the other instances take this one's tasks; 0 leaves that to the session timeout. The default
+     * is 2 seconds, or 0 if {@code group.instance.id} or {@code session.timeout.ms} is set.
+     */
+    public static final String FAILOVER_TIMEOUT_MS_CONFIG = "failover.timeout.ms";
+
     /** The default key serde class. Unset by default. */
     public static final String DEFAULT_KEY_SERDE_CLASS_CONFIG = "default.key.serde";
 

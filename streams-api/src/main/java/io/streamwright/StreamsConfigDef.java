@@ -176,6 +176,14 @@ final class StreamsConfigDef {
                     Rule.oneOfAnyCase(StreamsConfig.TRANSACTION_SCOPE_INSTANCE, StreamsConfig.TRANSACTION_SCOPE_TASK),
                     "Whether the tasks of an instance share transactions, or each has a transactional id of its own."),
             new Setting(
+                    StreamsConfig.FAILOVER_TIMEOUT_MS_CONFIG,
+                    LONG,
+                    Presence.optional("Leave it out for the default."),
+                    MEDIUM,
+                    Rule.atLeast(0, "milliseconds"),
+                    "The silence after which other instances take this one's tasks, at least 1500; 0 waits for the session timeout."
+                            + " If unset, 2000, or 0 with group.instance.id or session.timeout.ms."),
+            new Setting(
                     StreamsConfig.REPLICATION_FACTOR_CONFIG,
                     INT,
                     Presence.defaultsTo(-1),

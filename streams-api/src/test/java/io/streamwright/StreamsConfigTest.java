@@ -118,6 +118,7 @@ final class StreamsConfigTest {
                 "transaction.scope",
                 "state.snapshot.location",
                 "state.snapshot.interval.ms",
+                "failover.timeout.ms",
                 "state.memory.max.bytes");
         StreamsConfig ours = config(Map.of());
         // then

@@ -28,6 +28,9 @@ public final class Subscription {
     /** The name suffix of the topic that lists the replayed dead letters. It outlasts resets and restores, as the input does. */
     public static final String REPLAY_TOPIC_SUFFIX = "-streamwright-replayed";
 
+    /** The name suffix of the topic through which instances watch each other. It holds no state, so resets and savepoints ignore it. */
+    public static final String HEARTBEAT_TOPIC_SUFFIX = "-streamwright-heartbeats";
+
     /**
      * The name prefix of Streamwright's own topics, such as those in which a {@code TopicWriter} saves its progress.
      * Source patterns never match them.
@@ -68,6 +71,7 @@ public final class Subscription {
                 .filter(name -> !internalTopics.contains(name)
                         && !name.endsWith(DEPLOYMENT_TOPIC_SUFFIX)
                         && !name.endsWith(REPLAY_TOPIC_SUFFIX)
+                        && !name.endsWith(HEARTBEAT_TOPIC_SUFFIX)
                         && !name.startsWith(RESERVED_PREFIX))
                 .filter(name -> patterns.stream()
                         .anyMatch(pattern -> pattern.matcher(name).matches()))

@@ -27,6 +27,11 @@ public interface GroupMembership extends AutoCloseable {
         return Optional.empty();
     }
 
+    /** Returns the means to watch the other members; empty for a dynamic member, and if the log allows only one. */
+    default Optional<Peers> peers() {
+        return Optional.empty();
+    }
+
     /**
      * Requests a rebalance of the group. It runs asynchronously on Kafka, and within this call on the embedded log,
      * whose groups have one member. Has no effect after the member has left.

@@ -7,12 +7,15 @@ import io.streamwright.assign.AssignorPlacement;
 import io.streamwright.assign.GroupLeader;
 import io.streamwright.assign.Instance;
 import io.streamwright.assign.MemberAssignment;
+import io.streamwright.assign.Subscription;
 import io.streamwright.assign.TaskInfos;
 import io.streamwright.assign.TaskSpec;
 import io.streamwright.assign.TopologyAgreement;
 import io.streamwright.errors.StreamsException;
+import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.MemberOptions;
+import io.streamwright.loop.Signal;
 import io.streamwright.processor.TaskId;
 import io.streamwright.processor.assignment.AssignmentConfigs;
 import io.streamwright.processor.assignment.TaskInfo;
@@ -20,6 +23,7 @@ import io.streamwright.processor.assignment.TaskTopicPartition;
 import io.streamwright.runtime.disk.AbandonedState;
 import io.streamwright.runtime.disk.StateDirectory;
 import io.streamwright.runtime.disk.TaskDirectories;
+import io.streamwright.runtime.group.Failover;
 import io.streamwright.runtime.group.LayoutTracker;
 import io.streamwright.runtime.group.RebalanceParticipant;
 import io.streamwright.runtime.standby.LocalState;
@@ -28,6 +32,8 @@ import io.streamwright.store.changelog.ChangelogEnds;
 import io.streamwright.task.StandbyTask;
 import io.streamwright.task.TaskDefinition;
 import io.streamwright.topology.StoreNode;
+import io.streamwright.transaction.committer.Committers;
+import io.streamwright.transaction.committer.Loops;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -43,6 +49,8 @@ import org.apache.kafka.common.TopicPartition;
  * its task assignor), and prepares the instance for each assignment. Thread-safe.
  */
 final class LocalMember implements RebalanceParticipant.Member {
+    private static final long FAILOVER_TIMEOUT_MS = 2_000;
+
     private final AppServices services;
     private final RuntimeSettings settings;
     private final StreamsConfig config;
@@ -142,6 +150,42 @@ final class LocalMember implements RebalanceParticipant.Member {
         var leader = new GroupLeader(placement, layout::matched, services.clock(), instance.fingerprint());
         return new RebalanceParticipant(
                 settings.applicationId(), instance, this, leader, services.supervisor(), services.clock());
+    }
+
+    /** Starts to watch the other instances, if the log and the settings allow that. */
+    void startFailover(GroupMembership membership, Committers committers, Loops loops) {
+        long timeoutMs = failoverTimeoutMs();
+        if (timeoutMs > 0) {
+            membership
+                    .peers()
+                    .ifPresent(peers -> loops.start(
+                            "failover",
+                            new Failover(
+                                    membership,
+                                    peers,
+                                    timeoutMs,
+                                    committers::instanceDeparted,
+                                    services.board(),
+                                    services.clock()),
+                            new Signal()));
+        }
+    }
+
+    /**
+     * Returns {@code failover.timeout.ms} or its default. That is 0 if the user has chosen how long tasks wait for their
+     * instance, or if Kafka Streams and earlier releases would read the heartbeats as this topology's input.
+     */
+    private long failoverTimeoutMs() {
+        Long configured = config.getLong(StreamsConfig.FAILOVER_TIMEOUT_MS_CONFIG);
+        if (configured != null) {
+            return configured;
+        }
+        String topic = config.applicationId() + Subscription.HEARTBEAT_TOPIC_SUFFIX;
+        boolean isOff = RuntimeSettings.hasConsumerSetting(config, ConsumerConfig.GROUP_INSTANCE_ID_CONFIG)
+                || RuntimeSettings.hasConsumerSetting(config, ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG)
+                || layout.patterns().stream()
+                        .anyMatch(pattern -> pattern.matcher(topic).matches());
+        return isOff ? 0 : FAILOVER_TIMEOUT_MS;
     }
 
     /** Returns {@code client.rack} under the most specific prefix, or an empty string if it is not set. */

@@ -192,6 +192,7 @@ final class RunningApp {
         this.workers = new WorkerPool(engine, layout, standbys, member.directories(), membership);
 
         member.abandoned().start(threadName("cleaner"));
+        member.startFailover(membership, engine.writers().committers(), UntracedLoops.of(loops, definitions));
         if (isRemote || !layout.patterns().isEmpty()) { // a topic of the embedded log keeps its partitions
             var watcher = new TopicWatcher(
                     threadName("topics"),

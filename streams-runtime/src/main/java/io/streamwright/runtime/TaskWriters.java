@@ -79,10 +79,7 @@ final class TaskWriters {
         boolean shares = support.sharesTransactions()
                 && !scope.equalsIgnoreCase(StreamsConfig.TRANSACTION_SCOPE_TASK)
                 && !tasks.isEmpty();
-        Loops untraced = definitions
-                .tracing()
-                .<Loops>map(tracing -> new UntracedLoops(loops, tracing.tracer()))
-                .orElse(loops);
+        Loops untraced = UntracedLoops.of(loops, definitions);
         this.committers = shares
                 ? new SharedCommitters(
                         resources, instanceName(log, membership), loadOf(tasks), log.hasSharedGroups(), untraced)

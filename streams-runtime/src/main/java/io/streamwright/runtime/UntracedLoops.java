@@ -6,10 +6,17 @@ import io.streamwright.transaction.committer.Loops;
 import io.streamwright.transaction.committer.SteppedLoop;
 
 /**
- * Hides the committers from an instrumented producer. It would replace each record's context with a new trace, and report
+ * Hides committers and heartbeats from an instrumented producer. It would replace each record's context with a new trace, and report
  * changelog records and aborted ones as sent.
  */
 record UntracedLoops(Loops loops, Tracer tracer) implements Loops {
+    static Loops of(Loops loops, TaskDefinitions definitions) {
+        return definitions
+                .tracing()
+                .<Loops>map(tracing -> new UntracedLoops(loops, tracing.tracer()))
+                .orElse(loops);
+    }
+
     @Override
     public void start(String name, SteppedLoop machine, Signal signal) {
         loops.start(name, new Untraced(machine, tracer), signal);

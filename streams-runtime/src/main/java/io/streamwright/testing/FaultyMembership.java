@@ -1,6 +1,7 @@
 package io.streamwright.testing;
 
 import io.streamwright.log.GroupMembership;
+import io.streamwright.log.Peers;
 import java.util.Optional;
 
 /** Injects faults into the calls that end a group membership. */
@@ -29,6 +30,11 @@ record FaultyMembership(GroupMembership membership, Faults faults) implements Gr
     @Override
     public Optional<String> instanceId() {
         return membership.instanceId();
+    }
+
+    @Override
+    public Optional<Peers> peers() {
+        return membership.peers();
     }
 
     @Override

@@ -28,6 +28,7 @@ import io.streamwright.reset.ResetPlan;
 import io.streamwright.reset.StartingPoint;
 import io.streamwright.runtime.StreamsApp.State;
 import io.streamwright.runtime.deployment.DeploymentTopic;
+import io.streamwright.runtime.group.Failover;
 import io.streamwright.runtime.topics.WindowChangelogs;
 import io.streamwright.testing.Warnings;
 import java.nio.file.Path;
@@ -135,6 +136,49 @@ final class SecuredKafkaTest {
         runToEnd(new StreamsApp(builder.build(), settings()));
 
         assertThat(harness.read(OUT)).containsExactly("1=word@0");
+    }
+
+    @Test
+    void twoInstancesWithoutAclsForHeartbeats_eachWarnsOnce_andBothRun() {
+        broker.allowOnly(bindings.stream()
+                .filter(right -> right.pattern().resourceType() != ResourceType.TOPIC
+                        || right.pattern().patternType() == PatternType.LITERAL)
+                .toList());
+
+        Warnings.infoOf(Failover.class, logged -> {
+            try (StreamsApp first = startCopying("first");
+                    StreamsApp second = startCopying("second")) {
+                write();
+                await().atMost(AppHarness.LONG).untilAsserted(() -> {
+                    assertThat(logged.get().lines().filter(line -> line.contains("Grant CREATE, READ and WRITE")))
+                            .hasSize(2);
+                    assertThat(List.of(first.state(), second.state())).containsOnly(State.RUNNING);
+                    assertThat(harness.read(OUT)).containsExactly("1=word@0");
+                });
+            }
+        });
+    }
+
+    @Test
+    void documentedAcls_letInstancesSendHeartbeats() {
+        broker.allowOnly(bindings);
+
+        try (StreamsApp first = startCopying("first");
+                StreamsApp second = startCopying("second")) {
+            await().atMost(AppHarness.LONG)
+                    .ignoreExceptions()
+                    .until(() -> !harness.read(ID + "-streamwright-heartbeats").isEmpty());
+        }
+    }
+
+    private StreamsApp startCopying(String instance) {
+        StreamsBuilder builder = new StreamsBuilder();
+        builder.stream(IN).to(OUT);
+        Properties settings = settings();
+        settings.put("state.dir", directory.resolve(instance).toString());
+        var app = new StreamsApp(builder.build(), settings);
+        app.start();
+        return app;
     }
 
     @Test

@@ -145,6 +145,10 @@ public final class SimulatedInstance {
         member.membership().requestRound();
     }
 
+    public SimulatedClient client() {
+        return client;
+    }
+
     public BackgroundRequests background() {
         return background;
     }
@@ -157,6 +161,7 @@ public final class SimulatedInstance {
             return false;
         }
         long nowMs = cluster.timeline().elapsedMs();
+        member.stepFailover();
         boolean worked = nowMs >= committersStalledUntilMs && (random.nextInt(8) == 0 || member.stepCommitters());
         if (nowMs >= blockingCallsStalledUntilMs && !blockingCalls.isEmpty()) {
             blockingCalls.remove().run();

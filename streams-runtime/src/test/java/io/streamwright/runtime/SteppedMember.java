@@ -49,6 +49,7 @@ final class SteppedMember implements AutoCloseable {
     private final TaskDefinitions definitions;
     private final GroupMembership membership;
     private final SteppedLoops committers = new SteppedLoops();
+    private final SteppedLoops failover = new SteppedLoops();
     private final Worker worker;
 
     /**
@@ -98,6 +99,7 @@ final class SteppedMember implements AutoCloseable {
         worker = Iterables.getOnlyElement(workers.takeWaiting());
         worker.start();
         participant.begin(workers);
+        member.startFailover(membership, engine.writers().committers(), failover);
     }
 
     Collection<TaskSpec> allTasks() {
@@ -122,6 +124,10 @@ final class SteppedMember implements AutoCloseable {
         return services.metrics();
     }
 
+    void stepFailover() {
+        failover.step(services.clock().monotonicMs());
+    }
+
     boolean stepCommitters() {
         return committers.step(services.clock().monotonicMs());
     }
@@ -129,7 +135,8 @@ final class SteppedMember implements AutoCloseable {
     /** Releases the stores without committing or leaving the group. */
     @Override
     public void close() {
-        try (committers) {
+        try (committers;
+                failover) {
             worker.close();
         }
     }

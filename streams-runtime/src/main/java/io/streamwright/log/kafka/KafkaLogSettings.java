@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.producer.ProducerConfig;
@@ -213,6 +214,41 @@ record KafkaLogSettings(String address, Map<String, ?> config) {
         settings.put(ProducerConfig.ENABLE_IDEMPOTENCE_CONFIG, false);
         settings.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, Math.min(maxBlockMs(settings), maxWait.toMillis()));
         settings.putIfAbsent(ProducerConfig.RETRY_BACKOFF_MS_CONFIG, RETRY_BACKOFF_MS);
+        return settings;
+    }
+
+    /** Returns the settings of a producer that sends small messages at once, and gives them up soon. */
+    Map<String, Object> heartbeatProducer() {
+        Map<String, Object> settings = clients().producer(clientName());
+        settings.put(ProducerConfig.CLIENT_ID_CONFIG, clientName() + "-heartbeat-producer");
+        settings.remove(ProducerConfig.INTERCEPTOR_CLASSES_CONFIG);
+        settings.put(ProducerConfig.ENABLE_IDEMPOTENCE_CONFIG, false);
+        settings.put(ProducerConfig.ACKS_CONFIG, "1");
+        settings.put(ProducerConfig.RETRIES_CONFIG, 0);
+        settings.put(ProducerConfig.LINGER_MS_CONFIG, 0);
+        settings.put(ProducerConfig.BATCH_SIZE_CONFIG, 0);
+        settings.put(ProducerConfig.COMPRESSION_TYPE_CONFIG, "none");
+        settings.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, 0);
+        settings.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, REQUEST_TIMEOUT_MS);
+        settings.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, REQUEST_TIMEOUT_MS);
+        return settings;
+    }
+
+    /** Returns the settings of a consumer that gets each new message at once, from the partition's leader. */
+    Map<String, Object> heartbeatConsumer() {
+        Map<String, Object> settings = clients().loneConsumer(clientName(), RESTORE_CONSUMER_PREFIX);
+        settings.put(ConsumerConfig.CLIENT_ID_CONFIG, clientName() + "-heartbeat-consumer");
+        settings.keySet()
+                .removeAll(Set.of(
+                        ConsumerConfig.INTERCEPTOR_CLASSES_CONFIG,
+                        ConsumerConfig.CLIENT_RACK_CONFIG,
+                        ConsumerConfig.FETCH_MIN_BYTES_CONFIG,
+                        ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG,
+                        ConsumerConfig.FETCH_MAX_BYTES_CONFIG,
+                        ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG,
+                        ConsumerConfig.MAX_POLL_RECORDS_CONFIG));
+        settings.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "latest");
+        settings.put(ConsumerConfig.REQUEST_TIMEOUT_MS_CONFIG, REQUEST_TIMEOUT_MS);
         return settings;
     }
 

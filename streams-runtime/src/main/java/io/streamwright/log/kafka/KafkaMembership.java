@@ -4,6 +4,7 @@ import io.streamwright.ClassLoading;
 import io.streamwright.KafkaClientSupplier;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.MemberOptions;
+import io.streamwright.log.Peers;
 import io.streamwright.log.client.MemberExpelledException;
 import io.streamwright.log.kafka.access.AclFailures;
 import io.streamwright.loop.LoopThread;
@@ -68,6 +69,7 @@ final class KafkaMembership implements GroupMembership {
     private final Consumer<byte[], byte[]> consumer;
     private final AclFailures acls;
     private final Runnable onClose;
+    private final Peers peers;
     private final LoopThread thread;
     // Volatile: written by the membership thread.
     private volatile boolean ended;
@@ -76,6 +78,7 @@ final class KafkaMembership implements GroupMembership {
     private volatile boolean keepsPlace;
 
     private KafkaMembership(
+            KafkaLogSettings settings,
             KafkaClientSupplier clients,
             Map<String, Object> config,
             Admin admin,
@@ -93,6 +96,7 @@ final class KafkaMembership implements GroupMembership {
         config.put(GroupAssignor.REBALANCES, rebalances);
         this.consumer = ClassLoading.call(() -> clients.getConsumer(config));
         this.acls = AclFailures.of(config);
+        this.peers = new KafkaPeers(this, rebalances, consumer::wakeup, settings, clients, admin);
         this.thread = LoopThread.start(threadName, this::run);
     }
 
@@ -114,6 +118,7 @@ final class KafkaMembership implements GroupMembership {
             OtherMembers others,
             Runnable onClose) {
         KafkaMembership membership = new KafkaMembership(
+                settings,
                 clients,
                 settings.member(options.groupId(), instanceId),
                 admin,
@@ -151,18 +156,14 @@ final class KafkaMembership implements GroupMembership {
     private void run() {
         boolean leaves = true;
         try {
-            var unread = new UnreadPartitions(consumer);
-            if (!options.patterns().isEmpty()) {
-                // The consumer matches topics every metadata.max.age.ms, and rejoins if the result changed.
-                consumer.subscribe(TopicPatterns.anyOf(options.topics(), options.patterns()), unread);
-            } else if (options.topics().isEmpty()) {
-                consumer.subscribe(NO_TOPIC);
-            } else {
-                consumer.subscribe(options.topics(), unread);
-            }
+            subscribe();
             boolean goesOn = true;
             while (goesOn && !closing) {
-                goesOn = step();
+                if (rebalances.staysOut()) {
+                    waitOutside();
+                } else {
+                    goesOn = step();
+                }
             }
             leaves = !(keepsPlace && rebalances.place().groupInstanceId().isPresent());
         } catch (Throwable failure) {
@@ -175,6 +176,27 @@ final class KafkaMembership implements GroupMembership {
         }
         ended = true;
         leave(leaves);
+    }
+
+    private void subscribe() {
+        var unread = new UnreadPartitions(consumer);
+        if (!options.patterns().isEmpty()) {
+            // The consumer matches topics every metadata.max.age.ms, and rejoins if the result changed.
+            consumer.subscribe(TopicPatterns.anyOf(options.topics(), options.patterns()), unread);
+        } else if (options.topics().isEmpty()) {
+            consumer.subscribe(NO_TOPIC);
+        } else {
+            consumer.subscribe(options.topics(), unread);
+        }
+    }
+
+    private void waitOutside() {
+        rebalances.withdraw();
+        consumer.unsubscribe(); // stops its heartbeats, and forgets the member id
+        while (rebalances.staysOut() && !closing) {
+            Pause.forMs(RETRY_MS);
+        }
+        subscribe();
     }
 
     /**
@@ -284,6 +306,11 @@ final class KafkaMembership implements GroupMembership {
     @Override
     public Optional<String> instanceId() {
         return rebalances.place().groupInstanceId();
+    }
+
+    @Override
+    public Optional<Peers> peers() {
+        return instanceId().map(any -> peers);
     }
 
     @Override

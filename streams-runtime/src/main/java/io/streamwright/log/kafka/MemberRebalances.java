@@ -40,6 +40,10 @@ final class MemberRebalances implements GroupAssignor.Rebalances {
     private volatile CompletableFuture<ConsumerGroupMetadata> next = new CompletableFuture<>();
 
     private volatile int memberSince;
+    private volatile boolean staysOut;
+
+    /** The latest generation that the coordinator is known to have ended. */
+    private volatile int endedGeneration = Integer.MIN_VALUE;
 
     /** How often this member has sent its metadata since its last assignment. */
     private int joinAttempts;
@@ -100,9 +104,30 @@ final class MemberRebalances implements GroupAssignor.Rebalances {
         wanted.incrementAndGet();
     }
 
+    /** Requests a rebalance, unless this member has already joined one since the given generation. */
+    void wantAfter(int generation) {
+        endedGeneration = generation;
+    }
+
+    /** See {@link io.streamwright.log.Peers#withdraw}. */
+    void stayOut(boolean out) {
+        staysOut = out;
+    }
+
+    boolean staysOut() {
+        return staysOut;
+    }
+
+    /** Gives up this member's work. */
+    void withdraw() {
+        participant.lost();
+    }
+
     /** Returns whether a requested rebalance has yet to start. */
     boolean isRebalanceWanted() {
-        if (wanted.get() <= covered && participant.wantsRound()) {
+        ConsumerGroupMetadata last = place;
+        boolean isAwaited = last != null && last.generationId() == endedGeneration && joinAttempts == 0;
+        if (wanted.get() <= covered && (isAwaited || participant.wantsRound())) {
             want();
         }
         return wanted.get() > covered;

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.MemberToRemove;
 import org.apache.kafka.clients.admin.RemoveMembersFromConsumerGroupOptions;
@@ -78,6 +79,10 @@ final class VersionedCalls {
         return KafkaFailures.await(admin.listConsumerGroups().valid()).stream()
                 .map(group -> group.groupId())
                 .collect(Collectors.toSet());
+    }
+
+    static boolean isPreparingRebalance(ConsumerGroupDescription group) {
+        return group.state().name().equals("PREPARING_REBALANCE");
     }
 
     /** Closes a consumer. A static member remains in its group. */

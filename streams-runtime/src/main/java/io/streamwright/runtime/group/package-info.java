@@ -1,7 +1,7 @@
 /**
- * Internal: an instance's participation in rebalances.
+ * Internal: an instance's participation in rebalances, and its watch over the other instances.
  *
- * <p>Runs on the membership thread. May use {@code assign} and {@code log}, but not the workers.
+ * <p>Runs on the membership and failover threads. May use {@code assign}, {@code log} and the status board, but not the workers.
  */
 @NullMarked
 package io.streamwright.runtime.group;

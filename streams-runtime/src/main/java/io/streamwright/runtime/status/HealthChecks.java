@@ -28,16 +28,16 @@ final class HealthChecks {
                 && error.attempt() >= FAILED_SINK_ATTEMPTS;
     }
 
-    /**
-     * Checks an application that is running or rebalancing.
-     *
-     * @param startupStep the call to the log that the start waits for, such as {@code join the group}
-     */
-    static Health readiness(
-            boolean isRebalancing, Optional<String> startupStep, Observation seen, List<TaskReport> tasks) {
+    /** Checks an application that is running or rebalancing. */
+    static Health readiness(boolean isRebalancing, StatusBoard board, Observation seen, List<TaskReport> tasks) {
+        Optional<String> startupStep = board.startupStep();
         if (startupStep.isPresent()) {
             return new Health(
                     false, "The application is starting, and waits for the log to " + startupStep.get() + ".");
+        }
+        if (board.isWithdrawn()) {
+            return new Health(
+                    false, "This instance cannot reach a broker, and has left its tasks to instances that can.");
         }
         if (seen.outageMs().isPresent()) {
             return new Health(

@@ -24,6 +24,8 @@ public final class StatusBoard {
     /** The state that the global stores publish once they are restored. */
     public static final String FOLLOWING = "FOLLOWING";
 
+    private static final long SLOW_COMMIT_MS = 1_500;
+
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
     private final Map<TaskId, TaskStatus> statuses = new HashMap<>();
@@ -40,6 +42,9 @@ public final class StatusBoard {
 
     // Volatile: set by the starting thread.
     private volatile Optional<String> startupStep = Optional.empty();
+
+    // Volatile: set by the failover thread.
+    private volatile boolean isWithdrawn;
 
     public StatusBoard(Clock clock) {
         this.probe = new LogProbe(clock);
@@ -61,6 +66,26 @@ public final class StatusBoard {
 
     public Optional<String> startupStep() {
         return startupStep;
+    }
+
+    /** Notes whether the instance stays out of its group, because it cannot reach a broker. */
+    public void withdrawn(boolean withdrawn) {
+        isWithdrawn = withdrawn;
+    }
+
+    boolean isWithdrawn() {
+        return isWithdrawn;
+    }
+
+    /** Returns whether some task cannot read or commit at present, for which the log may be the reason. */
+    public boolean waitsForLog(long nowMs) {
+        return probe.outageMs().isPresent()
+                || snapshot().statuses().values().stream().anyMatch(status -> switch (status.stage()) {
+                    case OPENING, RESTORING, CLOSING -> true;
+                    case ENDING -> nowMs - status.callSentMs() >= SLOW_COMMIT_MS;
+                    case READY -> status.backoffEndMs() > nowMs;
+                    case FAILED, CLOSED -> false;
+                });
     }
 
     public void opened(OpenTask task) {

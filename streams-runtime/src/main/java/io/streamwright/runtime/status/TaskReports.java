@@ -56,7 +56,7 @@ public final class TaskReports {
                 state,
                 HealthChecks.liveness(state, hasFailed),
                 isActive
-                        ? HealthChecks.readiness(isRebalancing, sources.board().startupStep(), seen, tasks)
+                        ? HealthChecks.readiness(isRebalancing, sources.board(), seen, tasks)
                         : new InstanceStatus.Health(false, "The state is " + state + "."),
                 tasks,
                 seen.errors());

@@ -29,6 +29,11 @@ public interface Committers {
     /** Returns the transactional id that a task has to itself; empty if it shares transactions. */
     Optional<String> exclusiveId(TaskId task);
 
+    /** Notes that an instance has just left the group, so that its transactions can be closed during the rebalance. */
+    default void instanceDeparted() {
+        // a task's own transactional id is closed by its next owner
+    }
+
     /** Returns whether committed output may wait behind a transaction that a committer has yet to end. */
     boolean mayHoldBackOutput();
 }

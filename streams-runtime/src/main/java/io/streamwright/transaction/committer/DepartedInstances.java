@@ -2,6 +2,7 @@ package io.streamwright.transaction.committer;
 
 import com.google.common.collect.Sets;
 import io.streamwright.log.WriterLoad;
+import io.streamwright.loop.Signal;
 import java.util.HashSet;
 import java.util.Set;
 import org.slf4j.Logger;
@@ -23,6 +24,7 @@ final class DepartedInstances implements SteppedLoop {
     private final String self;
     private final WriterLoad load;
     private final Set<String> unsettled = new HashSet<>();
+    private final Signal change = new Signal();
     private Set<String> instances = Set.of();
     private int generation = UNKNOWN;
     private boolean hasSearched;
@@ -33,11 +35,16 @@ final class DepartedInstances implements SteppedLoop {
         this.load = load;
     }
 
+    /** Makes the next step look at the members, even in the same generation. Thread-safe. */
+    void membersChanged() {
+        change.raise();
+    }
+
     @Override
     public long step(long nowMs) {
         try {
             int current = shared.membership().generation();
-            if (current != generation) {
+            if (change.take() || current != generation) {
                 compareMembers();
                 generation = current;
             }

@@ -31,6 +31,8 @@ public final class SharedCommitters implements Committers {
     private final CommitQueue queue;
     private final TaskOpenings openings;
     private final List<ParkedIds.Sequence> ids = new ArrayList<>();
+    private final Signal fencingSignal = new Signal();
+    private final DepartedInstances departed;
 
     /**
      * Starts the committers. Opening their transactional ids ends the transactions of an earlier run of this instance.
@@ -52,10 +54,11 @@ public final class SharedCommitters implements Committers {
         this.openings = new TaskOpenings(resources, load, openingsSignal::raise);
         var parkingSignal = new Signal();
         var parked = new ParkedIds(resources, load, queue, parkingSignal::raise);
+        this.departed = new DepartedInstances(resources, instance, load);
         loops.start("openings", openings, openingsSignal);
         if (isCluster) {
             loops.start("parking", parked, parkingSignal);
-            loops.start("fencing", new DepartedInstances(resources, instance, load), new Signal());
+            loops.start("fencing", departed, fencingSignal);
         }
         var stallLimit = new StallLimit(settings.transactionTimeout());
         var deletedInputs = new DeletedInputs(resources.topics());
@@ -88,6 +91,12 @@ public final class SharedCommitters implements Committers {
     @Override
     public Optional<String> exclusiveId(TaskId task) {
         return Optional.empty();
+    }
+
+    @Override
+    public void instanceDeparted() {
+        departed.membersChanged();
+        fencingSignal.raise();
     }
 
     /** A committer without a producer has yet to end the transaction that its last one left. */

@@ -37,6 +37,19 @@ final class MemberRebalancesTest {
     }
 
     @Test
+    void generationIsKnownToHaveEnded_memberJoinsOnlyOneRebalance() {
+        rebalances.assigned(place("m", 1), new byte[0]);
+        rebalances.wantAfter(1);
+        assertThat(rebalances.isRebalanceWanted()).isTrue();
+
+        rebalances.introduce();
+        rebalances.wantAfter(1);
+        assertThat(rebalances.isRebalanceWanted()).isFalse();
+        rebalances.assigned(place("m", 2), new byte[0]);
+        assertThat(rebalances.isRebalanceWanted()).isFalse();
+    }
+
+    @Test
     void memberUnderAnotherId_wasLost() {
         rebalances.assigned(place("m", 1), new byte[0]);
         rebalances.assigned(place("m", 2), new byte[0]);

@@ -41,6 +41,8 @@ public final class SimulatedClient implements LogClient, GroupCommitSupport {
     private SimulatedMember member;
 
     private long pausedUntilMs;
+    private long mutedUntilMs;
+    private long cutOffUntilMs;
     private boolean isDead;
     private int writersOpened;
 
@@ -56,6 +58,24 @@ public final class SimulatedClient implements LogClient, GroupCommitSupport {
 
     public void pause(long durationMs) {
         pausedUntilMs = Math.max(pausedUntilMs, cluster.timeline().elapsedMs() + durationMs);
+    }
+
+    /** Loses its heartbeats to its peers, so that they suspect it although it works. */
+    public void loseHeartbeats(long durationMs) {
+        mutedUntilMs = cluster.timeline().elapsedMs() + durationMs;
+    }
+
+    boolean losesHeartbeats() {
+        return cluster.timeline().elapsedMs() < mutedUntilMs;
+    }
+
+    /** Cuts it off from the broker that takes its records. It still reaches the coordinators. */
+    public void cutOff(long durationMs) {
+        cutOffUntilMs = cluster.timeline().elapsedMs() + durationMs;
+    }
+
+    boolean isCutOff() {
+        return cluster.timeline().elapsedMs() < cutOffUntilMs;
     }
 
     public boolean isRunning() {
@@ -84,7 +104,7 @@ public final class SimulatedClient implements LogClient, GroupCommitSupport {
     }
 
     boolean isIdle() {
-        return writers.stream().allMatch(SimulatedWriter::isIdle);
+        return !losesHeartbeats() && !isCutOff() && writers.stream().allMatch(SimulatedWriter::isIdle);
     }
 
     boolean isCurrent() {

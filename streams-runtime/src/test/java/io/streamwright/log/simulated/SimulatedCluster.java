@@ -2,13 +2,16 @@ package io.streamwright.log.simulated;
 
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.LogTopics;
+import io.streamwright.log.Peers;
 import io.streamwright.log.simulated.Network.Request;
 import io.streamwright.log.simulated.Transaction.Outcome;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
@@ -16,6 +19,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.TransactionAbortableException;
 
 /** The brokers, as a test sees and disturbs them. Nothing happens in them except in {@link #step}, or in a call that blocks. */
@@ -33,6 +37,8 @@ public final class SimulatedCluster {
     private final Map<Predicate<TopicPartition>, Long> fetchesHeldUntilMs = new HashMap<>();
     private final Map<Request, Predicate<Transaction>> rejections = new EnumMap<>(Request.class);
 
+    private final List<Peers.Message> heartbeats = new ArrayList<>();
+    private boolean allowsHeartbeats = true;
     private Throttle throttle = (isLastPartition, ageMs) -> true;
     private boolean letsClientsWriteMarkers = true;
 
@@ -128,7 +134,19 @@ public final class SimulatedCluster {
         coordinator.beforeEachCommit(listener);
     }
 
+    /** Returns the records of the heartbeat topic, if clients may use it. */
+    public List<Peers.Message> heartbeats() {
+        if (!allowsHeartbeats) {
+            throw new TopicAuthorizationException(Set.of("heartbeats"));
+        }
+        return heartbeats;
+    }
+
     // ---- disturbances
+
+    public void allowHeartbeats(boolean allows) {
+        allowsHeartbeats = allows;
+    }
 
     /** Ends the session of an instance, as its timeout would. */
     public void expel(String instanceId) {

@@ -2,6 +2,7 @@ package io.streamwright.log.simulated;
 
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.GroupParticipant;
+import io.streamwright.log.Peers;
 import io.streamwright.log.client.MemberExpelledException;
 import java.util.Map;
 import java.util.Optional;
@@ -23,6 +24,7 @@ final class SimulatedMember implements GroupMembership {
     private int memberSince;
     private boolean awaitsAssignment;
     private boolean wantsRound;
+    private boolean staysOut;
     private boolean isClosed;
     private long dueMs;
 
@@ -37,7 +39,7 @@ final class SimulatedMember implements GroupMembership {
     }
 
     boolean isRunning() {
-        return client.isRunning() && !isClosed;
+        return client.isRunning() && !isClosed && !staysOut;
     }
 
     /** Returns whether the member has its assignment for the group's generation, and wants no other. */
@@ -71,6 +73,22 @@ final class SimulatedMember implements GroupMembership {
         awaitsAssignment = true;
         joinedAs = cluster.group.join(this, joinedAs, participant.introduce());
         return true;
+    }
+
+    void withdraw() {
+        staysOut = true;
+        joinedAs = "";
+        participant.lost();
+    }
+
+    void rejoin() {
+        staysOut = false;
+        assignment = null;
+    }
+
+    @Override
+    public Optional<Peers> peers() {
+        return Optional.of(new SimulatedPeers(cluster, client, this));
     }
 
     Map<String, byte[]> lead(Map<String, byte[]> members) {

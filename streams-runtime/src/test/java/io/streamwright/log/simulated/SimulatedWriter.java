@@ -139,7 +139,7 @@ final class SimulatedWriter implements GroupCommitSupport.Writer {
     private boolean produce(Open open) {
         open.unsent.forEach((name, records) -> cluster.find(name)
                 .filter(partition -> partition.hasLeader() && id.add(epoch, open.transaction, partition))
-                .filter(Partition::isWritable)
+                .filter(partition -> partition.isWritable() && !client.isCutOff())
                 .ifPresent(partition -> {
                     while (!records.isEmpty()
                             && cluster.throttle().accepts(name.equals(open.lastPartition), nowMs() - open.begunMs)) {

@@ -45,6 +45,8 @@ final class Disturbances {
         LOST_MESSAGE(Feature.FAILURES, 2),
         CRASH(Feature.FAILURES, 2),
         ZOMBIE(Feature.ZOMBIES, 1),
+        WRONG_SUSPICION(Feature.FAILOVER, 2),
+        CUT_OFF(Feature.FAILOVER, 1),
         REBALANCE(Feature.REBALANCES, 3),
         RESTART(Feature.REBALANCES, 1),
         OUTAGE(Feature.OUTAGES, 2),
@@ -90,6 +92,9 @@ final class Disturbances {
         if (choices.has(Feature.TASK_SCOPE)) {
             settings.put(StreamsConfig.TRANSACTION_SCOPE_CONFIG, StreamsConfig.TRANSACTION_SCOPE_TASK);
         }
+        if (!choices.has(Feature.FAILOVER) || choices.has(Feature.DELETED_TOPIC)) { // whose tasks could not move
+            settings.put(StreamsConfig.FAILOVER_TIMEOUT_MS_CONFIG, "0");
+        }
         if (choices.has(Feature.PURGES)) {
             settings.put(StreamsConfig.REPARTITION_PURGE_INTERVAL_MS_CONFIG, "200");
         }
@@ -133,6 +138,8 @@ final class Disturbances {
                         new Fault(dice.pick(List.of(Loss.REQUEST, Loss.RESPONSE)), 0, 0));
             case CRASH -> strike(dice, instance -> crash(instance, dice));
             case ZOMBIE -> strike(dice, instance -> freeze(instance, dice));
+            case WRONG_SUSPICION -> strike(dice, this::loseHeartbeats);
+            case CUT_OFF -> strike(dice, this::cutOff);
             case REBALANCE -> strike(dice, this::rebalance);
             case RESTART -> strike(dice, instance -> restart(instance, dice));
             case OUTAGE -> scheduleOutage(dice);
@@ -289,6 +296,22 @@ final class Disturbances {
         } else {
             cluster.timeline().after(leadMs, stop);
         }
+    }
+
+    private void loseHeartbeats(SimulatedInstance instance) {
+        long durationMs = 3_500;
+        note(instance + " loses its heartbeats for " + durationMs + " ms");
+        exposure.ofInstance(instance, durationMs);
+        bystanders.keepBusy(durationMs);
+        instance.client().loseHeartbeats(durationMs);
+    }
+
+    private void cutOff(SimulatedInstance instance) {
+        long durationMs = 9_000;
+        note(instance + " is cut off from a broker for " + durationMs + " ms");
+        exposure.ofInstance(instance, durationMs);
+        bystanders.keepBusy(durationMs);
+        instance.client().cutOff(durationMs);
     }
 
     private void pause(SimulatedInstance instance, long durationMs) {

@@ -55,6 +55,8 @@ enum Feature {
     FAILURES(2),
     /** Pauses beyond the session timeout. */
     ZOMBIES(3),
+    /** Instances watch each other, remove some that are alive, and withdraw when they are cut off from a broker. */
+    FAILOVER(2),
     /** Rebalances that move tasks, and instances that close and start again. */
     REBALANCES(2),
     /** Repartition topics are purged several times a second. */

@@ -106,7 +106,7 @@ final class RandomTopology {
             draft.note("suppressed count of " + UNRELATED + ", rekeyed");
             RandomStreams.countUntilClosed(draft.builder().stream(UNRELATED));
         }
-        if (choices.has(Feature.OUTAGES)) {
+        if (choices.has(Feature.OUTAGES) || choices.has(Feature.FAILOVER)) {
             Bystanders.addTo(draft);
         }
         if (choices.has(Feature.SINKS)) {
