@@ -55,8 +55,8 @@ final class InstanceProcess implements AutoCloseable {
             ProcessBuilder prepared = JavaProcess.prepare(
                     directory.resolve(name + "-process"), InstanceMain.class, arguments.toArray(String[]::new));
             prepared.command().addAll(1, LOGGING);
-            Process process = prepared.redirectError(
-                            directory.resolve(name + ".log").toFile())
+            Process process = prepared.redirectError(ProcessBuilder.Redirect.appendTo(
+                            directory.resolve(name + ".log").toFile()))
                     .start();
             InstanceProcess instance = new InstanceProcess(name, process);
             Thread listener = new Thread(instance::listen, "listener-" + name);

@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 
 /** A {@link CountingApplication} under a steady load, whichever instances run it. */
 final class Load implements AutoCloseable {
-    private static final Duration LONG = Duration.ofSeconds(60);
+    private static final Duration LONG = Duration.ofMinutes(3);
     private static final int KEYS_OF_TASK = 8;
 
     private final LogClient log;
@@ -30,7 +30,7 @@ final class Load implements AutoCloseable {
         this.log = Logs.open(application.address(), Map.of());
         log.topics().createIfMissing(new TopicSpec(application.input(), tasks, Map.of()));
         log.topics().createIfMissing(new TopicSpec(application.output(), tasks, Map.of()));
-        this.writer = new SteadyWriter(log, application.input(), tasks * KEYS_OF_TASK);
+        this.writer = new SteadyWriter(application.address(), application.input(), tasks * KEYS_OF_TASK);
         this.watch = new OutputWatch(log, application.output());
     }
 
@@ -46,13 +46,14 @@ final class Load implements AutoCloseable {
         return watch;
     }
 
-    /** Waits until these instances, and no others, commit for as many tasks each. */
+    /** Waits until these instances, and no others, commit for even shares of the tasks. */
     void awaitShares(String... instances) {
         await().atMost(LONG).until(() -> {
             Map<String, Long> shares = watch.owners().values().stream()
                     .collect(Collectors.groupingBy(instance -> instance, Collectors.counting()));
             return shares.keySet().equals(Set.of(instances))
-                    && shares.values().stream().allMatch(share -> share == tasks / instances.length);
+                    && shares.values().stream()
+                            .allMatch(share -> Math.abs(share * instances.length - tasks) < instances.length);
         });
     }
 

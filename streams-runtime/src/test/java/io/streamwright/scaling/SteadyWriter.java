@@ -1,12 +1,14 @@
 package io.streamwright.scaling;
 
-import io.streamwright.log.LogClient;
-import io.streamwright.log.TopicWriter;
+import com.google.common.util.concurrent.Futures;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
@@ -15,29 +17,35 @@ import org.apache.kafka.common.serialization.StringSerializer;
  * <p>Thread-safe: the writer belongs to a thread of its own.
  */
 final class SteadyWriter {
-    private static final long PAUSE_MS = 25;
+
+    private static final long PAUSE_MS = 100;
 
     private final List<String> keys;
     private final CountDownLatch stop = new CountDownLatch(1);
     private final CompletableFuture<Integer> written = new CompletableFuture<>();
 
     /**
-     * Begins to write.
+     * Begins to write, without transactions, whose markers would load the brokers more than the records do.
      *
      * @param keyCount how many keys there are; enough for each partition to have some
      */
-    SteadyWriter(LogClient log, String topic, int keyCount) {
+    SteadyWriter(String address, String topic, int keyCount) {
         keys = IntStream.range(0, keyCount).mapToObj(key -> "key-" + key).toList();
-        new Thread(() -> run(log, topic), "steady-writer").start();
+        new Thread(() -> run(address, topic), "steady-writer").start();
     }
 
-    private void run(LogClient log, String topic) {
-        try (TopicWriter<String, String> writer =
-                TopicWriter.open(log, topic, new StringSerializer(), new StringSerializer(), topic + "-writer")) {
+    private void run(String address, String topic) {
+        try (var producer = new KafkaProducer<>(
+                Map.<String, Object>of("bootstrap.servers", address, "linger.ms", 100),
+                new StringSerializer(),
+                new StringSerializer())) {
             int rounds = 0;
             while (!stop.await(PAUSE_MS, TimeUnit.MILLISECONDS)) {
-                keys.forEach(key -> writer.write(key, "x"));
-                writer.commit();
+                var sent = keys.stream()
+                        .map(key -> producer.send(new ProducerRecord<>(topic, key, "x")))
+                        .toList();
+                producer.flush();
+                sent.forEach(Futures::getUnchecked);
                 rounds++;
             }
             written.complete(rounds);

@@ -91,11 +91,15 @@ public final class KafkaBroker implements AutoCloseable {
 
     /** Starts another broker of this cluster, without a controller. The caller closes it. */
     public KafkaBroker startPeer(int nodeId, Map<String, String> peerSettings) {
+        return startPeer(nodeId, peerSettings, "");
+    }
+
+    KafkaBroker startPeer(int nodeId, Map<String, String> peerSettings, String listener) {
         int peerPort = FreePorts.next();
         Map<String, String> all = new HashMap<>(peerSettings);
         all.put("process.roles", "broker");
         all.put("node.id", Integer.toString(nodeId));
-        all.put("listeners", "PLAINTEXT://127.0.0.1:" + peerPort);
+        all.put("listeners", "PLAINTEXT://127.0.0.1:" + peerPort + (listener.isEmpty() ? "" : "," + listener));
         return start(clusterId, peerPort, controllerPort, "", all);
     }
 
@@ -186,6 +190,7 @@ public final class KafkaBroker implements AutoCloseable {
         all.put("num.network.threads", "2");
         all.put("background.threads", "2");
         all.putAll(settings);
+        all.computeIfPresent("advertised.listeners", (name, others) -> "PLAINTEXT://" + address() + "," + others);
         return all;
     }
 
