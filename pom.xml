@@ -1,7 +1,8 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
-         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd"
+         child.project.url.inherit.append.path="false">
     <modelVersion>4.0.0</modelVersion>
 
     <groupId>io.streamwright</groupId>
@@ -18,9 +19,23 @@
         </license>
     </licenses>
 
+    <!-- The releaser supplies these values; see docs/releasing.md. -->
+    <url>${release.url}</url>
+    <scm child.scm.url.inherit.append.path="false" child.scm.connection.inherit.append.path="false">
+        <url>${release.url}</url>
+        <connection>scm:git:${release.url}.git</connection>
+    </scm>
+    <developers>
+        <developer>
+            <name>${release.developer}</name>
+            <email>${release.email}</email>
+        </developer>
+    </developers>
+
     <modules>
         <module>streams-api</module>
         <module>streams-runtime</module>
+        <module>streams-runtime/bom</module>
         <module>streams-runtime/cli</module>
         <module>streams-runtime/inspector</module>
         <module>streams-runtime/jdbc</module>
@@ -36,6 +51,7 @@
         <!-- Set on the command line to leave tests out; named here so that other plugins can read it. -->
         <maven.test.skip>false</maven.test.skip>
         <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
+        <javadoc.phase>install</javadoc.phase>
 
         <kafka.version>4.4.0</kafka.version>
         <!-- The broker that tests and examples start, and the file that receives its class path. -->
@@ -244,7 +260,7 @@
                     <executions>
                         <execution>
                             <id>attach-javadoc</id>
-                            <phase>install</phase>
+                            <phase>${javadoc.phase}</phase>
                             <goals>
                                 <goal>jar</goal>
                             </goals>
@@ -258,6 +274,26 @@
                                 <quiet>true</quiet>
                                 <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
                             </configuration>
+                        </execution>
+                    </executions>
+                </plugin>
+                <!-- Writes a pom that has no parent and no variables. -->
+                <plugin>
+                    <groupId>org.codehaus.mojo</groupId>
+                    <artifactId>flatten-maven-plugin</artifactId>
+                    <version>1.8.0</version>
+                    <configuration>
+                        <flattenMode>ossrh</flattenMode>
+                        <updatePomFile>true</updatePomFile>
+                        <outputDirectory>${project.build.directory}</outputDirectory>
+                    </configuration>
+                    <executions>
+                        <execution>
+                            <id>flatten</id>
+                            <phase>package</phase>
+                            <goals>
+                                <goal>flatten</goal>
+                            </goals>
                         </execution>
                     </executions>
                 </plugin>
@@ -419,6 +455,68 @@
             </activation>
             <build>
                 <directory>${project.basedir}/target/quick</directory>
+            </build>
+        </profile>
+        <!-- With the goal deploy, writes the signed artifacts to target/release. It uploads and installs nothing. -->
+        <profile>
+            <id>release</id>
+            <properties>
+                <altDeploymentRepository>release::file:${maven.multiModuleProjectDirectory}/target/release</altDeploymentRepository>
+                <maven.install.skip>true</maven.install.skip>
+                <javadoc.phase>package</javadoc.phase>
+            </properties>
+            <build>
+                <plugins>
+                    <plugin>
+                        <artifactId>maven-enforcer-plugin</artifactId>
+                        <executions>
+                            <execution>
+                                <id>require-release-metadata</id>
+                                <goals>
+                                    <goal>enforce</goal>
+                                </goals>
+                                <configuration>
+                                    <rules>
+                                        <requireProperty>
+                                            <property>release.url</property>
+                                            <message>Set -Drelease.url; see docs/releasing.md.</message>
+                                        </requireProperty>
+                                        <requireProperty>
+                                            <property>release.developer</property>
+                                            <message>Set -Drelease.developer; see docs/releasing.md.</message>
+                                        </requireProperty>
+                                        <requireProperty>
+                                            <property>release.email</property>
+                                            <message>Set -Drelease.email; see docs/releasing.md.</message>
+                                        </requireProperty>
+                                    </rules>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                    <plugin>
+                        <artifactId>maven-source-plugin</artifactId>
+                    </plugin>
+                    <plugin>
+                        <artifactId>maven-javadoc-plugin</artifactId>
+                    </plugin>
+                    <plugin>
+                        <groupId>org.codehaus.mojo</groupId>
+                        <artifactId>flatten-maven-plugin</artifactId>
+                    </plugin>
+                    <plugin>
+                        <artifactId>maven-gpg-plugin</artifactId>
+                        <version>3.2.8</version>
+                        <executions>
+                            <execution>
+                                <id>sign</id>
+                                <goals>
+                                    <goal>sign</goal>
+                                </goals>
+                            </execution>
+                        </executions>
+                    </plugin>
+                </plugins>
             </build>
         </profile>
         <!-- JUnit's launcher, for .ci/test. -->

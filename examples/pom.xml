@@ -14,6 +14,8 @@
     <name>Streamwright: examples</name>
 
     <properties>
+        <maven.deploy.skip>true</maven.deploy.skip>
+        <maven.javadoc.skip>true</maven.javadoc.skip>
         <!-- Test classes at a time, each in a process. -->
         <forkCount>2</forkCount>
     </properties>

@@ -75,6 +75,7 @@
                         <include>io/streamwright/kstream/*.java</include>
                         <include>io/streamwright/processor/**/*.java</include>
                         <include>io/streamwright/query/*.java</include>
+                        <include>io/streamwright/sink/*.java</include>
                         <include>io/streamwright/state/*.java</include>
                     </sourceFileIncludes>
                 </configuration>

@@ -15,6 +15,8 @@
     <name>Streamwright: benchmarks</name>
 
     <properties>
+        <maven.deploy.skip>true</maven.deploy.skip>
+        <maven.javadoc.skip>true</maven.javadoc.skip>
         <flink.version>2.2.1</flink.version>
         <kafka-streams.sources>${project.build.directory}/generated-sources/kafka-streams</kafka-streams.sources>
     </properties>

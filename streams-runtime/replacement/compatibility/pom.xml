@@ -14,6 +14,7 @@
     <name>Streamwright: tests of the replacement jars</name>
 
     <properties>
+        <maven.deploy.skip>true</maven.deploy.skip>
         <maven.install.skip>true</maven.install.skip>
     </properties>
 

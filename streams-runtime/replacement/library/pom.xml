@@ -73,12 +73,12 @@
                                 <exclude>META-INF/MANIFEST.MF</exclude>
                                 <exclude>io/streamwright/porting/**</exclude>
                                 <exclude>io/streamwright/testing/**</exclude>
-                                <exclude>io/streamwright/runtime/package-info.class</exclude>
-                                <exclude>io/streamwright/replacement/package-info.class</exclude>
+                                <exclude>io/streamwright/runtime/package-info.*</exclude>
+                                <exclude>io/streamwright/replacement/package-info.*</exclude>
                                 <exclude>io/streamwright/replacement/Reshape*</exclude>
                                 <!-- The enum in EnumTopology takes the place of this class. -->
                                 <exclude>io/streamwright/Topology$AutoOffsetReset.class</exclude>
-                                <exclude>io/streamwright/replacement/EnumTopology.class</exclude>
+                                <exclude>io/streamwright/replacement/EnumTopology.*</exclude>
                             </excludes>
                         </filter>
                     </filters>

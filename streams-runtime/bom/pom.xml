@@ -1,0 +1,103 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+    <modelVersion>4.0.0</modelVersion>
+
+    <parent>
+        <groupId>io.streamwright</groupId>
+        <artifactId>streamwright-parent</artifactId>
+        <version>0.1.0-SNAPSHOT</version>
+        <relativePath>../../pom.xml</relativePath>
+    </parent>
+
+    <artifactId>streamwright-bom</artifactId>
+    <packaging>pom</packaging>
+    <name>Streamwright: bill of materials</name>
+
+    <dependencyManagement>
+        <dependencies>
+            <dependency>
+                <groupId>io.streamwright</groupId>
+                <artifactId>streams-api</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.streamwright</groupId>
+                <artifactId>streams-runtime</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.streamwright</groupId>
+                <artifactId>streams-cli</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.streamwright</groupId>
+                <artifactId>streams-inspector</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.streamwright</groupId>
+                <artifactId>streams-jdbc</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.streamwright</groupId>
+                <artifactId>streams-opentelemetry</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.streamwright</groupId>
+                <artifactId>streams-s3</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.streamwright</groupId>
+                <artifactId>streamwright-kafka-streams</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.streamwright</groupId>
+                <artifactId>streamwright-kafka-streams-test-utils</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.streamwright</groupId>
+                <artifactId>streamwright-kafka-streams-inspector</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.streamwright</groupId>
+                <artifactId>streamwright-kafka-streams-jdbc</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.streamwright</groupId>
+                <artifactId>streamwright-kafka-streams-opentelemetry</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.streamwright</groupId>
+                <artifactId>streamwright-kafka-streams-s3</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+        </dependencies>
+    </dependencyManagement>
+
+    <build>
+        <plugins>
+            <!-- With its parent, the BOM would also impose our versions of Kafka, Guava and JUnit. -->
+            <plugin>
+                <groupId>org.codehaus.mojo</groupId>
+                <artifactId>flatten-maven-plugin</artifactId>
+                <configuration>
+                    <pomElements>
+                        <dependencyManagement>interpolate</dependencyManagement>
+                        <dependencies>remove</dependencies>
+                    </pomElements>
+                </configuration>
+            </plugin>
+        </plugins>
+    </build>
+</project>
