@@ -346,7 +346,8 @@
                                         <compilerarg value="${module.name}=${project.build.outputDirectory}"/>
                                         <compilerarg value="-Xlint:-module,-requires-transitive-automatic"/>
                                     </javac>
-                                    <zip destfile="${project.build.directory}/${project.build.finalName}.jar" basedir="${out}" update="true" modificationtime="2026-01-01T00:00:00"/>
+                                    <!-- Ant reads this format as local time, which is what a jar stores. -->
+                                    <zip destfile="${project.build.directory}/${project.build.finalName}.jar" basedir="${out}" update="true" modificationtime="01/01/2026 12:00 AM"/>
                                 </target>
                             </configuration>
                         </execution>

@@ -96,6 +96,8 @@
                         <configuration>
                             <target>
                                 <java classname="io.streamwright.replacement.Reshape" classpathref="maven.compile.classpath" fork="true" failonerror="true">
+                                    <!-- The zone would otherwise show in the times of the entries. -->
+                                    <sysproperty key="user.timezone" value="UTC"/>
                                     <arg value="${project.build.directory}/${project.build.finalName}.jar"/>
                                 </java>
                             </target>
