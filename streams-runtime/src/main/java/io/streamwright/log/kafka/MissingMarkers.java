@@ -115,8 +115,7 @@ final class MissingMarkers {
         String id = writer.transactionalId();
         long startMs = clock.monotonicMs();
         while (true) {
-            Set<TopicPartition> open =
-                    settle(Set.of(id), writer, Optional.empty()).get(id);
+            Set<TopicPartition> open = trySettle(writer);
             if (open == null) {
                 return;
             }
@@ -128,6 +127,17 @@ final class MissingMarkers {
                                         + ", which are unavailable or lack its marker; the next one would decide its records");
             }
             Pause.forMs(COMPLETION_WAIT_MS / 5);
+        }
+    }
+
+    /** Returns the partitions that the id waits for, as far as they are known; null if it is settled. */
+    private @Nullable Set<TopicPartition> trySettle(WriterOptions writer) {
+        String id = writer.transactionalId();
+        try {
+            return settle(Set.of(id), writer, Optional.empty()).get(id);
+        } catch (RetriableException noResponse) { // its requests time out long before the writer does
+            LOG.debug("the last transaction of {} cannot be checked yet", id, noResponse);
+            return Set.of();
         }
     }
 

@@ -1,5 +1,7 @@
 package io.streamwright.log.kafka;
 
+import java.util.concurrent.atomic.AtomicInteger;
+import io.streamwright.log.simulated.Proxies;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -198,7 +200,24 @@ final class MissingMarkersTest {
     }
 
     @Test
-    void abandonedIds_areThoseOfThisApplicationsAbsentInstances() {
+    void metadataRequestTimesOutOnce_writerWaitsForTheNext() {
+WriterOptions options = createTopic("markers-late", LONG);
+log.openWriter(options).close();
+var requests = new AtomicInteger();
+Admin late = Proxies.around(Admin.class, admin, (method, arguments, call) -> {
+if (method.equals("describeTopics") && requests.getAndIncrement() == 0) {
+throw new TimeoutException("the broker is frozen");
+}
+return call.get();
+});
+
+new MissingMarkers(late, Clock.system()).takeOver(options);
+
+assertThat(requests).hasValueGreaterThan(1);
+}
+
+@Test
+void abandonedIds_areThoseOfThisApplicationsAbsentInstances() {
         log.topics().create(new TopicSpec("gone-dead-committer-5", 1, Map.of()));
         for (String id : List.of(
                 "gone-present-committer-0", "gone-idle-committer-1", "gone-too-other-committer-0", "gone-0_0")) {
