@@ -337,7 +337,7 @@ final class RoutedStoreTest {
 
     @Test
     @Tag("broker")
-    void peerHasNoSecret_itsKeysComeOnlyFromStandbys() throws Exception {
+    void peerHasNoSecret_itsKeysComeOnlyFromStandbys_untilTheyArePromotedAndItsLeaseHasEnded() throws Exception {
         address = KafkaBroker.shared().address();
         writeInput(2);
         StreamsApp one = startPeer("one", this::table);
@@ -362,6 +362,11 @@ final class RoutedStoreTest {
                             .isInstanceOf(TimeoutException.class)
                             .hasMessageContaining("set query.secret and inspect.listen on all"));
         }
+
+long leftNanos = System.nanoTime();
+two.close();
+assertLatest(one.routedStore("latest"));
+assertThat(Duration.ofNanos(System.nanoTime() - leftNanos)).isGreaterThan(Duration.ofSeconds(1));
     }
 
     /** Gives each instance a made-up port, and opens no socket. */

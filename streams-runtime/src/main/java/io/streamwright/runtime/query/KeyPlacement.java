@@ -7,6 +7,8 @@ import io.streamwright.kstream.Windowed;
 import io.streamwright.kstream.WindowedSerializer;
 import io.streamwright.log.KeyPartitioner;
 import io.streamwright.processor.StreamPartitioner;
+import io.streamwright.state.OperatorRows;
+import io.streamwright.state.SpecifiedStoreBuilder;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.DefaultSerdesAware;
 import io.streamwright.topology.PartitionKeySerializer;
@@ -15,6 +17,7 @@ import io.streamwright.topology.SourceNode;
 import io.streamwright.topology.StoreNode;
 import io.streamwright.topology.TopologyNode;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -36,10 +39,6 @@ import org.jspecify.annotations.Nullable;
  * and the default partitioner are assumed. Thread-safe.
  */
 final class KeyPlacement {
-    /** A foreign-key join's result returns through these topics to the partition of its left row. */
-    private static final Pattern JOIN_TOPIC =
-            Pattern.compile("(?i).*-subscription-(registration|response)(-\\d+)?-topic");
-
     private final String store;
     private final String source;
     private final Serializer<?> serializer;
@@ -52,7 +51,7 @@ final class KeyPlacement {
         List<TopologyNode> nodes = Stream.concat(topology.subTopologies().stream(), topology.globals().stream())
                 .flatMap(part -> part.nodes().stream())
                 .toList();
-        SourceNode input = sourceOf(first(nodes, node.processors()), nodes);
+        SourceNode input = placingSource(first(nodes, node.processors()), nodes, topology);
         Optional<SinkNode> writer = writerOf(input, nodes);
         this.store = node.name();
         this.source = input.name();
@@ -70,15 +69,22 @@ final class KeyPlacement {
                 .orElseThrow();
     }
 
-    private static SourceNode sourceOf(TopologyNode node, List<TopologyNode> nodes) {
-        if (!(node instanceof SourceNode source)) {
-            return sourceOf(first(nodes, node.parents().subList(0, 1)), nodes);
-        }
-        boolean isOfJoin = source.topics().stream()
-                .anyMatch(topic ->
-                        topic.internal() && JOIN_TOPIC.matcher(topic.name()).matches());
-        return isOfJoin ? sourceOf(writerOf(source, nodes).orElseThrow(), nodes) : source;
-    }
+/** A foreign-key join's responses return to the partitions from which its subscriptions came. */
+private static SourceNode placingSource(TopologyNode node, List<TopologyNode> nodes, Blueprint topology) {
+SourceNode source = sourceOf(node, nodes);
+return writerOf(source, nodes).filter(sink -> sendsJoinResponses(sink, topology))
+.flatMap(responses -> writerOf(sourceOf(responses, nodes), nodes))
+.map(subscriptions -> placingSource(subscriptions, nodes, topology)).orElse(source);
+}
+
+private static boolean sendsJoinResponses(SinkNode sink, Blueprint topology) {
+return topology.stores().values().stream().anyMatch(store -> store.builder() instanceof SpecifiedStoreBuilder<?> builder
+&& builder.spec().valueSerde() instanceof OperatorRows rows && rows.kind() == OperatorRows.Kind.SUBSCRIPTIONS && !Collections.disjoint(store.processors(), sink.parents()));
+}
+
+private static SourceNode sourceOf(TopologyNode node, List<TopologyNode> nodes) {
+return node instanceof SourceNode source ? source : sourceOf(first(nodes, node.parents().subList(0, 1)), nodes);
+}
 
     private static Optional<SinkNode> writerOf(SourceNode source, List<TopologyNode> nodes) {
         return nodes.stream()
