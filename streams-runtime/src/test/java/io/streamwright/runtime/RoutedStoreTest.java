@@ -243,6 +243,14 @@ final class RoutedStoreTest {
     }
 
     @Test
+void resultIsTooLarge_failsWithTheLimit() throws InterruptedException {
+StreamsApp app = runEmbedded(builder -> builder.stream(input).mapValues(value -> "x".repeat(value.equals("a2") ? 16 << 20 : 1))
+.toTable(Materialized.<Object, String>as(Stores.inMemoryKeyValueStore("latest")).withLoggingDisabled()));
+
+assertThatThrownBy(() -> app.routedStore("latest").get("a")).hasMessageContaining("exceed 16777216 bytes");
+}
+
+@Test
     void invalidUse_failsAtOnce() {
         StreamsApp app = create("one", this::table);
         RoutedStore<Object, String> store = app.routedStore("latest");
@@ -284,9 +292,9 @@ final class RoutedStoreTest {
                         "query.secret",
                         id,
                         "inspect.listen",
-                        "127.0.0.1:0",
+                        name.equals("one") ? "0.0.0.0:0" : "127.0.0.1:0",
                         "application.server",
-                        name + ":80",
+                        name.equals("one") ? "127.0.0.1:81" : "127.0.0.1:82",
                         "group.instance.id",
                         name,
                         "num.standby.replicas",
@@ -326,8 +334,8 @@ final class RoutedStoreTest {
         assertEveryKind(one);
         assertEveryKind(two);
         assertThat(one.metadataForAllStreamsClients())
-                .map(StreamsMetadata::host)
-                .containsExactlyInAnyOrder("one", "two");
+                .map(StreamsMetadata::port)
+                .containsExactlyInAnyOrder(81, 82);
 
         two.close();
         assertLatest(one.routedStore("latest").withStandbys(HOUR));

@@ -231,6 +231,24 @@ final class AdditionsTest {
         }
     }
 
+    @Test
+    void routedStore_readsAKeyWithTheServerOn() throws Exception {
+        settings.put("inspect.listen", "127.0.0.1:0");
+        settings.put("query.secret", "a-secret-of-the-tests");
+        var builder = new StreamsBuilder();
+        builder.stream("in").groupBy((key, value) -> value).count(Materialized.as("counts"));
+        write("a");
+        try (var streams = new KafkaStreams(builder.build(), settings)) {
+            streams.start();
+            assertThat(addition(streams, "awaitCaughtUp", PATIENCE)).isEqualTo(true);
+
+            Method get =
+                    Class.forName("org.apache.kafka.streams.query.RoutedStore").getMethod("get", Object.class);
+            assertThat(get.invoke(addition(streams, "routedStore", "counts"), "a"))
+                    .isEqualTo(1L);
+        }
+    }
+
     private static String get(InetSocketAddress server, String path) throws Exception {
         URL url = URI.create("http://127.0.0.1:" + server.getPort() + path).toURL();
         try (InputStream body = url.openStream()) {
