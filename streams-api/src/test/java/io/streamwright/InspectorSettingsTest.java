@@ -49,8 +49,8 @@ final class InspectorSettingsTest {
     @Test
     void displayedSettings_hideEveryPasswordAndCustomSetting() {
         String secret = "s3cret-that-is-long-enough";
-        Map<String, Object> given = new HashMap<>(Map.of(
-                "basic.auth.user.info", secret, "consumer.my.plugin.login", secret, "producer.linger.ms", 5));
+        Map<String, Object> given = new HashMap<>(
+                Map.of("basic.auth.user.info", secret, "consumer.my.plugin.login", secret, "producer.linger.ms", 5));
         Stream.of(
                         StreamsConfig.configDef(),
                         AdminClientConfig.configDef(),

@@ -243,14 +243,16 @@ final class RoutedStoreTest {
     }
 
     @Test
-void resultIsTooLarge_failsWithTheLimit() throws InterruptedException {
-StreamsApp app = runEmbedded(builder -> builder.stream(input).mapValues(value -> "x".repeat(value.equals("a2") ? 16 << 20 : 1))
-.toTable(Materialized.<Object, String>as(Stores.inMemoryKeyValueStore("latest")).withLoggingDisabled()));
+    void resultIsTooLarge_failsWithTheLimit() throws InterruptedException {
+        StreamsApp app = runEmbedded(builder -> builder.stream(input)
+                .mapValues(value -> "x".repeat(value.equals("a2") ? 16 << 20 : 1))
+                .toTable(Materialized.<Object, String>as(Stores.inMemoryKeyValueStore("latest"))
+                        .withLoggingDisabled()));
 
-assertThatThrownBy(() -> app.routedStore("latest").get("a")).hasMessageContaining("exceed 16777216 bytes");
-}
+        assertThatThrownBy(() -> app.routedStore("latest").get("a")).hasMessageContaining("exceed 16777216 bytes");
+    }
 
-@Test
+    @Test
     void invalidUse_failsAtOnce() {
         StreamsApp app = create("one", this::table);
         RoutedStore<Object, String> store = app.routedStore("latest");
@@ -371,10 +373,10 @@ assertThatThrownBy(() -> app.routedStore("latest").get("a")).hasMessageContainin
                             .hasMessageContaining("set query.secret and inspect.listen on all"));
         }
 
-long leftNanos = System.nanoTime();
-two.close();
-assertLatest(one.routedStore("latest"));
-assertThat(Duration.ofNanos(System.nanoTime() - leftNanos)).isGreaterThan(Duration.ofSeconds(1));
+        long leftNanos = System.nanoTime();
+        two.close();
+        assertLatest(one.routedStore("latest"));
+        assertThat(Duration.ofNanos(System.nanoTime() - leftNanos)).isGreaterThan(Duration.ofSeconds(1));
     }
 
     /** Gives each instance a made-up port, and opens no socket. */

@@ -53,8 +53,13 @@ final class CountingService {
                 .to("out");
         var app = new StreamsApp(builder.build(), settings);
         serve(server, "/active/", key -> app.routedStore("counts").get(key));
-        serve(server, "/impatient/", key -> app.routedStore("counts").withTimeout(Duration.ofSeconds(3)).get(key));
-serve(
+        serve(
+                server,
+                "/impatient/",
+                key -> app.routedStore("counts")
+                        .withTimeout(Duration.ofSeconds(3))
+                        .get(key));
+        serve(
                 server,
                 "/standby/",
                 key -> app.routedStore("counts").withStandbys(MAX_STALENESS).get(key));

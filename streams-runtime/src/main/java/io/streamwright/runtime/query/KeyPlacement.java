@@ -24,7 +24,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.internals.RecordHeaders;
@@ -69,22 +68,29 @@ final class KeyPlacement {
                 .orElseThrow();
     }
 
-/** A foreign-key join's responses return to the partitions from which its subscriptions came. */
-private static SourceNode placingSource(TopologyNode node, List<TopologyNode> nodes, Blueprint topology) {
-SourceNode source = sourceOf(node, nodes);
-return writerOf(source, nodes).filter(sink -> sendsJoinResponses(sink, topology))
-.flatMap(responses -> writerOf(sourceOf(responses, nodes), nodes))
-.map(subscriptions -> placingSource(subscriptions, nodes, topology)).orElse(source);
-}
+    /** A foreign-key join's responses return to the partitions from which its subscriptions came. */
+    private static SourceNode placingSource(TopologyNode node, List<TopologyNode> nodes, Blueprint topology) {
+        SourceNode source = sourceOf(node, nodes);
+        return writerOf(source, nodes)
+                .filter(sink -> sendsJoinResponses(sink, topology))
+                .flatMap(responses -> writerOf(sourceOf(responses, nodes), nodes))
+                .map(subscriptions -> placingSource(subscriptions, nodes, topology))
+                .orElse(source);
+    }
 
-private static boolean sendsJoinResponses(SinkNode sink, Blueprint topology) {
-return topology.stores().values().stream().anyMatch(store -> store.builder() instanceof SpecifiedStoreBuilder<?> builder
-&& builder.spec().valueSerde() instanceof OperatorRows rows && rows.kind() == OperatorRows.Kind.SUBSCRIPTIONS && !Collections.disjoint(store.processors(), sink.parents()));
-}
+    private static boolean sendsJoinResponses(SinkNode sink, Blueprint topology) {
+        return topology.stores().values().stream()
+                .anyMatch(store -> store.builder() instanceof SpecifiedStoreBuilder<?> builder
+                        && builder.spec().valueSerde() instanceof OperatorRows rows
+                        && rows.kind() == OperatorRows.Kind.SUBSCRIPTIONS
+                        && !Collections.disjoint(store.processors(), sink.parents()));
+    }
 
-private static SourceNode sourceOf(TopologyNode node, List<TopologyNode> nodes) {
-return node instanceof SourceNode source ? source : sourceOf(first(nodes, node.parents().subList(0, 1)), nodes);
-}
+    private static SourceNode sourceOf(TopologyNode node, List<TopologyNode> nodes) {
+        return node instanceof SourceNode source
+                ? source
+                : sourceOf(first(nodes, node.parents().subList(0, 1)), nodes);
+    }
 
     private static Optional<SinkNode> writerOf(SourceNode source, List<TopologyNode> nodes) {
         return nodes.stream()

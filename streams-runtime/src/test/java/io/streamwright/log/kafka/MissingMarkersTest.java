@@ -1,7 +1,5 @@
 package io.streamwright.log.kafka;
 
-import java.util.concurrent.atomic.AtomicInteger;
-import io.streamwright.log.simulated.Proxies;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -19,6 +17,7 @@ import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.WriterLoad;
 import io.streamwright.log.WriterOptions;
+import io.streamwright.log.simulated.Proxies;
 import io.streamwright.loop.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -26,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.clients.admin.AbortTransactionOptions;
 import org.apache.kafka.clients.admin.AbortTransactionResult;
 import org.apache.kafka.clients.admin.AbortTransactionSpec;
@@ -201,23 +201,23 @@ final class MissingMarkersTest {
 
     @Test
     void metadataRequestTimesOutOnce_writerWaitsForTheNext() {
-WriterOptions options = createTopic("markers-late", LONG);
-log.openWriter(options).close();
-var requests = new AtomicInteger();
-Admin late = Proxies.around(Admin.class, admin, (method, arguments, call) -> {
-if (method.equals("describeTopics") && requests.getAndIncrement() == 0) {
-throw new TimeoutException("the broker is frozen");
-}
-return call.get();
-});
+        WriterOptions options = createTopic("markers-late", LONG);
+        log.openWriter(options).close();
+        var requests = new AtomicInteger();
+        Admin late = Proxies.around(Admin.class, admin, (method, arguments, call) -> {
+            if (method.equals("describeTopics") && requests.getAndIncrement() == 0) {
+                throw new TimeoutException("the broker is frozen");
+            }
+            return call.get();
+        });
 
-new MissingMarkers(late, Clock.system()).takeOver(options);
+        new MissingMarkers(late, Clock.system()).takeOver(options);
 
-assertThat(requests).hasValueGreaterThan(1);
-}
+        assertThat(requests).hasValueGreaterThan(1);
+    }
 
-@Test
-void abandonedIds_areThoseOfThisApplicationsAbsentInstances() {
+    @Test
+    void abandonedIds_areThoseOfThisApplicationsAbsentInstances() {
         log.topics().create(new TopicSpec("gone-dead-committer-5", 1, Map.of()));
         for (String id : List.of(
                 "gone-present-committer-0", "gone-idle-committer-1", "gone-too-other-committer-0", "gone-0_0")) {
