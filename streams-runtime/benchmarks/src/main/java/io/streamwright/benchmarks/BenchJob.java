@@ -33,6 +33,7 @@ import picocli.CommandLine.Parameters;
                 """)
 public final class BenchJob extends Job {
     private static final List<Integer> LEDGER_PARTITIONS = List.of(8, 128, 512);
+private static final int NEXMARK_SECONDS = 60;
 
     @Parameters(paramLabel = "WORKLOAD", description = "${COMPLETION-CANDIDATES} (default: all).")
     List<Workload> workloadArguments = new ArrayList<>();
@@ -49,7 +50,7 @@ public final class BenchJob extends Job {
     @Option(
             names = "--runs",
             paramLabel = "N",
-            description = "Runs of each engine on each workload (default: 3; 1 for partitions alone).")
+            description = "Runs of each engine on each workload (default: 3; 1 for Nexmark or partitions alone).")
     @Between(max = 100)
     Optional<Integer> runCount = Optional.empty();
 
@@ -64,7 +65,7 @@ public final class BenchJob extends Job {
             names = "--seconds",
             paramLabel = "N",
             description =
-                    "The length of a measurement; warm-up takes twice as long (default: 5; 10 for partitions alone).")
+                    "The length of a measurement, after its warm-up (default: 5; 60 for Nexmark; 10 for partitions alone).")
     @Between(max = 600)
     Optional<Integer> measuredSeconds = Optional.empty();
 
@@ -123,8 +124,9 @@ public final class BenchJob extends Job {
     protected boolean run() throws IOException, InterruptedException {
         Map<Workload, List<Engine>> plan = plan();
         boolean ledgerOnly = plan.keySet().equals(Set.of(Workload.PARTITIONS));
-        int runs = runCount.orElse(quick || ledgerOnly ? 1 : 3);
-        int seconds = measuredSeconds.orElse(ledgerOnly ? 10 : 5);
+        boolean nexmarkOnly = Workload.NEXMARK.containsAll(plan.keySet());
+int runs = runCount.orElse(quick || ledgerOnly || nexmarkOnly ? 1 : 3);
+        int seconds = measuredSeconds.orElse(nexmarkOnly ? NEXMARK_SECONDS : ledgerOnly ? 10 : 5);
         List<Input> ledgerInputs = ledgerInputs(seconds);
         Path parent = data.orElse(console.home().resolve("data")).toAbsolutePath();
         Path directory = Files.createTempDirectory(Files.createDirectories(parent), "bench-");
@@ -137,7 +139,7 @@ public final class BenchJob extends Job {
                 runs,
                 seconds,
                 scale);
-        try (Testbed testbed = new Testbed(directory, jvmOptions, settings, seconds)) {
+        try (Testbed testbed = new Testbed(directory, jvmOptions, settings, seconds, measuredSeconds.orElse(NEXMARK_SECONDS))) {
             Suite suite = new Suite(testbed, console, runs, scale, ledgerInputs);
             if (plan.entrySet().stream()
                             .filter(part -> part.getKey() != Workload.RESTORE) // it has its own brokers

@@ -1,5 +1,6 @@
 package io.streamwright.benchmarks;
 
+import io.streamwright.benchmarks.trial.BrokerMeter;
 import io.streamwright.benchmarks.data.Input;
 import io.streamwright.benchmarks.data.Payments;
 import io.streamwright.benchmarks.data.Pipeline;

@@ -1,5 +1,6 @@
 package io.streamwright.benchmarks;
 
+import io.streamwright.benchmarks.data.Nexmark;
 import com.google.common.collect.LinkedListMultimap;
 import com.google.common.collect.ListMultimap;
 import com.google.common.math.Quantiles;
@@ -11,7 +12,7 @@ import io.streamwright.benchmarks.trial.Latency;
 import io.streamwright.benchmarks.trial.PageCost;
 import io.streamwright.benchmarks.trial.Throughput;
 import io.streamwright.benchmarks.trial.Trial;
-import io.streamwright.benchmarks.trial.WholeRuns;
+import io.streamwright.benchmarks.trial.SteadyState;
 import io.streamwright.examples.Console;
 import io.streamwright.examples.database.LocalPostgres;
 import java.io.IOException;
@@ -54,7 +55,7 @@ final class Suite {
     private final int scalePercent;
     private final List<Input> ledgerInputs;
     private Results<Throughput> sumAtFourPartitions = new Results<>();
-    private final List<Results<WholeRuns>> queries = new ArrayList<>();
+    private final List<Results<SteadyState>> queries = new ArrayList<>();
     private boolean allPassed = true;
 
     Suite(Testbed testbed, Console console, int runs, int scalePercent, List<Input> ledgerInputs) {
@@ -103,54 +104,47 @@ final class Suite {
 
     private void nexmark(Workload query, List<Engine> engines, Function<Engine, Input> input)
             throws IOException, InterruptedException {
-        int records = input.apply(engines.get(0)).records();
-        Results<WholeRuns> results = repeat(engines, Trial.Mode.COLD_AND_WARM, input, Map.of(), trial -> {
-            try (TrialProcess process = testbed.launch(trial)) {
-                WholeRuns result = process.awaitResult(WholeRuns.class);
-                testbed.check(trial.rehearsal(), records);
-                testbed.check(trial, records);
-                return result;
-            }
-        });
-        if (Workload.NEXMARK.contains(query)) {
-            queries.add(results);
-        }
-        new Table<>(query.toString(), results)
-                .median("warm records/s", "%,.0f", run -> records / run.warmSeconds())
-                .spread(WholeRuns::warmSpeed)
-                .ratio("warm vs ks", Engine::isKafkaStreams, WholeRuns::warmSpeed)
-                .ratio("warm vs Flink", Engine::isFlink, WholeRuns::warmSpeed)
-                .ratioToOneThread("warm vs 1 thread", WholeRuns::warmSpeed)
-                .median("cold s", "%.1f", WholeRuns::coldSeconds)
-                .ratio("cold vs ks", Engine::isKafkaStreams, WholeRuns::coldSpeed)
-                .median("app CPU s/M", "%.2f", run -> 1e6 * run.cpuSeconds() / records)
-                .ratioToOneThread("CPU vs 1 thread", WholeRuns::cpuSeconds)
-                .median("peak RSS MB", "%.0f", WholeRuns::peakRssMegabytes)
-                .print(console);
-    }
+        Results<SteadyState> results = repeat(engines, Trial.Mode.SUSTAINED, input, Map.of(), trial -> {
+try (TrialProcess process = testbed.launch(trial)) {
+SteadyState result = process.awaitResult(SteadyState.class);
+// Progress is counted in offsets, a few of which are end markers.
+testbed.check(trial, new Nexmark(trial.input().pipeline(), result.nextEvents()), result.work().steps() * 99 / 100);
+return result;
+}
+});
+if (Workload.NEXMARK.contains(query)) {
+queries.add(results);
+}
+new Table<>(query.toString(), results)
+.median("records/s", "%,.0f", SteadyState::recordsPerSecond)
+.spread(SteadyState::recordsPerSecond)
+.ratio("vs ks", Engine::isKafkaStreams, SteadyState::recordsPerSecond)
+.ratio("vs Flink", Engine::isFlink, SteadyState::recordsPerSecond)
+.ratioToOneThread("vs 1 thread", SteadyState::recordsPerSecond)
+.median("app CPU s/M", "%.2f", run -> run.work().cpuSecondsPerMillion())
+.median("broker CPU s/M", "%.2f", run -> 1e6 * run.work().brokerCpuSeconds() / run.work().records())
+.ratio("CPU vs ks", Engine::isKafkaStreams, SteadyState::cpuSecondsPerMillion)
+.median("broker bytes/record", "%.0f", run -> run.brokerBytes() / run.work().records())
+.median("peak RSS MB", "%.0f", SteadyState::peakRssMegabytes)
+.ratio("RSS vs ks", Engine::isKafkaStreams, SteadyState::peakRssMegabytes)
+.median("measured s", "%.0f", run -> run.work().seconds())
+.median("JIT s", "%.1f", run -> run.work().jitSeconds())
+.print(console);
+}
 
-    void printNexmarkMeans() {
-        if (queries.size() > 1) {
-            new Table<>("geometric means of " + queries.size() + " queries", queries.get(0))
-                    .column(
-                            "warm vs ks",
-                            "%.2fx",
-                            engine -> meanRatio(engine, Engine::isKafkaStreams, WholeRuns::warmSpeed))
-                    .column(
-                            "warm vs Flink",
-                            "%.2fx",
-                            engine -> meanRatio(engine, Engine::isFlink, WholeRuns::warmSpeed))
-                    .column(
-                            "cold vs ks",
-                            "%.2fx",
-                            engine -> meanRatio(engine, Engine::isKafkaStreams, WholeRuns::coldSpeed))
-                    .print(console);
-        }
-    }
+void printNexmarkMeans() {
+if (queries.size() > 1) {
+new Table<>("geometric means of " + queries.size() + " queries", queries.get(0))
+.column("vs ks", "%.2fx", engine -> meanRatio(engine, Engine::isKafkaStreams, SteadyState::recordsPerSecond))
+.column("vs Flink", "%.2fx", engine -> meanRatio(engine, Engine::isFlink, SteadyState::recordsPerSecond))
+.column("CPU vs ks", "%.2fx", engine -> meanRatio(engine, Engine::isKafkaStreams, SteadyState::cpuSecondsPerMillion))
+.print(console);
+}
+}
 
-    private double meanRatio(Engine engine, Predicate<Engine> peers, ToDoubleFunction<WholeRuns> speed) {
+private double meanRatio(Engine engine, Predicate<Engine> peers, ToDoubleFunction<SteadyState> figure) {
         return Math.exp(queries.stream()
-                        .mapToDouble(query -> Math.log(query.ratio(engine, peers, speed)))
+                        .mapToDouble(query -> Math.log(query.ratio(engine, peers, figure)))
                         .sum()
                 / queries.size());
     }

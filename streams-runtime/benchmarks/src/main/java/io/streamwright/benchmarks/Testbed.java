@@ -1,5 +1,6 @@
 package io.streamwright.benchmarks;
 
+import io.streamwright.benchmarks.data.Dataset;
 import static com.google.common.base.Verify.verify;
 
 import com.google.common.io.MoreFiles;
@@ -33,17 +34,19 @@ final class Testbed implements AutoCloseable {
     private final List<String> jvmOptions;
     private final Map<String, String> overrides;
     private final int seconds;
+private final int sustainedSeconds;
     private final Map<Input, String> loadedTopics = new HashMap<>();
     private final Thread cleanUpAtExit = new Thread(this::cleanUp, "clean-up");
     private @Nullable LocalBroker broker;
     private int trials;
 
     /** Takes over a directory, which is deleted at the end, also after Ctrl-C. */
-    Testbed(Path directory, List<String> jvmOptions, Map<String, String> overrides, int seconds) {
+    Testbed(Path directory, List<String> jvmOptions, Map<String, String> overrides, int seconds, int sustainedSeconds) {
         this.directory = directory;
         this.jvmOptions = jvmOptions;
         this.overrides = overrides;
         this.seconds = seconds;
+this.sustainedSeconds = sustainedSeconds;
         Runtime.getRuntime().addShutdownHook(cleanUpAtExit);
     }
 
@@ -79,7 +82,7 @@ final class Testbed implements AutoCloseable {
         Map<String, String> settings = new HashMap<>(workloadSettings);
         settings.putAll(overrides);
         boolean shared = mode.hasBacklog() && !engine.isEmbedded();
-        String topic = shared ? loadedTopics.getOrDefault(input, "input" + trials) : id + "-input";
+        String topic = shared ? loadedTopics.getOrDefault(input.content(), "input" + trials) : id + "-input";
         String address = engine.isEmbedded() ? "embedded:" + home.resolve("log") : broker().address();
         Trial trial = new Trial(
                 id,
@@ -90,12 +93,11 @@ final class Testbed implements AutoCloseable {
                 topic,
                 home,
                 engine.isEmbedded() ? 0 : broker().pid(),
-                settings,
-                seconds);
+                settings, mode == Trial.Mode.SUSTAINED ? sustainedSeconds : seconds);
         try (LogClient log = Logs.open(address, EngineSettings.TUNED_PRODUCER)) {
             Consumer<String> create = name -> log.topics().create(new TopicSpec(name, input.partitions(), Map.of()));
             create.accept(trial.outputTopic());
-            if (mode == Trial.Mode.REHEARSED || mode == Trial.Mode.COLD_AND_WARM) {
+            if (mode == Trial.Mode.REHEARSED ) {
                 create.accept(trial.rehearsal().outputTopic());
             }
             if (!loadedTopics.containsValue(topic)) {
@@ -110,7 +112,7 @@ final class Testbed implements AutoCloseable {
             }
         }
         if (shared) {
-            loadedTopics.put(input, topic);
+            loadedTopics.put(input.content(), topic);
         }
         return trial;
     }
@@ -152,8 +154,12 @@ final class Testbed implements AutoCloseable {
 
     /** Checks that the committed output is correct and accounts for at least this many steps. */
     void check(Trial trial, long steps) {
+check(trial, trial.input().dataset(), steps);
+}
+
+void check(Trial trial, Dataset processed, long steps) {
         try (TopicReader<byte[], byte[]> output = trial.openOutput()) {
-            long committed = trial.input().dataset().check(output.readAll());
+            long committed = processed.check(output.readAll());
             verify(committed >= steps, "the output accounts for only %s of %s steps", committed, steps);
         } catch (OutOfMemoryError e) {
             throw new IllegalStateException(

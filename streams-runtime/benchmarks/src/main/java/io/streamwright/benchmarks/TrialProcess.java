@@ -80,7 +80,7 @@ final class TrialProcess implements AutoCloseable {
         long limitSeconds = trials.stream()
                 .mapToLong(trial -> 90
                         + 10L * trial.seconds()
-                        + trial.input().records() / (trial.mode() == Trial.Mode.COLD_AND_WARM ? 10_000 : 100_000))
+                        + trial.input().records() / 100_000)
                 .sum();
         if (!process.waitFor(limitSeconds, TimeUnit.SECONDS)) {
             throw failure("no result after " + limitSeconds + " s");

@@ -1,5 +1,6 @@
 package io.streamwright.benchmarks;
 
+import io.streamwright.benchmarks.data.Nexmark;
 import io.streamwright.benchmarks.data.Input;
 import io.streamwright.benchmarks.data.Pipeline;
 import io.streamwright.benchmarks.trial.Engine;
@@ -65,9 +66,9 @@ enum Workload {
             case CALLS_200, KEYED_CALLS_200 -> new Input(Pipeline.SLOW_CALLS, 80_000, 1, 0);
             case CALLS_5, KEYED_CALLS_5 -> new Input(Pipeline.FAST_CALLS, 400_000, 1, 0);
             case DATABASE -> new Input(Pipeline.PASS_THROUGH, MILLION, 4, 0);
-            case Q5, Q7, Q11, Q17, Q19 -> new Input(Pipeline.valueOf(name()), 3 * MILLION, 4, 0);
-            case Q8, UNIQUE_KEYS -> new Input(Pipeline.valueOf(name()), MILLION, 4, 0);
-            case WATERMARKS -> new Input(Pipeline.JSON, MILLION / 2, 4, 0);
+            case Q5, Q7, Q11, Q17, Q19, UNIQUE_KEYS -> new Input(Pipeline.valueOf(name()), (embedded ? 20 : 90) * MILLION, Nexmark.PARTITIONS, 0);
+case Q8 -> new Input(Pipeline.Q8, (embedded ? 10 : 30) * MILLION, Nexmark.PARTITIONS, 0);
+case WATERMARKS -> new Input(Pipeline.JSON, MILLION / 2, 4, 0);
             case BEYOND_MEMORY -> new Input(Pipeline.WIDE_SUM, 4 * MILLION, 4, MILLION);
             case PARTITIONS -> throw new IllegalStateException("the input of the ledger depends on the options");
         };
@@ -83,8 +84,8 @@ enum Workload {
                     case WORD_COUNT -> Set.of(Engine.KS_DEFAULT, Engine.KS_TUNED, Engine.FLINK_HEAP);
                     case SUM -> EnumSet.allOf(Engine.class);
                     case JOIN -> Set.of(Engine.KS_DEFAULT, Engine.KS_TUNED, Engine.FLINK_HEAP, Engine.FLINK_ROCKSDB);
-                    case JSON, Q8, Q11 -> Set.of(Engine.KS_TUNED, Engine.FLINK_HEAP);
-                    case Q5, Q7, Q17, Q19 -> Set.of(Engine.STREAMWRIGHT_COMBINING, Engine.KS_TUNED, Engine.FLINK_HEAP);
+                    case JSON -> Set.of(Engine.KS_TUNED, Engine.FLINK_HEAP);
+                    case Q5, Q7, Q8, Q11, Q17, Q19 -> Set.of(Engine.KS_TUNED);
                     case UNIQUE_KEYS -> Set.of(Engine.STREAMWRIGHT_COMBINING);
                     case CALLS_200, CALLS_5 -> Set.of(Engine.FLINK_HEAP);
                     case BEYOND_MEMORY -> Set.of(Engine.KS_SAME_MEMORY, Engine.FLINK_ROCKSDB);
@@ -94,7 +95,7 @@ enum Workload {
                         Set.<Engine>of();
                     case RECOVERY -> Set.of(Engine.KS_DEFAULT, Engine.KS_TRANSACTIONAL);
                 });
-        if (this == TENFOLD_INPUT || this == LATENCY_64 || this == PARTITIONS || this == WATERMARKS) {
+        if (NEXMARK.contains(this) || EnumSet.of(UNIQUE_KEYS, TENFOLD_INPUT, LATENCY_64, PARTITIONS, WATERMARKS).contains(this)) {
             engines.remove(Engine.STREAMWRIGHT_EMBEDDED);
         }
         return engines;

@@ -1,7 +1,7 @@
 package io.streamwright.benchmarks.data;
 
 /**
- * Identifies a generated input. Trials with equal inputs share their Kafka topics.
+ * Identifies a generated input. Trials with equal {@link #content} share their Kafka topics.
  *
  * @param keys the number of keys of a sum or the ledger; the other pipelines ignore it
  * @param rate the ledger's records per second; the other pipelines ignore it
@@ -18,13 +18,26 @@ public record Input(Pipeline pipeline, int records, int partitions, int keys, in
             case SUM, WIDE_SUM -> amounts();
             case JOIN -> new Events(records, partitions);
             case JSON -> new Orders(records, partitions);
-            case Q5, Q7, Q8, Q11, Q17, Q19, UNIQUE_KEYS -> new Nexmark(pipeline, records);
+            case Q5, Q7, Q8, Q11, Q17, Q19, UNIQUE_KEYS -> nexmark();
             case LEDGER -> payments();
             case ROWS -> throw new IllegalStateException("rows are written to a changelog, and are no input");
         };
     }
 
-    /** Returns the dataset of the ledger. */
+    /** Returns the dataset of a query of Nexmark. */
+public Nexmark nexmark() {
+return new Nexmark(pipeline, records);
+}
+
+/** Returns the same value for all inputs that consist of the same records. */
+public Input content() {
+return switch (pipeline) {
+case Q7, Q11, Q17, Q19, UNIQUE_KEYS -> new Input(Pipeline.Q5, records, partitions, keys);
+default -> this;
+};
+}
+
+/** Returns the dataset of the ledger. */
     public Payments payments() {
         return new Payments(records, keys, rate);
     }

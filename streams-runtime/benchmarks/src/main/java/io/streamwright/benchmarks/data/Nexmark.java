@@ -1,5 +1,7 @@
 package io.streamwright.benchmarks.data;
 
+import java.util.List;
+import java.util.Collections;
 import static com.google.common.base.Verify.verify;
 
 import com.google.common.collect.MapDifference;
@@ -18,9 +20,13 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
  * bids in the ratio 1 : 3 : 46, ten in each millisecond. The input of q8 has no bids, which it would only filter out.
  *
  * <p>Half of the bids go to one hot auction of the latest hundred, and three quarters of bids and auctions come from one
- * hot person. A step is an input record, and only the whole input can be checked.
+ * hot person. A step is an input record.
+ *
+ * @param nextEvents for each partition, the number below which its events belong to the input
  */
-public record Nexmark(Pipeline query, int records) implements Dataset {
+public record Nexmark(Pipeline query, List<Long> nextEvents) implements Dataset {
+public static final int PARTITIONS = 4;
+
     /** The size of windows, the gap of sessions and the distance of joined records. */
     public static final Duration WINDOW = Duration.ofSeconds(10);
 
@@ -31,11 +37,16 @@ public record Nexmark(Pipeline query, int records) implements Dataset {
 
     private static final int EVENTS_PER_MS = 10;
     private static final int AUCTIONS_PER_PERSON = 3;
-    private static final int RECENT_AUCTIONS = 100;
-    private static final int RECENT_PERSONS = 1_000;
+    static final int RECENT_AUCTIONS = 100;
+    static final int RECENT_PERSONS = 1_000;
     private static final int HOT_SPAN = 100;
     private static final int MAX_PRICE = 1_000_000;
     private static final String TEXT = "the quick brown fox jumps over the lazy dog 0123456789 ".repeat(4);
+private static final List<String> TEXTS = IntStream.range(0, TEXT.length() - AuctionEvent.TEXT_BYTES).mapToObj(start -> TEXT.substring(start, start + AuctionEvent.TEXT_BYTES)).toList();
+
+public Nexmark(Pipeline query, int records) {
+this(query, Collections.nCopies(PARTITIONS, (long) records));
+}
 
     /** Returns numbers as the key or value of a result. */
     public static byte[] bytes(long... numbers) {
@@ -54,8 +65,12 @@ public record Nexmark(Pipeline query, int records) implements Dataset {
     }
 
     Stream<AuctionEvent> events() {
-        return IntStream.range(0, records).mapToObj(this::event);
-    }
+        return numbers().mapToObj(this::event); }
+
+private IntStream numbers() {
+long inAll = Collections.min(nextEvents);
+return IntStream.range(0, Math.toIntExact(Collections.max(nextEvents))).filter(number -> number < inAll || number < nextEvents.get(Draws.partitionOf(number, PARTITIONS)));
+}
 
     private AuctionEvent event(int number) {
         int cycle = query == Pipeline.Q8 ? 1 + AUCTIONS_PER_PERSON : 50;
@@ -63,9 +78,8 @@ public record Nexmark(Pipeline query, int records) implements Dataset {
         int place = number % cycle;
         int lastAuction = lastPerson * AUCTIONS_PER_PERSON + Math.min(place, AUCTIONS_PER_PERSON) - 1;
         long draw = 8L * number;
-        int textStart = Draws.below(TEXT.length() - AuctionEvent.TEXT_BYTES, draw);
-        String text = TEXT.substring(textStart, textStart + AuctionEvent.TEXT_BYTES);
-        if (place == 0) {
+        String text = TEXTS.get(Draws.below(TEXTS.size(), draw));
+if (place == 0) {
             return new AuctionEvent(AuctionEvent.PERSON, number, -1, lastPerson, 0, text);
         }
         long person = choose(lastPerson, RECENT_PERSONS, Draws.below(4, draw + 1) > 0, draw + 2);
@@ -88,27 +102,28 @@ public record Nexmark(Pipeline query, int records) implements Dataset {
 
     @Override
     public long steps() {
-        return records;
-    }
+return numbers().count();
+}
 
-    /** Compares the last value of each key. The results of the join are no updates, so none may come twice. */
-    @Override
-    public long check(Iterable<ConsumerRecord<byte[], byte[]>> output) {
-        Map<ByteBuffer, ByteBuffer> results = new HashMap<>();
-        for (ConsumerRecord<byte[], byte[]> record : output) {
-            ByteBuffer key = ByteBuffer.wrap(record.key());
-            ByteBuffer earlier =
-                    record.value() == null ? results.remove(key) : results.put(key, ByteBuffer.wrap(record.value()));
-            verify(earlier == null || query != Pipeline.Q8, "a result is repeated at offset %s", record.offset());
-        }
-        MapDifference<ByteBuffer, ByteBuffer> difference = Maps.difference(new NexmarkModel(this).results(), results);
-        verify(
-                difference.areEqual(),
-                "%s results are right, %s missing, %s wrong and %s unexpected",
-                difference.entriesInCommon().size(),
-                difference.entriesOnlyOnLeft().size(),
-                difference.entriesDiffering().size(),
-                difference.entriesOnlyOnRight().size());
-        return records;
-    }
+/** Returns the events up to the expiry of the first windows. The state of q17 and q19 grows for ever. */
+@Override
+public long stepsToFillState() {
+return GRACE.plus(WINDOW.multipliedBy(2)).toMillis() * EVENTS_PER_MS;
+}
+
+/** Compares the last value of each key, or all records if the results are no updates. */
+@Override
+public long check(Iterable<ConsumerRecord<byte[], byte[]>> output) {
+var found = new ResultDigest();
+boolean updates = query != Pipeline.Q8 && query != Pipeline.UNIQUE_KEYS;
+for (ConsumerRecord<byte[], byte[]> record : output) {
+if (updates) {
+found.update(record.key(), record.value());
+} else {
+found.add(record.key(), record.value());
+}
+}
+found.verifyEqualTo(new NexmarkModel(this).results());
+return steps();
+}
 }

@@ -1,21 +1,20 @@
 package io.streamwright.benchmarks.data;
 
-import static io.streamwright.benchmarks.data.Nexmark.bytes;
-import static io.streamwright.benchmarks.data.Nexmark.timeMs;
-import static java.util.stream.Collectors.groupingBy;
-import static java.util.stream.Collectors.summarizingLong;
-
-import com.google.common.collect.Comparators;
-import com.google.common.collect.HashMultiset;
-import com.google.common.collect.Multiset;
-import java.nio.ByteBuffer;
-import java.util.Comparator;
-import java.util.HashMap;
+import java.util.function.ToLongFunction;
 import java.util.Map;
-import java.util.stream.Collectors;
+import java.util.ArrayList;
+import com.google.common.collect.Comparators;
+import java.util.function.Consumer;
+import java.util.List;
 import java.util.stream.Stream;
-
-/** Computes the final results of a query as a batch. Confined to one thread. */
+import java.util.Collections;
+import com.google.common.collect.Iterables;
+import java.util.Comparator;
+import java.util.function.ObjLongConsumer;
+import java.util.HashMap;
+import static io.streamwright.benchmarks.data.Nexmark.timeMs;
+import static io.streamwright.benchmarks.data.Nexmark.bytes;
+/** Computes the final results of a query in one pass over its ordered input, in little memory. Confined to one thread. */
 final class NexmarkModel {
     private static final long WINDOW_MS = Nexmark.WINDOW.toMillis();
     private static final long ADVANCE_MS = Nexmark.ADVANCE.toMillis();
@@ -23,32 +22,22 @@ final class NexmarkModel {
             Comparator.comparingLong(AuctionEvent::price).reversed().thenComparingLong(AuctionEvent::number);
 
     private final Nexmark input;
-    private final Map<ByteBuffer, ByteBuffer> results = new HashMap<>();
+    private final ResultDigest results = new ResultDigest();
 
     NexmarkModel(Nexmark input) {
         this.input = input;
     }
 
-    Map<ByteBuffer, ByteBuffer> results() {
+    ResultDigest results() {
         switch (input.query()) {
             case Q5 -> hotItems();
-            case Q7 ->
-                bids().collect(Collectors.toMap(
-                                bid -> timeMs(bid) / WINDOW_MS * WINDOW_MS,
-                                bid -> bid,
-                                (one, other) -> Comparators.min(one, other, BEST_FIRST)))
-                        .forEach((startMs, bid) -> put(bytes(startMs), bid.toBytes()));
-            case Q8 -> newSellers();
-            case Q11 -> sessions();
-            case Q17 ->
-                bids().collect(groupingBy(AuctionEvent::auction, summarizingLong(AuctionEvent::price)))
-                        .forEach((auction, prices) -> put(
-                                bytes(auction),
-                                bytes(prices.getCount(), prices.getMin(), prices.getMax(), prices.getSum())));
-            case Q19 ->
-                bids().collect(groupingBy(AuctionEvent::auction, Comparators.least(TopBids.SIZE, BEST_FIRST)))
-                        .forEach((auction, best) -> put(bytes(auction), new TopBids(best).toBytes()));
-            case UNIQUE_KEYS -> bids().forEach(bid -> put(bytes(bid.number()), bytes(1)));
+            case Q7 -> group(bids(), bid -> timeMs(bid) / WINDOW_MS, 1,
+                    (bids, window) -> results.add(bytes(window * WINDOW_MS), Collections.min(bids, BEST_FIRST).toBytes()));
+            case Q8 -> group(input.events(), AuctionEvent::person, Nexmark.RECENT_PERSONS, this::newSeller);
+            case Q11 -> group(bids(), AuctionEvent::person, Nexmark.RECENT_PERSONS, this::sessions);
+            case Q17 -> group(bids(), AuctionEvent::auction, Nexmark.RECENT_AUCTIONS, this::statistics);
+            case Q19 -> group(bids(), AuctionEvent::auction, Nexmark.RECENT_AUCTIONS, this::topTen);
+            case UNIQUE_KEYS -> bids().forEach(bid -> results.add(bytes(bid.number()), bytes(1)));
             default -> throw new IllegalArgumentException(input.query() + " is no query of Nexmark");
         }
         return results;
@@ -58,49 +47,69 @@ final class NexmarkModel {
         return input.events().filter(event -> event.kind() == AuctionEvent.BID);
     }
 
-    private void put(byte[] key, byte[] value) {
-        results.put(ByteBuffer.wrap(key), ByteBuffer.wrap(value));
+    /**
+     * Passes the events of each id to {@code groups}.
+     *
+     * @param span an id does not occur again after one that is higher by this much
+     */
+    private static void group(
+            Stream<AuctionEvent> events, ToLongFunction<AuctionEvent> id, int span, ObjLongConsumer<List<AuctionEvent>> groups) {
+        List<List<AuctionEvent>> open = Stream.<List<AuctionEvent>>generate(ArrayList::new).limit(span).toList();
+        Consumer<List<AuctionEvent>> close = group -> {
+            groups.accept(group, id.applyAsLong(group.get(0)));
+            group.clear();
+        };
+        events.forEach(event -> {
+            List<AuctionEvent> group = open.get(Math.floorMod(id.applyAsLong(event), span));
+            if (!group.isEmpty() && id.applyAsLong(group.get(0)) != id.applyAsLong(event)) {
+                close.accept(group);
+            }
+            group.add(event);
+        });
+        open.stream().filter(group -> !group.isEmpty()).forEach(close);
     }
 
     private void hotItems() {
-        record Cell(long startMs, long auction) {}
-        Multiset<Cell> counts = HashMultiset.create();
-        bids().forEach(bid -> {
-            long timeMs = timeMs(bid);
-            for (long startMs = timeMs - timeMs % ADVANCE_MS; startMs > timeMs - WINDOW_MS; startMs -= ADVANCE_MS) {
-                counts.add(new Cell(startMs, bid.auction()));
-            }
-        });
         Map<Long, Long> hottest = new HashMap<>();
-        counts.forEachEntry(
-                (cell, count) -> hottest.merge(cell.startMs, Nexmark.popularity(cell.auction, count), Math::max));
-        hottest.forEach((startMs, popularity) -> put(bytes(startMs), bytes(popularity)));
-    }
-
-    private void newSellers() {
-        Map<Long, Long> joinedAtMs = new HashMap<>();
-        input.events().forEach(event -> {
-            if (event.kind() == AuctionEvent.PERSON) {
-                joinedAtMs.put(event.person(), timeMs(event));
-            } else if (timeMs(event) - joinedAtMs.getOrDefault(event.person(), 0L) <= WINDOW_MS) {
-                put(bytes(event.auction()), bytes(event.person()));
+        group(bids(), AuctionEvent::auction, Nexmark.RECENT_AUCTIONS, (bids, auction) -> {
+            long lastMs = timeMs(Iterables.getLast(bids));
+            for (long ms = lastMs - lastMs % ADVANCE_MS; ms > timeMs(bids.get(0)) - WINDOW_MS; ms -= ADVANCE_MS) {
+                long count = 0;
+                for (AuctionEvent bid : bids) {
+                    count += ms <= timeMs(bid) && timeMs(bid) < ms + WINDOW_MS ? 1 : 0;
+                }
+                hottest.merge(ms, Nexmark.popularity(auction, count), Math::max);
             }
         });
+        hottest.forEach((startMs, popularity) -> results.add(bytes(startMs), bytes(popularity)));
     }
 
-    private void sessions() {
-        record Session(long startMs, long endMs, long bids) {}
-        Map<Long, Session> open = new HashMap<>();
-        bids().forEach(bid -> {
-            long timeMs = timeMs(bid);
-            Session last = open.get(bid.person());
-            Session next = new Session(timeMs, timeMs, 1);
-            if (last != null && timeMs - last.endMs <= WINDOW_MS) {
-                results.remove(ByteBuffer.wrap(bytes(bid.person(), last.startMs, last.endMs)));
-                next = new Session(last.startMs, timeMs, last.bids + 1);
+    private void newSeller(List<AuctionEvent> events, long person) {
+        AuctionEvent first = events.get(0);
+        for (AuctionEvent auction : events.subList(1, events.size())) {
+            if (first.kind() == AuctionEvent.PERSON && timeMs(auction) - timeMs(first) <= WINDOW_MS) {
+                results.add(bytes(auction.auction()), bytes(person));
             }
-            open.put(bid.person(), next);
-            put(bytes(bid.person(), next.startMs, next.endMs), bytes(next.bids));
-        });
+        }
+    }
+
+    private void sessions(List<AuctionEvent> bids, long person) {
+        int start = 0;
+        for (int end = 1; end <= bids.size(); end++) {
+            long lastMs = timeMs(bids.get(end - 1));
+            if (end == bids.size() || timeMs(bids.get(end)) - lastMs > WINDOW_MS) {
+                results.add(bytes(person, timeMs(bids.get(start)), lastMs), bytes(end - start));
+                start = end;
+            }
+        }
+    }
+
+    private void statistics(List<AuctionEvent> bids, long auction) {
+        var prices = bids.stream().mapToLong(AuctionEvent::price).summaryStatistics();
+        results.add(bytes(auction), bytes(prices.getCount(), prices.getMin(), prices.getMax(), prices.getSum()));
+    }
+
+    private void topTen(List<AuctionEvent> bids, long auction) {
+        results.add(bytes(auction), new TopBids(bids.stream().collect(Comparators.least(TopBids.SIZE, BEST_FIRST))).toBytes());
     }
 }

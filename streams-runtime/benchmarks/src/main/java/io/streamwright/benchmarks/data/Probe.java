@@ -10,29 +10,24 @@ public final class Probe {
     private static final LongAdder STEPS = new LongAdder();
 
     private static final AtomicLong STEPS_TO_FAILURE = new AtomicLong();
-    private static volatile CompletableFuture<Boolean> input = new CompletableFuture<>();
+    private static volatile boolean hadInput;
 
     private Probe() {}
 
     /** Reports input that causes steps only in a later stage. */
     static void input() {
-        if (!input.isDone()) {
-            input.complete(true);
-        }
-    }
+        if (!hadInput) {
+hadInput = true;
+}
+}
 
-    /** Returns a future that the engine's thread completes with the first input since the last reset. */
-    public static CompletableFuture<Boolean> nextInput() {
-        return input;
-    }
-
-    public static boolean hasStarted() {
-        return input.isDone() || steps() > 0;
+public static boolean hasStarted() {
+        return hadInput || steps() > 0;
     }
 
     /** Starts counting again; no engine may be running. */
     public static void reset() {
-        input = new CompletableFuture<>();
+        hadInput = false;
         STEPS.reset();
     }
 

@@ -1,5 +1,6 @@
 package io.streamwright.benchmarks.flink;
 
+import io.streamwright.benchmarks.trial.InputGate;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.primitives.Longs;
@@ -105,19 +106,16 @@ public final class FlinkJob {
                 TrialMain.fail(failure);
             }
         });
-        if (job.isBounded()) {
-            return ended::get;
-        }
+        
         String savepoints = trial.directory().resolve("savepoints").toUri().toString();
         return () -> {
             // The cluster shuts down with the job, possibly before it responds to this request.
-            var unused = client.stopWithSavepoint(false, savepoints, SavepointFormatType.NATIVE);
+            var unused = client.stopWithSavepoint(/* advanceToEndOfEventTime= */ job.isNexmark(), savepoints, SavepointFormatType.NATIVE);
             ended.get();
         };
     }
 
-    private boolean isBounded() {
-        return trial.mode() == Trial.Mode.COLD_AND_WARM;
+    private boolean isNexmark() { return trial.mode() == Trial.Mode.SUSTAINED;
     }
 
     /** Each partition of the input is in order. */
@@ -221,10 +219,7 @@ public final class FlinkJob {
                 .setGroupId(trial.id())
                 .setClientIdPrefix(topic)
                 .setProperties(settings)
-                .setDeserializer(new Decoder<>(keys, values));
-        if (isBounded()) {
-            source.setBounded(OffsetsInitializer.latest());
-        }
+                .setDeserializer(new Decoder<>(keys, values, isNexmark()));
         return environment.fromSource(source.build(), watermarks, topic);
     }
 
@@ -256,11 +251,14 @@ public final class FlinkJob {
         }
     }
 
-    private record Decoder<K, V>(Codec<K> keys, Codec<V> values)
+    private record Decoder<K, V>(Codec<K> keys, Codec<V> values, boolean isNexmark)
             implements KafkaRecordDeserializationSchema<Tuple2<K, V>> {
         @Override
         public void deserialize(ConsumerRecord<byte[], byte[]> record, Collector<Tuple2<K, V>> out) {
-            out.collect(Tuple2.of(keys.decode.apply(record.key()), values.decode.apply(record.value())));
+            if (isNexmark) {
+InputGate.passed(record);
+}
+out.collect(Tuple2.of(keys.decode.apply(record.key()), values.decode.apply(record.value())));
         }
 
         @Override

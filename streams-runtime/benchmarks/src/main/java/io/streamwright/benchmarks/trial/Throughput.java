@@ -22,7 +22,7 @@ public record Throughput(
         double brokerCpuSeconds,
         double jitSeconds,
         double peakRssMegabytes) {
-    private static final Duration UNLIMITED = Duration.ofDays(1); // the driver enforces a time limit
+    static final Duration UNLIMITED = Duration.ofDays(1); // the driver enforces a time limit
     private static final long SAMPLE_INTERVAL_MS = 10;
 
     public double recordsPerSecond() {
@@ -54,22 +54,14 @@ public record Throughput(
                 awaitSteps(total * 6 / 10, trial.warmUp());
                 awaitSteps(Math.min(total / 2, dataset.stepsToFillState()), UNLIMITED);
             }
-            Sample start = Sample.take(trial);
+            Sample start = Sample.take(trial, Probe.steps());
             // A steady run stops before the first partition runs dry.
             awaitSteps(steady ? total * 95 / 100 : total, steady ? phase : UNLIMITED);
-            Sample end = Sample.take(trial);
-            return new Throughput(
-                    end.steps,
-                    (double) (end.steps - start.steps) * trial.input().records() / total,
-                    (end.nanos - start.nanos) / 1e9,
-                    end.cpuSeconds - start.cpuSeconds,
-                    end.brokerCpuSeconds - start.brokerCpuSeconds,
-                    end.jitSeconds - start.jitSeconds,
-                    readPeakRss());
-        }
-    }
+            return Sample.take(trial, Probe.steps()).since(start, (double) trial.input().records() / total);
+}
+}
 
-    private static void awaitSteps(long steps, Duration limit) throws InterruptedException {
+private static void awaitSteps(long steps, Duration limit) throws InterruptedException {
         long startNanos = System.nanoTime();
         while (Probe.steps() < steps && System.nanoTime() - startNanos < limit.toNanos()) {
             Thread.sleep(SAMPLE_INTERVAL_MS);
@@ -82,10 +74,6 @@ public record Throughput(
                 .flatMap(process -> process.info().totalCpuDuration())
                 .map(cpu -> cpu.toNanos() / 1e9)
                 .orElse(Double.NaN);
-    }
-
-    static double readPeakRss() throws IOException {
-        return peakRssOf(ProcessHandle.current().pid());
     }
 
     /** Returns the most megabytes that a process has had in memory, or NaN. */
@@ -101,14 +89,17 @@ public record Throughput(
                 .orElse(Double.NaN);
     }
 
-    private record Sample(long steps, long nanos, double cpuSeconds, double brokerCpuSeconds, double jitSeconds) {
-        static Sample take(Trial trial) {
-            return new Sample(
-                    Probe.steps(),
+    record Sample(long steps, long nanos, double cpuSeconds, double brokerCpuSeconds, double jitSeconds) {
+        static Sample take(Trial trial, long steps) { return new Sample(steps,
                     System.nanoTime(),
                     cpuOf(ProcessHandle.current().pid()),
                     trial.engine().isEmbedded() ? Double.NaN : cpuOf(trial.brokerPid()),
                     ManagementFactory.getCompilationMXBean().getTotalCompilationTime() / 1e3);
         }
+
+Throughput since(Sample start, double recordsPerStep) throws IOException {
+return new Throughput(steps, recordsPerStep * (double) (steps - start.steps), (nanos - start.nanos) / 1e9, cpuSeconds - start.cpuSeconds,
+brokerCpuSeconds - start.brokerCpuSeconds, jitSeconds - start.jitSeconds, peakRssOf(ProcessHandle.current().pid()));
+}
     }
 }

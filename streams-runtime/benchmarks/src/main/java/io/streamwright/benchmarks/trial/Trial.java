@@ -60,9 +60,9 @@ public record Trial(
         WHOLE,
         /** Warms up under another application id, then measures the whole input. */
         REHEARSED,
-        /** Measures the whole input twice, first under another application id. See {@link WholeRuns}. */
-        COLD_AND_WARM,
-        /** Warms up on a backlog, then measures with and without requests to the inspector. */
+        /** Like {@link #STEADY}, for a query of Nexmark, which has several stages. See {@link SustainedRun}. */
+SUSTAINED,
+/** Warms up on a backlog, then measures with and without requests to the inspector. */
         INSPECTED,
         /** Feeds the input at a fixed rate and measures when its results become visible. */
         LATENCY,

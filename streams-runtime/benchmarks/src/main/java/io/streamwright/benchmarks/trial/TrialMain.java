@@ -31,7 +31,7 @@ public final class TrialMain {
                 case LATENCY -> Latency.measure(trial);
                 case INSPECTED -> PageCost.measure(trial);
                 case DRIVEN -> Footprint.measure(trial, requests);
-                case COLD_AND_WARM -> WholeRuns.measure(trial);
+                case SUSTAINED -> SustainedRun.measure(trial);
                 default -> Throughput.measure(trial);
             };
             Files.write(trial.resultFile(), Json.write(result));

@@ -19,8 +19,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class NexmarkTest {
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.MATCH_ALL, names = "UNIQUE_KEYS|Q\\d+")
-    void checkAcceptsTheResultsOfTheTopology_butNotWithoutTheLast(Pipeline query) {
-        var input = new Nexmark(query, 300);
+    void checkAcceptsTheResultsOfTheTopology_butNoWrongOrMissingOne(Pipeline query) {
+        var input = new Nexmark(query, List.of(5_000L, 4_200L, 4_900L, 4_600L));
         var builder = new StreamsBuilder();
         NexmarkQueries.addTo(builder, query, "in", "out", Merging.UNDECLARED);
         List<ConsumerRecord<byte[], byte[]>> output = new ArrayList<>();
@@ -34,10 +34,12 @@ final class NexmarkTest {
                     .forEach(result -> output.add(new ConsumerRecord<>("out", 0, 0, result.key, result.value)));
         }
 
-        assertThat(input.check(output)).isEqualTo(300);
+        assertThat(input.check(output)).isStrictlyBetween(4_200L, 5_000L);
 
         byte[] lastKey = output.get(output.size() - 1).key();
-        output.add(new ConsumerRecord<>("out", 0, 0, lastKey, null));
+        output.set(output.size() - 1, new ConsumerRecord<>("out", 0, 0, lastKey, Nexmark.bytes(-1)));
+assertThatThrownBy(() -> input.check(output)).isInstanceOf(VerifyException.class);
+output.set(output.size() - 1, new ConsumerRecord<>("out", 0, 0, lastKey, null));
         assertThatThrownBy(() -> input.check(output)).isInstanceOf(VerifyException.class);
     }
 }

@@ -1,4 +1,4 @@
-package io.streamwright.benchmarks;
+package io.streamwright.benchmarks.trial;
 
 import com.sun.tools.attach.AttachNotSupportedException;
 import com.sun.tools.attach.VirtualMachine;
@@ -14,9 +14,10 @@ import javax.management.remote.JMXConnector;
 import javax.management.remote.JMXConnectorFactory;
 import javax.management.remote.JMXServiceURL;
 
-/** Reads the request counters of the testbed's broker through JMX. */
-final class BrokerMeter implements AutoCloseable {
+/** Reads the counters of the testbed's broker through JMX. */
+public final class BrokerMeter implements AutoCloseable {
     private static final String REQUEST_METRICS = "kafka.network:type=RequestMetrics,";
+private static final String TOPIC_METRICS = "kafka.server:type=BrokerTopicMetrics,";
 
     /** The first two are also counted as {@code Fetch}. No client causes the last. */
     private static final Set<String> IGNORED = Set.of("FetchConsumer", "FetchFollower", "BrokerHeartbeat");
@@ -24,7 +25,7 @@ final class BrokerMeter implements AutoCloseable {
     private final JMXConnector connector;
 
     @SuppressWarnings("BanJNDI") // the address is that of our own child process
-    BrokerMeter(long brokerPid) throws IOException {
+    public BrokerMeter(long brokerPid) throws IOException {
         try {
             VirtualMachine broker = VirtualMachine.attach(Long.toString(brokerPid));
             try {
@@ -37,7 +38,7 @@ final class BrokerMeter implements AutoCloseable {
         }
     }
 
-    Counts read() throws IOException {
+    public Counts read() throws IOException {
         MBeanServerConnection broker = connector.getMBeanServerConnection();
         MBeanServerConnection driver = ManagementFactory.getPlatformMBeanServer();
         try {
@@ -59,7 +60,13 @@ final class BrokerMeter implements AutoCloseable {
         }
     }
 
-    private static long sum(MBeanServerConnection server, String pattern, String attribute)
+    /** Returns the bytes of the records that the broker has received and sent. */
+long bytesInAndOut() throws IOException, JMException {
+MBeanServerConnection broker = connector.getMBeanServerConnection();
+return sum(broker, TOPIC_METRICS + "name=BytesInPerSec", "Count") + sum(broker, TOPIC_METRICS + "name=BytesOutPerSec", "Count");
+}
+
+private static long sum(MBeanServerConnection server, String pattern, String attribute)
             throws IOException, JMException {
         long sum = 0;
         for (ObjectName name : server.queryNames(new ObjectName(pattern), null)) {
@@ -79,5 +86,5 @@ final class BrokerMeter implements AutoCloseable {
      * @param requests by kind, without the writes and fetches of the driver's open clients
      * @param transactions the successful {@code EndTxn} requests
      */
-    record Counts(Map<String, Long> requests, long transactions) {}
+    public record Counts(Map<String, Long> requests, long transactions) {}
 }
