@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A memory budget that stores share. When it is exceeded, the largest store evicts, whichever task it belongs to.
  *
+ * <p>Stores fill it only as far as that saves reads of the disk: each cache miss raises the size at which they begin to
+ * evict, and each eviction lowers it a little. So entries that are written and never read again take little memory.
+ *
  * <p>If applications in one process configure different budgets, the smallest one applies while its stores are open.
  * Thread-safe.
  */
@@ -20,7 +23,16 @@ public final class StateMemory {
     /** The fraction of the budget above which commits make room without waiting for the disk. */
     private static final double EVICT_AHEAD_ABOVE = 0.875;
 
-    /** More flushes at once would take processors from the workers. */
+    /** The size up to which entries stay in memory whether they are read or not. */
+static final long MIN_NEEDED_BYTES = 32L << 20;
+
+/** As much as a miss may load from disk, so that loading causes no eviction. */
+private static final long NEEDED_BYTES_PER_MISS = 16 << 10;
+
+/** The part of the evicted bytes by which the need falls. */
+private static final int EVICTED_BYTES_PER_NEEDED_BYTE = 4;
+
+/** More flushes at once would take processors from the workers. */
     private static final int MAX_FLUSHES = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
 
     /**
@@ -30,6 +42,7 @@ public final class StateMemory {
     private final Map<Member, Long> members = new ConcurrentHashMap<>();
 
     private final AtomicLong usedBytes = new AtomicLong();
+private final AtomicLong neededBytes = new AtomicLong(MIN_NEEDED_BYTES);
     /** The number of running background flushes, each of which holds a copy of its entries outside the budget. */
     private final AtomicInteger flushes = new AtomicInteger();
 
@@ -70,7 +83,18 @@ public final class StateMemory {
         return usedBytes() < fraction * maxBytes;
     }
 
-    void flushStarted() {
+    /** Notes that a store had to read the disk. */
+void missed() {
+if (neededBytes.get() < maxBytes) {
+neededBytes.addAndGet(NEEDED_BYTES_PER_MISS);
+}
+}
+
+void evicted(long bytes) {
+neededBytes.updateAndGet(needed -> Math.max(MIN_NEEDED_BYTES, needed - bytes / EVICTED_BYTES_PER_NEEDED_BYTE));
+}
+
+void flushStarted() {
         flushes.incrementAndGet();
     }
 
@@ -95,11 +119,11 @@ public final class StateMemory {
     }
 
     /**
-     * Takes a step towards freeing memory if the budget is nearly used, so that {@link #reclaim} rarely has to wait for
-     * the disk. The caller must hold no storage lock.
+     * Takes a step towards freeing memory if more is used than needed, or nearly the budget, so that {@link #reclaim} rarely
+     * has to wait for the disk. The caller must hold no storage lock.
      */
     void reclaimAhead() {
-        if (isBelow(EVICT_AHEAD_ABOVE)) {
+        if (isBelow(EVICT_AHEAD_ABOVE) && usedBytes() < neededBytes.get()) {
             return;
         }
         Member chosen = evictingAhead;

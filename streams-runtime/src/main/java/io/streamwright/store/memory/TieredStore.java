@@ -68,7 +68,9 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
     private long appliedChanges;
 
     private long misses;
-    private boolean hasEvicted;
+    
+/** Whether entries were evicted for lack of room. */
+private boolean hasEvicted;
     /** Whether a background write was started so that entries can be evicted after it. */
     private boolean hasWrittenAhead;
 
@@ -202,6 +204,7 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
      * Reading in key order is several times cheaper than a miss for each key.
      */
     private void countMiss() {
+memory.missed();
         if (++misses % MISSES_PER_LOAD == 0 && memory.isBelow(hasEvicted ? RELOAD_BELOW : LOAD_BELOW)) {
             loadMore();
         }
@@ -398,8 +401,9 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
 
     private void evictWritten() {
         resident.evict();
-        hasEvicted = true;
-        hasWrittenAhead = false;
+memory.evicted(accountedBytes - resident.table().bytes());
+hasEvicted |= !memory.isBelow(LOAD_BELOW) || accountedBytes > MAX_STORE_BYTES;
+hasWrittenAhead = false;
         account();
     }
 

@@ -1,5 +1,6 @@
 package io.streamwright.store.memory;
 
+import java.util.stream.IntStream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
@@ -25,6 +26,21 @@ final class StateMemoryTest {
     }
 
     @Test
+void largeBudget_isUsedOnlyWhileStoresMiss() {
+Store store = new Store("only", 2 * StateMemory.MIN_NEEDED_BYTES, 1L << 30);
+memory.reclaimAhead();
+assertThat(evictions).hasSize(1);
+
+IntStream.range(0, 3_000).forEach(any -> memory.missed());
+memory.reclaimAhead();
+assertThat(evictions).hasSize(1);
+
+memory.evicted(2 * store.bytes);
+memory.reclaimAhead();
+assertThat(evictions).hasSize(2);
+}
+
+@Test
     void unfinishedEviction_isFinishedBeforeALargerStoreIsChosen() {
         Store first = new Store("first", 450);
         Store second = new Store("second", 440);
@@ -58,8 +74,12 @@ final class StateMemoryTest {
         private boolean isFlushed;
 
         Store(String name, long bytes) {
+this(name, bytes, BUDGET_BYTES);
+}
+
+Store(String name, long bytes, long budgetBytes) {
             this.name = name;
-            memory.join(this, BUDGET_BYTES);
+            memory.join(this, budgetBytes);
             grow(bytes);
         }
 
