@@ -113,6 +113,13 @@ public class StreamsConfig extends AbstractConfig {
      */
     public static final String DSL_COMBINE_COUNTS_CONFIG = "dsl.combine.counts";
 
+    /**
+     * Whether a cached aggregate stays an object until its transaction commits, instead of passing through its serde for
+     * each record. The serde must lose nothing, and the aggregate must share no mutable object with a record or another
+     * aggregate. If an aggregator changes it and then throws, the change stays. Default false.
+     */
+    public static final String DSL_AGGREGATES_AS_OBJECTS_CONFIG = "dsl.aggregates.as.objects";
+
     /** How long a task may repeat failed calls without progress before it fails. Milliseconds; default 300000. */
     public static final String TASK_TIMEOUT_MS_CONFIG = "task.timeout.ms";
 

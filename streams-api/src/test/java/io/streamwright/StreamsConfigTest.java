@@ -98,7 +98,8 @@ final class StreamsConfigTest {
         Set<String> ourOwn = Set.of(
                 "application.id",
                 "deployment.accepted.changes",
-                "dsl.combine.counts",
+                "dsl.aggregates.as.objects",
+"dsl.combine.counts",
                 "sink.retention.ms",
                 "watermarks.enabled",
                 "watermark.idle.ms",

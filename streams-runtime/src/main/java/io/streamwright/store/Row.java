@@ -89,6 +89,16 @@ record Row<K, V>(StoreSerdes<K, V> serdes, Bytes keyBytes, byte @Nullable [] sto
     }
 
     @Override
+public boolean hasTimestamp() {
+return serdes.layout().hasTimestamp();
+}
+
+@Override
+public boolean hasValueOf(StoredRow<K, V> other) {
+return other instanceof Row<K, V> that && stored != null && that.stored != null && serdes.layout().haveSameValue(stored, that.stored);
+}
+
+@Override
     public K key() {
         return serdes.readKey(keyBytes, stored, headersOfDeletion);
     }
@@ -126,6 +136,16 @@ record Row<K, V>(StoreSerdes<K, V> serdes, Bytes keyBytes, byte @Nullable [] sto
         }
 
         @Override
+public boolean hasTimestamp() {
+return row.hasTimestamp();
+}
+
+@Override
+public boolean hasValueOf(StoredRow<Windowed<K>, V> other) {
+return other instanceof InWindow<K, V> that && row.hasValueOf(that.row);
+}
+
+@Override
         public Windowed<K> key() {
             return new Windowed<>(row.key(), window);
         }

@@ -106,8 +106,13 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V>
         byte[] windowKey = earlier != null && earlier.row().id() == row.id()
                 ? earlier.windowKey()
                 : windowKey(row.id(), key.window());
-        putRow(row, windowKey);
-        binding.putDone(start);
+        if (earlier != null && earlier.exists() && hasExpired(spec.form().timeOf(windowKey))) {
+// The write was deferred, and the changelog must not end with an earlier value.
+putInPlaces(binding.bytes(), windowKey, row);
+} else {
+putRow(row, windowKey);
+}
+binding.putDone(start);
         return new Row.InWindow<>(row, key.window(), windowKey);
     }
 
@@ -202,7 +207,7 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V>
         }
         StoreBytes bytes = binding.bytes();
 
-        layout().forEachPlace(windowKey, place -> bytes.put(place, row.stored(), row.headersOfDeletion()));
+        putInPlaces(bytes, windowKey, row);
         long changedMs = binding.serdes().layout().timestamp(row.stored(), bytes.currentTimestamp());
         WindowHeader after = header.after(timeMs, changedMs, spec.form().sequenceOf(windowKey));
         if (timeMs > header.observedMs() || header.retainedFromMs() != WindowHeader.NOT_RETAINED) {
@@ -220,7 +225,11 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V>
         return true;
     }
 
-    /** Returns the stored value of a window; null if it is absent or expired. */
+    private void putInPlaces(StoreBytes bytes, byte[] windowKey, Row<K, V> row) {
+layout().forEachPlace(windowKey, place -> bytes.put(place, row.stored(), row.headersOfDeletion()));
+}
+
+/** Returns the stored value of a window; null if it is absent or expired. */
     final byte @Nullable [] find(Binding<K, V> binding, byte[] windowKey) {
         long start = binding.meter().get().start();
         byte[] stored = spec.form().timeOf(windowKey) < layout().firstLiveMs(header(binding))

@@ -65,7 +65,7 @@ public final class AggregateStream<K, V, A> extends ContextualProcessor<@Nullabl
     @Override
     public void init(ProcessorContext<K, Change<A>> context) {
         super.init(context);
-        table = StoredTable.open(context, role);
+        table = StoredTable.ofAggregates(context, role);
     }
 
     @Override

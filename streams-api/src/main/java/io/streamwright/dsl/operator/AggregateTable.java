@@ -62,7 +62,7 @@ public final class AggregateTable<K, V, A> extends ContextualProcessor<K, Change
     @Override
     public void init(ProcessorContext<K, Change<A>> context) {
         super.init(context);
-        table = StoredTable.open(context, role);
+        table = StoredTable.ofAggregates(context, role);
     }
 
     @Override

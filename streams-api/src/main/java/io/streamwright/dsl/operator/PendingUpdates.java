@@ -1,5 +1,6 @@
 package io.streamwright.dsl.operator;
 
+import java.util.function.UnaryOperator;
 import io.streamwright.kstream.Window;
 import io.streamwright.kstream.Windowed;
 import io.streamwright.processor.api.ProcessorContext;
@@ -20,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * A table's record cache: holds its updates until the commit, and merges those of a serialized key into one change from
  * the last forwarded value to the newest.
  *
- * <p>Updates are kept serialized, because user code may change or reuse its objects meanwhile. They are forwarded in
+ * <p>Updates are kept serialized, because user code may change or reuse its objects meanwhile; {@link
+ * LiveAggregates} has the exceptions. They are forwarded in
  * the order of their last writes. Nothing is forwarded for a row that neither existed before nor exists now.
  *
  * <p>Confined to the task's thread.
@@ -36,6 +38,7 @@ final class PendingUpdates<K, V> {
     private WriteOrderTable<Pending<K, V>> byKey = new WriteOrderTable<>(0);
 
     private int unforwarded;
+private @Nullable UnaryOperator<StoredRow<K, V>> deferredWrite;
 
     PendingUpdates(ProcessorContext<K, Change<V>> context, boolean sendsOldValues) {
         this.context = OperatorNotes.of(context);
@@ -78,7 +81,18 @@ final class PendingUpdates<K, V> {
         context.countCachedUpdate();
     }
 
-    /** Returns the last forwarded state of a row, given its current state in the store. */
+    /** Makes {@link #emit} pass all rows through a function that writes them, before it forwards any. */
+void writeBeforeEmitting(UnaryOperator<StoredRow<K, V>> write) {
+deferredWrite = write;
+}
+
+/** Returns the row of a key's cached update; null if it has none. */
+@Nullable StoredRow<K, V> lastWritten(StoredRow<K, V> current) {
+Pending<K, V> pending = byKey.find(current.id(), current.idHash());
+return pending == null || pending.forwarded ? null : pending.after;
+}
+
+/** Returns the last forwarded state of a row, given its current state in the store. */
     StoredRow<K, V> lastForwarded(StoredRow<K, V> current) {
         Pending<K, V> pending = byKey.find(current.id(), current.idHash());
         return pending == null || pending.forwarded ? current : pending.before;
@@ -94,7 +108,11 @@ final class PendingUpdates<K, V> {
         if (unforwarded == 0) {
             return;
         }
-        List<RuntimeException> unreadable = new ArrayList<>();
+        UnaryOperator<StoredRow<K, V>> write = deferredWrite;
+if (write != null) {
+byKey.forEach(pending -> pending.after = write.apply(pending.after));
+}
+List<RuntimeException> unreadable = new ArrayList<>();
         try {
             byKey.forEach(pending -> forward(pending, unreadable));
         } finally {
@@ -107,7 +125,8 @@ final class PendingUpdates<K, V> {
     }
 
     private void forward(Pending<K, V> pending, List<RuntimeException> unreadable) {
-        // Marked first: a join that receives the update must look up the new row.
+        
+// Marked first: a join that receives the update must look up the new row.
         pending.forwarded = true;
         unforwarded--;
         if (!pending.after.exists() && !pending.before.exists()) {

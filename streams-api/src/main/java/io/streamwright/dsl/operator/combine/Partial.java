@@ -1,5 +1,6 @@
 package io.streamwright.dsl.operator.combine;
 
+import io.streamwright.dsl.operator.Immutables;
 import static java.util.Objects.requireNonNull;
 
 import org.apache.kafka.common.header.Header;

@@ -46,8 +46,8 @@ final class WindowRows<K, V extends @Nullable Object, A> {
             EmitStrategy.StrategyType emission) {
         this.context = context;
         this.store = TableStores.table(context, role.store().orElseThrow());
-        this.rows = TableStores.serialized(store);
         this.updates = TableUpdates.of(context, role);
+this.rows = windowing.isSliding() ? TableStores.serialized(store) : updates.aggregatesIn(store, context, role);
         this.adding = adding;
         this.closed = new ClosedWindows<>(windowing, store, context);
         this.forwardsChanges = emission == EmitStrategy.StrategyType.ON_WINDOW_UPDATE;
@@ -68,11 +68,8 @@ final class WindowRows<K, V extends @Nullable Object, A> {
         return store.fetch(key, fromMs, toMs);
     }
 
-    /**
-     * Adds a record to its key's aggregate in {@code window}. The aggregator gets a fresh copy of the stored aggregate,
-     * which it may modify.
-     */
-    void add(Record<K, V> record, Window window) {
+    /** Adds a record to its key's aggregate in {@code window}, which the aggregator may modify. */
+void add(Record<K, V> record, Window window) {
         add(record, window, adding);
     }
 

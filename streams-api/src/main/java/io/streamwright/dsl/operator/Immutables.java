@@ -1,4 +1,4 @@
-package io.streamwright.dsl.operator.combine;
+package io.streamwright.dsl.operator;
 
 import com.google.common.collect.Sets;
 import com.google.common.primitives.Primitives;
@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.UUID;
 
 /** Recognizes objects that user code cannot change: numbers, strings, enums, and records that consist of such. */
-final class Immutables {
+public final class Immutables {
     private static final Set<Class<?>> KNOWN = Set.of(
             String.class,
             BigDecimal.class,
@@ -31,7 +31,7 @@ final class Immutables {
 
     private Immutables() {}
 
-    static boolean include(Object object) {
+    public static boolean include(Object object) {
         return BY_CLASS.get(object.getClass());
     }
 
