@@ -30,7 +30,7 @@ final class BulkRestoreTest {
 
     @BeforeEach
     void heapHasRoomForAllRows() {
-        setup = new TaskSetup(directory).memoryMaxBytes(256 << 20);
+        setup = new TaskSetup(directory).memoryMaxBytes(48 << 20);
         setup.clock = clock;
     }
 

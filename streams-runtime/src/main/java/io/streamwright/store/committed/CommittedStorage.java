@@ -31,8 +31,14 @@ public interface CommittedStorage extends AutoCloseable {
         return Optional.empty();
     }
 
-    /** Writes the entries and changelog offsets of all updates atomically. */
+    /** Writes the entries and changelog offsets of all updates atomically. They can be read only during the call. */
     void write(List<StoreUpdate> updates);
+
+    /** Writes and flushes a large update, whose keys are distinct and ascending. */
+    default void writeInBulk(StoreUpdate update) {
+        write(List.of(update));
+        flush();
+    }
 
     /** Starts making the writes so far survive a crash, if the storage can; does not wait for it. */
     default void flush() {}

@@ -1,5 +1,6 @@
 package io.streamwright.store.memory;
 
+import io.streamwright.loop.SpareChunks;
 import io.streamwright.store.committed.KeyBytes;
 import io.streamwright.store.committed.KeyRange;
 import java.lang.invoke.MethodHandles;
@@ -46,16 +47,23 @@ final class EntryArena implements KeyOrder.Keys {
     private static final int MIN_CHUNK_BYTES = 256;
     private static final int MAX_CHUNK_BYTES = 1 << OFFSET_BITS;
     private static final int MAX_CHUNKS = 1 << (Integer.SIZE - OFFSET_BITS);
+    private static final SpareChunks SPARE_CHUNKS = new SpareChunks(MAX_CHUNK_BYTES);
 
     private byte[][] chunks = {new byte[0]};
     private int[] filled = {0};
     private int lastChunk;
     private long bytes;
 
+    /** Keeps the compiler from removing the reads of {@link #prefetch}. */
+    @SuppressWarnings("UnusedVariable")
+    private int prefetchedSum;
+
     /** Copies an entry in and returns its address; a null value makes a tombstone. */
     int append(byte[] key, byte @Nullable [] value) {
         int address = allocate(HEADER_BYTES + key.length + (value == null ? 0 : value.length));
         byte[] chunk = chunk(address);
+        state(address, CLEAN);
+        referenced(address, false);
         INTS.set(chunk, offset(address) + KEY_LENGTH, key.length);
         INTS.set(chunk, offset(address) + VALUE_LENGTH, value == null ? TOMBSTONE : value.length);
         System.arraycopy(key, 0, chunk, keyStart(address), key.length);
@@ -84,12 +92,19 @@ final class EntryArena implements KeyOrder.Keys {
                 filled = Arrays.copyOf(filled, 2 * lastChunk);
             }
             int usual = (int) Math.min(MAX_CHUNK_BYTES, Math.max(MIN_CHUNK_BYTES, bytes / 4));
-            chunks[lastChunk] = new byte[Math.max(size, usual)];
+            chunks[lastChunk] = SPARE_CHUNKS.allocate(Math.max(size, usual));
             bytes += chunks[lastChunk].length;
         }
         int address = (lastChunk << OFFSET_BITS) | filled[lastChunk];
         filled[lastChunk] += size;
         return address;
+    }
+
+    /** Gives the memory to later arenas. Any further access to an entry throws. */
+    void recycle() {
+        byte[][] all = chunks;
+        chunks = new byte[0][];
+        Arrays.stream(all, 0, lastChunk + 1).forEach(SPARE_CHUNKS::recycle);
     }
 
     /** Replaces a value in place; returns false, and changes nothing, if the new value has another length. */
@@ -168,9 +183,17 @@ final class EntryArena implements KeyOrder.Keys {
         return chunk(address)[keyStart(address) + index] & 0xFF;
     }
 
-    /** Returns the last byte of the entry, which often lies in another cache line than the first. */
-    byte lastByte(int address) {
-        return chunk(address)[offset(address) + sizeBytes(address) - 1];
+    /** Pulls entries into the CPU cache, with their last bytes, which often lie in another cache line. Ignores {@link #NONE}. */
+    void prefetch(int[] addresses, int start, int end) {
+        int sum = 0;
+        for (int index = start; index < end; index++) {
+            sum += addresses[index] == NONE ? 0 : keyLength(addresses[index]);
+        }
+        for (int index = start; index < end; index++) {
+            int address = addresses[index];
+            sum += address == NONE ? 0 : chunk(address)[offset(address) + sizeBytes(address) - 1];
+        }
+        prefetchedSum = sum;
     }
 
     byte state(int address) {

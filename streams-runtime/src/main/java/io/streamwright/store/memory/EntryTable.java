@@ -79,12 +79,7 @@ final class EntryTable {
             }
             found[index] = (int) slots[slot];
         }
-        for (int address : found) {
-            sum += address == EntryArena.NONE ? 0 : arena.keyLength(address);
-        }
-        for (int address : found) {
-            sum += address == EntryArena.NONE ? 0 : arena.lastByte(address);
-        }
+        arena.prefetch(found, 0, found.length);
         prefetchedSum = sum;
     }
 

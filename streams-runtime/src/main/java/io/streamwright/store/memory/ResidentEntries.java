@@ -128,7 +128,13 @@ final class ResidentEntries {
      * key ranges {@code kept}.
      */
     private void compact(List<KeyRange> kept) {
-        table = table.copy(kept, address -> !isRedundantTombstone(address));
+        replaceTable(table.copy(kept, address -> !isRedundantTombstone(address)));
+    }
+
+    private void replaceTable(EntryTable copy) {
+        EntryArena former = table.arena();
+        table = copy;
+        former.recycle();
     }
 
     private boolean isRedundantTombstone(int address) {
@@ -144,14 +150,34 @@ final class ResidentEntries {
      * Copies the committed changes that are not on disk yet into one update. Sorting them by key is left to the thread
      * that writes the update.
      */
-    StoreUpdate copyDirty() {
-        EntryArena dirty = table.copyDirty();
+    Unwritten copyDirty() {
+        return dirtyIn(table.copyDirty());
+    }
+
+    /** Like {@link #copyDirty}, but forgets all entries instead of copying any. */
+    Unwritten takeAll() {
+        Unwritten update = dirtyIn(table.arena());
+        clear(position);
+        markClean();
+        return update;
+    }
+
+    private Unwritten dirtyIn(EntryArena arena) {
         StoreUpdate.Changes changes = receiver -> {
-            for (int address : KeySort.sorted(dirty)) {
-                receiver.accept(Bytes.wrap(dirty.key(address)), dirty.value(address));
+            int[] sorted = KeySort.sorted(arena);
+            for (int start = 0; start < sorted.length; start += TOUCHED_KEYS) {
+                int end = Math.min(sorted.length, start + TOUCHED_KEYS);
+                arena.prefetch(sorted, start, end);
+                for (int index = start; index < end; index++) {
+                    if (arena.isDirty(sorted[index])) {
+                        receiver.accept(Bytes.wrap(arena.key(sorted[index])), arena.value(sorted[index]));
+                    }
+                }
             }
         };
-        return new StoreUpdate(name, position.orElseThrow(), Optional.ofNullable(dropped), changes, checkpoint);
+        return new Unwritten(
+                new StoreUpdate(name, position.orElseThrow(), Optional.ofNullable(dropped), changes, checkpoint),
+                arena);
     }
 
     void markClean() {
@@ -201,8 +227,8 @@ final class ResidentEntries {
         Victims victims =
                 new Victims(excessBytes - bytesOf(address -> arena.isTombstone(address) && !arena.isDirty(address)));
         table.order();
-        table = table.copy(
-                address -> arena.isDirty(address) || (!arena.isTombstone(address) && !victims.take(address)));
+        replaceTable(table.copy(
+                address -> arena.isDirty(address) || (!arena.isTombstone(address) && !victims.take(address))));
     }
 
     /**
@@ -217,11 +243,11 @@ final class ResidentEntries {
         Victims cold = new Victims(remainingBytes);
         Victims hot = new Victims(remainingBytes - coldBytes);
         table.forgetOrder();
-        table = table.copy(address -> {
+        replaceTable(table.copy(address -> {
             Victims victims = arena.isReferenced(address) ? hot : cold;
             arena.referenced(address, false);
             return arena.isDirty(address) || (!isRedundantTombstone(address) && !victims.take(address));
-        });
+        }));
     }
 
     private long bytesOf(IntPredicate counted) {
@@ -238,6 +264,9 @@ final class ResidentEntries {
         position = diskPosition;
         checkpoint = null;
     }
+
+    /** An update for the disk, with the arena that it reads. */
+    record Unwritten(StoreUpdate update, EntryArena arena) {}
 
     /**
      * Selects entries for eviction up to a number of bytes, and shrinks the key range that is known to be entirely in

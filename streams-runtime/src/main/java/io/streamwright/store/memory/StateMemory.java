@@ -24,15 +24,15 @@ public final class StateMemory {
     private static final double EVICT_AHEAD_ABOVE = 0.875;
 
     /** The size up to which entries stay in memory whether they are read or not. */
-static final long MIN_NEEDED_BYTES = 32L << 20;
+    static final long MIN_NEEDED_BYTES = 32L << 20;
 
-/** As much as a miss may load from disk, so that loading causes no eviction. */
-private static final long NEEDED_BYTES_PER_MISS = 16 << 10;
+    /** As much as a miss may load from disk, so that loading causes no eviction. */
+    private static final long NEEDED_BYTES_PER_MISS = 16 << 10;
 
-/** The part of the evicted bytes by which the need falls. */
-private static final int EVICTED_BYTES_PER_NEEDED_BYTE = 4;
+    /** The part of the evicted bytes by which the need falls. */
+    private static final int EVICTED_BYTES_PER_NEEDED_BYTE = 4;
 
-/** More flushes at once would take processors from the workers. */
+    /** More flushes at once would take processors from the workers. */
     private static final int MAX_FLUSHES = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
 
     /**
@@ -42,7 +42,7 @@ private static final int EVICTED_BYTES_PER_NEEDED_BYTE = 4;
     private final Map<Member, Long> members = new ConcurrentHashMap<>();
 
     private final AtomicLong usedBytes = new AtomicLong();
-private final AtomicLong neededBytes = new AtomicLong(MIN_NEEDED_BYTES);
+    private final AtomicLong neededBytes = new AtomicLong(MIN_NEEDED_BYTES);
     /** The number of running background flushes, each of which holds a copy of its entries outside the budget. */
     private final AtomicInteger flushes = new AtomicInteger();
 
@@ -84,17 +84,22 @@ private final AtomicLong neededBytes = new AtomicLong(MIN_NEEDED_BYTES);
     }
 
     /** Notes that a store had to read the disk. */
-void missed() {
-if (neededBytes.get() < maxBytes) {
-neededBytes.addAndGet(NEEDED_BYTES_PER_MISS);
-}
-}
+    void missed() {
+        if (neededBytes.get() < maxBytes) {
+            neededBytes.addAndGet(NEEDED_BYTES_PER_MISS);
+        }
+    }
 
-void evicted(long bytes) {
-neededBytes.updateAndGet(needed -> Math.max(MIN_NEEDED_BYTES, needed - bytes / EVICTED_BYTES_PER_NEEDED_BYTE));
-}
+    /** Keeps stores from evicting for lack of misses until this many more bytes are used. */
+    void needsRoomFor(long bytes) {
+        neededBytes.accumulateAndGet(usedBytes() + bytes, Math::max);
+    }
 
-void flushStarted() {
+    void evicted(long bytes) {
+        neededBytes.updateAndGet(needed -> Math.max(MIN_NEEDED_BYTES, needed - bytes / EVICTED_BYTES_PER_NEEDED_BYTE));
+    }
+
+    void flushStarted() {
         flushes.incrementAndGet();
     }
 

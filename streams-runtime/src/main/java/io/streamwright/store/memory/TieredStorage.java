@@ -34,8 +34,11 @@ public final class TieredStorage implements CommittedStorage {
      */
     private static final long MAX_DIRTY_BYTES = 16L << 20;
 
-    /** The heap that a store fills during a bulk restore, unless its keys repeat. More would make the collector grow the heap. */
-    private static final long SPILL_BYTES = 1L << 20;
+    /** The part of the budget that a store may fill during a bulk restore. A few do so at once, while others are written. */
+    private static final int SPILLS_PER_BUDGET = 8;
+
+    /** Fewer changes are not worth a file of their own. */
+    private static final int SMALLEST_SPILLS_PER_WRITE_BUFFER = 16;
 
     private final CommittedStorage disk;
     private final StateMemory memory;
@@ -158,19 +161,17 @@ public final class TieredStorage implements CommittedStorage {
         if (!store.writesBehind()) {
             return;
         }
+        memory.needsRoomFor(MAX_DIRTY_BYTES);
+        flushedAtNanos = clock.nanoTime(); // small files would only cause more compaction
+        long maxBytes = Math.min(MAX_DIRTY_BYTES, memory.maxBytes() / SPILLS_PER_BUDGET);
         lock.exclusively(() -> {
-            if (isLast) {
-                flush(); // or its write buffer would shrink those of the stores that follow
-            } else if (store.evictableBytes() >= (store.hasRepeatingKeys() ? MAX_DIRTY_BYTES : SPILL_BYTES)) {
-                writeBehind.startWrite();
-                // The disk flushes each full write buffer. More flushes would only cause more compaction.
+            boolean isDue = isLast ? !store.isComplete() : store.evictableBytes() >= maxBytes;
+            if (isDue && store.dirtyBytes() > limits.writeBufferBytes() / SMALLEST_SPILLS_PER_WRITE_BUFFER) {
+                store.spill();
                 unflushedBytes = 0;
                 unflushedRecords = 0;
-            } else {
-                return;
-            }
-            if (!isLast || !store.isComplete()) {
-                store.forgetWritten();
+            } else if (isLast) {
+                flush(); // or its write buffer would shrink those of the stores that follow
             }
         });
     }

@@ -36,8 +36,6 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
 
     private static final int MISSES_PER_LOAD = 16;
 
-    /** With one repeat in this many changes, a store has about 16 times as many keys as it has seen. */
-    private static final int CHANGES_PER_REPEAT = 32;
     /** The fraction of the memory budget below which cache misses also preload other entries from disk. */
     private static final double LOAD_BELOW = 0.75;
     /**
@@ -61,16 +59,13 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
 
     /** Counts commits, so that a value read from disk is not cached after a later commit. */
     private long version;
-    /** Whether the disk may be outdated for keys that are not in memory: after a range deletion, or {@link #forgetWritten}. */
+    /** Whether the disk may be outdated for keys that are not in memory: after a range deletion, or {@link #spill}. */
     private boolean isDiskBehind;
 
-    /** The number of changes since the entries in memory were last forgotten. */
-    private long appliedChanges;
-
     private long misses;
-    
-/** Whether entries were evicted for lack of room. */
-private boolean hasEvicted;
+
+    /** Whether entries were evicted for lack of room. */
+    private boolean hasEvicted;
     /** Whether a background write was started so that entries can be evicted after it. */
     private boolean hasWrittenAhead;
 
@@ -204,7 +199,7 @@ private boolean hasEvicted;
      * Reading in key order is several times cheaper than a miss for each key.
      */
     private void countMiss() {
-memory.missed();
+        memory.missed();
         if (++misses % MISSES_PER_LOAD == 0 && memory.isBelow(hasEvicted ? RELOAD_BELOW : LOAD_BELOW)) {
             loadMore();
         }
@@ -308,7 +303,7 @@ memory.missed();
     void apply(CommitChanges changes) {
         version++;
         isDiskBehind |= changes.update().dropped().isPresent();
-        appliedChanges += changes.keys().size();
+
         resident.apply(changes);
         account();
     }
@@ -316,20 +311,20 @@ memory.missed();
     /** Forgets the entries in memory. Needs the write lock. */
     void clear(OptionalLong diskPosition) {
         version++;
-        appliedChanges = 0;
+
         resident.clear(diskPosition);
         account();
     }
 
-    /** Forgets the entries in memory, all of which are on disk or in the batch in flight. Needs the write lock. */
-    void forgetWritten() {
+    /** Starts to move all entries from memory to disk. Needs the write lock. */
+    void spill() {
+        writeBehind.startMove(resident);
         clear(position());
         isDiskBehind = true;
     }
 
-    /** Returns whether changes overwrite each other often enough that keeping them longer saves writes to the disk. */
-    boolean hasRepeatingKeys() {
-        return appliedChanges - resident.table().values() > appliedChanges / CHANGES_PER_REPEAT;
+    long dirtyBytes() {
+        return resident.table().dirtyBytes();
     }
 
     /** Returns whether all entries are in memory. */
@@ -401,9 +396,9 @@ memory.missed();
 
     private void evictWritten() {
         resident.evict();
-memory.evicted(accountedBytes - resident.table().bytes());
-hasEvicted |= !memory.isBelow(LOAD_BELOW) || accountedBytes > MAX_STORE_BYTES;
-hasWrittenAhead = false;
+        memory.evicted(accountedBytes - resident.table().bytes());
+        hasEvicted |= !memory.isBelow(LOAD_BELOW) || accountedBytes > MAX_STORE_BYTES;
+        hasWrittenAhead = false;
         account();
     }
 

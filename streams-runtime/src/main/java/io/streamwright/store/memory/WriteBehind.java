@@ -8,7 +8,9 @@ import io.streamwright.store.committed.StoreInvariantException;
 import io.streamwright.store.committed.StoreUpdate;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
@@ -32,11 +34,14 @@ final class WriteBehind implements AutoCloseable {
     private final BlockingCalls background;
     private final List<ResidentEntries> stores = new ArrayList<>();
 
+    /** The memory of the pending batch. */
+    private final Queue<EntryArena> arenas = new ConcurrentLinkedQueue<>();
+
     /**
      * The action that writes the latest batch of changes, kept for a retry until the batch is known to be on disk; null
-     * if no batch is pending.
+     * if no batch is pending. Volatile: the background thread clears it, so that an idle task holds no batch.
      */
-    private @Nullable Runnable unconfirmed;
+    private volatile @Nullable Runnable unconfirmed;
     /** The background write of the pending batch of changes; null if none was started or its result has been read. */
     private @Nullable Future<?> attempt;
     /**
@@ -94,6 +99,16 @@ final class WriteBehind implements AutoCloseable {
         start(takeBatch());
     }
 
+    /** Empties one store's memory, and starts writing its changes in bulk. Only a restore may advance one store alone. */
+    void startMove(ResidentEntries store) {
+        await();
+        requireWhole();
+        if (store.isDirty()) {
+            StoreUpdate update = inFlight(store.takeAll());
+            start(() -> disk.writeInBulk(update));
+        }
+    }
+
     /** Like {@link #startWrite}, and then reads the disk before any later commit reaches it. */
     <T> CompletableFuture<T> readAfterWrite(Supplier<T> read) {
         await();
@@ -129,6 +144,7 @@ final class WriteBehind implements AutoCloseable {
         memory.flushStarted();
         try {
             flush.run();
+            confirmed();
         } finally {
             memory.flushEnded();
         }
@@ -148,14 +164,26 @@ final class WriteBehind implements AutoCloseable {
         if (started != null) {
             try {
                 Uninterruptibles.getUninterruptibly(started);
-                unconfirmed = null;
             } catch (ExecutionException e) {
                 LOG.warn("task={} writing state in the background failed; retrying", task, e.getCause());
             }
         }
-        if (unconfirmed != null) {
-            unconfirmed.run();
-            unconfirmed = null;
+        Runnable failed = unconfirmed;
+        if (failed != null) {
+            failed.run();
+            confirmed();
+        }
+    }
+
+    private StoreUpdate inFlight(ResidentEntries.Unwritten changes) {
+        arenas.add(changes.arena());
+        return changes.update();
+    }
+
+    private void confirmed() {
+        unconfirmed = null;
+        for (EntryArena arena = arenas.poll(); arena != null; arena = arenas.poll()) {
+            arena.recycle();
         }
     }
 
@@ -164,7 +192,7 @@ final class WriteBehind implements AutoCloseable {
         List<StoreUpdate> batch = new ArrayList<>();
         for (ResidentEntries store : stores) {
             if (store.isDirty()) {
-                batch.add(store.copyDirty());
+                batch.add(inFlight(store.copyDirty()));
             }
         }
         Runnable write = batch.isEmpty() ? () -> {} : () -> disk.write(batch);

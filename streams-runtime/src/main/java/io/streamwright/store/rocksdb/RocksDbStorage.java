@@ -104,6 +104,11 @@ final class RocksDbStorage implements CommittedStorage {
         String name = layout.name();
         RocksDbStore store = new RocksDbStore(name, families.database(), families.store(name), families.metrics());
         stores.put(name, store);
+        try {
+            new Ingestion(families, name, withoutLog).recover();
+        } catch (RocksDBException e) {
+            throw store.failed("continue a restore", e);
+        }
         if (read(store, loadingKey(name)) != null) {
             rebuild(taskId, layout, "was being loaded from a snapshot when the process ended");
         }
@@ -253,16 +258,37 @@ final class RocksDbStorage implements CommittedStorage {
                     drop(batch, store, update.dropped().get());
                 }
                 update.changes().forEach((key, value) -> add(batch, store, key, value));
-                putPosition(batch, update.store(), update.position());
-                if (update.checkpoint() != null) {
-                    putCheckpoint(batch, update.store(), update.checkpoint());
-                }
+                putProgress(batch, update);
             }
             DiskSpaceWait.retry(lock.directory(), () -> families.database().write(withoutLog, batch));
         } catch (RocksDBException e) {
             throw named(updates.get(0).store()).failed("write a commit", e);
         }
         updates.forEach(update -> positions.put(update.store(), update.position()));
+    }
+
+    @Override
+    public void writeInBulk(StoreUpdate update) {
+        if (update.dropped().isPresent()) { // an SST file that is written from Java cannot delete a range
+            CommittedStorage.super.writeInBulk(update);
+            return;
+        }
+        var ingestion = new Ingestion(families, update.store(), withoutLog);
+        try (WriteBatch batch = new WriteBatch()) {
+            putProgress(batch, update);
+            ingestion.prepare(update.changes(), batch);
+            DiskSpaceWait.retry(lock.directory(), ingestion::finish);
+        } catch (RocksDBException e) {
+            throw named(update.store()).failed("write restored records", e);
+        }
+        positions.put(update.store(), update.position());
+    }
+
+    private void putProgress(WriteBatch batch, StoreUpdate update) throws RocksDBException {
+        putPosition(batch, update.store(), update.position());
+        if (update.checkpoint() != null) {
+            putCheckpoint(batch, update.store(), update.checkpoint());
+        }
     }
 
     /** Deletes a range with a range tombstone, unless it has no entries. */

@@ -1,11 +1,16 @@
 package io.streamwright.store.rocksdb;
 
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.base.Throwables;
+import com.google.common.util.concurrent.UncheckedExecutionException;
 import io.streamwright.store.committed.FlushLimits;
 import io.streamwright.store.committed.StoreUpdate;
 import io.streamwright.store.committed.TableFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.apache.kafka.common.utils.Bytes;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.DBOptions;
 import org.rocksdb.EnvOptions;
@@ -47,6 +52,26 @@ final class SstFiles implements TableFiles {
         }
     }
 
+    /** Writes and syncs a file of changes with ascending keys. No file remains if there are none, or if that fails. */
+    static void write(Path file, StoreUpdate.Changes changes) throws RocksDBException {
+        boolean isWhole = false;
+        try (var writer = new SstWriter(file)) {
+            writer.sst.open(file.toString());
+            changes.forEach(writer::change);
+            if (writer.changes > 0) {
+                writer.sst.finish();
+                isWhole = true;
+            }
+        } catch (UncheckedExecutionException e) {
+            Throwables.throwIfInstanceOf(requireNonNull(e.getCause()), RocksDBException.class);
+            throw e;
+        } finally {
+            if (!isWhole) {
+                var unused = file.toFile().delete(); // or else by the next start
+            }
+        }
+    }
+
     private static Options options() {
         try (var database = new DBOptions();
                 ColumnFamilyOptions family = RocksDbSettings.columnFamily(FlushLimits.DEFAULT.writeBufferBytes())) {
@@ -60,6 +85,8 @@ final class SstFiles implements TableFiles {
         private final EnvOptions environment = new EnvOptions();
         private final SstFileWriter sst = new SstFileWriter(environment, options);
 
+        private long changes;
+
         SstWriter(Path file) {
             this.file = file;
         }
@@ -70,6 +97,19 @@ final class SstFiles implements TableFiles {
                 sst.put(key.get(), value);
             } catch (RocksDBException e) {
                 throw failed(e);
+            }
+        }
+
+        void change(Bytes key, byte @Nullable [] value) {
+            changes++;
+            try {
+                if (value == null) {
+                    sst.delete(key.get());
+                } else {
+                    sst.put(key.get(), value);
+                }
+            } catch (RocksDBException e) {
+                throw new UncheckedExecutionException(e);
             }
         }
 

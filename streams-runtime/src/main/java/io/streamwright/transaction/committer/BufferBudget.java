@@ -1,9 +1,7 @@
 package io.streamwright.transaction.committer;
 
-import java.lang.ref.WeakReference;
+import io.streamwright.loop.SpareChunks;
 import java.nio.file.Path;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -26,35 +24,15 @@ final class BufferBudget {
     private final AtomicLong usedBytes = new AtomicLong();
     private final AtomicInteger buffers = new AtomicInteger();
 
-    /**
-     * Chunks of the largest size, for reuse. Under a backlog a chunk lives long enough to be promoted, so allocating each
-     * would fill the old generation. The references are weak, so that the memory returns when the backlog is gone.
-     */
-    private final Queue<WeakReference<byte[]>> spareChunks = new ConcurrentLinkedQueue<>();
+    private final SpareChunks spareChunks = new SpareChunks(MAX_CHUNK_BYTES);
 
     BufferBudget(long maxBytes, Path overflowDirectory) {
         this.maxBytes = maxBytes;
         this.overflowDirectory = overflowDirectory;
     }
 
-    /** Returns an array of this size, with any content. */
-    byte[] allocate(int bytes) {
-        if (bytes == MAX_CHUNK_BYTES) {
-            for (var spare = spareChunks.poll(); spare != null; spare = spareChunks.poll()) {
-                byte[] chunk = spare.get();
-                if (chunk != null) {
-                    return chunk;
-                }
-            }
-        }
-        return new byte[bytes];
-    }
-
-    /** Takes back an array that no thread will read again. */
-    void recycle(byte[] chunk) {
-        if (chunk.length == MAX_CHUNK_BYTES) {
-            spareChunks.add(new WeakReference<>(chunk));
-        }
+    SpareChunks spareChunks() {
+        return spareChunks;
     }
 
     /** Adds to the heap usage of a buffer that has used {@code ownBytes} so far. */

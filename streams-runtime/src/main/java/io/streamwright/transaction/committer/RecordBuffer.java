@@ -109,7 +109,7 @@ final class RecordBuffer {
     private void startChunk(int minBytes) {
         int bytes = Math.max(minBytes, Ints.constrainToRange(2 * chunk.capacity(), FIRST_CHUNK_BYTES, MAX_CHUNK_BYTES));
         endChunk(heapBytes > MAX_CHUNK_BYTES && budget.mustOverflow(heapBytes));
-        chunk = ByteBuffer.wrap(budget.allocate(bytes));
+        chunk = ByteBuffer.wrap(budget.spareChunks().allocate(bytes));
         if (!chunks.hasOverflowed()) {
             budget.grow(heapBytes, bytes);
             heapBytes += bytes;
@@ -241,7 +241,7 @@ final class RecordBuffer {
 
     /** Releases the buffer of a transaction that has committed. No committer reads it again, so its chunks are reused. */
     void recycle() {
-        chunks.onHeap().forEach(budget::recycle);
+        chunks.onHeap().forEach(budget.spareChunks()::recycle);
         release();
     }
 

@@ -9,7 +9,9 @@ import io.streamwright.store.committed.InMemoryStorage;
 import io.streamwright.store.committed.KeyRange;
 import io.streamwright.store.committed.StoreUpdate;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -78,10 +80,17 @@ final class FakeDisk implements CommittedStorage {
             throw new ProcessorStateException("disk full");
         }
         content.write(updates);
-        history.add(updates);
+        history.add(updates.stream().map(FakeDisk::copyOf).toList());
         List<Bytes> keys = new ArrayList<>();
         updates.forEach(update -> update.changes().forEach((key, value) -> keys.add(key)));
         batches.add(keys);
+    }
+
+    private static StoreUpdate copyOf(StoreUpdate update) {
+        Map<Bytes, byte[]> changes = new LinkedHashMap<>();
+        update.changes().forEach(changes::put);
+        return new StoreUpdate(
+                update.store(), update.position(), update.dropped(), receiver -> changes.forEach(receiver::accept));
     }
 
     @Override

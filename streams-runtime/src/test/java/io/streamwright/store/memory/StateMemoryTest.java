@@ -1,10 +1,10 @@
 package io.streamwright.store.memory;
 
-import java.util.stream.IntStream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 final class StateMemoryTest {
@@ -26,21 +26,21 @@ final class StateMemoryTest {
     }
 
     @Test
-void largeBudget_isUsedOnlyWhileStoresMiss() {
-Store store = new Store("only", 2 * StateMemory.MIN_NEEDED_BYTES, 1L << 30);
-memory.reclaimAhead();
-assertThat(evictions).hasSize(1);
+    void largeBudget_isUsedOnlyWhileStoresMiss() {
+        Store store = new Store("only", 2 * StateMemory.MIN_NEEDED_BYTES, 1L << 30);
+        memory.reclaimAhead();
+        assertThat(evictions).hasSize(1);
 
-IntStream.range(0, 3_000).forEach(any -> memory.missed());
-memory.reclaimAhead();
-assertThat(evictions).hasSize(1);
+        IntStream.range(0, 3_000).forEach(any -> memory.missed());
+        memory.reclaimAhead();
+        assertThat(evictions).hasSize(1);
 
-memory.evicted(2 * store.bytes);
-memory.reclaimAhead();
-assertThat(evictions).hasSize(2);
-}
+        memory.evicted(2 * store.bytes);
+        memory.reclaimAhead();
+        assertThat(evictions).hasSize(2);
+    }
 
-@Test
+    @Test
     void unfinishedEviction_isFinishedBeforeALargerStoreIsChosen() {
         Store first = new Store("first", 450);
         Store second = new Store("second", 440);
@@ -74,10 +74,10 @@ assertThat(evictions).hasSize(2);
         private boolean isFlushed;
 
         Store(String name, long bytes) {
-this(name, bytes, BUDGET_BYTES);
-}
+            this(name, bytes, BUDGET_BYTES);
+        }
 
-Store(String name, long bytes, long budgetBytes) {
+        Store(String name, long bytes, long budgetBytes) {
             this.name = name;
             memory.join(this, budgetBytes);
             grow(bytes);

@@ -72,6 +72,7 @@ final class TieredStorageModelTest {
                 case 7 ->
                     assertThat(storage.store(name).approximateEntries())
                             .isEqualTo(model(name).size());
+                case 8, 9 -> spill(name);
                 default -> {}
             }
         }
@@ -88,6 +89,13 @@ final class TieredStorageModelTest {
         finishReaders();
         storage.close();
         assertThat(memory.usedBytes()).isZero();
+    }
+
+    private void spill(String name) {
+        storage.spill(name, random.nextBoolean());
+        lookUp(name);
+        storage.flush(); // the other store follows
+        storage.flush(); // waits for that
     }
 
     private void crash() {

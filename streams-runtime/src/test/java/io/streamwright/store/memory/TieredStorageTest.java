@@ -219,26 +219,43 @@ final class TieredStorageTest {
     }
 
     @Test
-void entriesThatAreNotRead_leaveALargeBudgetUnused_untilTheyAreRead() {
-int keys = 60_000;
-byte[] value = new byte[1_000];
-try (TieredStorage storage = open(disk, 200 << 20)) {
-storage.write(List.of(new StoreUpdate(STORE, 1, receiver -> LongStream.range(0, keys).forEach(key -> receiver.accept(key(key), value)))));
-await().until(() -> {
-commit(storage, keys, keys + 1, 2);
-return memory.usedBytes() < StateMemory.MIN_NEEDED_BYTES;
-});
+    void entriesThatAreNotRead_leaveALargeBudgetUnused_untilTheyAreRead() {
+        int keys = 60_000;
+        byte[] value = new byte[1_000];
+        try (TieredStorage storage = open(disk, 200 << 20)) {
+            storage.write(List.of(new StoreUpdate(
+                    STORE, 1, receiver -> LongStream.range(0, keys).forEach(key -> receiver.accept(key(key), value)))));
+            await().until(() -> {
+                commit(storage, keys, keys + 1, 2);
+                return memory.usedBytes() < StateMemory.MIN_NEEDED_BYTES;
+            });
 
-for (int pass = 0; pass < 3; pass++) {
-disk.reads.set(0);
-LongStream.range(0, keys).forEach(key -> assertThat(storage.store(STORE).get(key(key))).hasSameSizeAs(value));
-commit(storage, keys, keys + 1, 3);
-}
-assertThat(disk.reads).hasValue(0);
-}
-}
+            for (int pass = 0; pass < 3; pass++) {
+                disk.reads.set(0);
+                LongStream.range(0, keys)
+                        .forEach(key ->
+                                assertThat(storage.store(STORE).get(key(key))).hasSameSizeAs(value));
+                commit(storage, keys, keys + 1, 3);
+            }
+            assertThat(disk.reads).hasValue(0);
+        }
+    }
 
-@Test
+    @Test
+    void reusedMemory_keepsNoStateOfItsFormerEntries() {
+        try (TieredStorage storage = open(disk, 2 << 20)) {
+            for (long round = 0; round < 30; round++) {
+                commit(storage, 10_000 * round, 10_000 * round + 10_000, round);
+            }
+        }
+
+        assertThat(scan(disk.store(STORE).iterate(KeyRange.ALL, true)))
+                .isEqualTo(LongStream.range(0, 300_000)
+                        .mapToObj(key -> key / 10_000)
+                        .toList());
+    }
+
+    @Test
     void keyThatIsRead_survivesEvictions() {
         try (TieredStorage storage = open(disk, TIGHT)) {
             commit(storage, 0, 1, 1);

@@ -80,7 +80,7 @@ class RecordBufferTest {
         }
 
         try {
-            byte[] next = budget.allocate(BufferBudget.MAX_CHUNK_BYTES);
+            byte[] next = budget.spareChunks().allocate(BufferBudget.MAX_CHUNK_BYTES);
             assertThat(Arrays.equals(next, new byte[next.length])).as("is new").isEqualTo(!committed);
             assertThat(budget.usedBytes()).isZero();
         } finally {

@@ -1,0 +1,110 @@
+package io.streamwright.store.rocksdb;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.primitives.Bytes;
+import com.google.common.primitives.Longs;
+import io.streamwright.errors.ProcessorStateException;
+import io.streamwright.loop.Nonces;
+import io.streamwright.store.committed.StoreUpdate;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import org.rocksdb.FlushOptions;
+import org.rocksdb.IngestExternalFileOptions;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.WriteBatch;
+import org.rocksdb.WriteOptions;
+
+/**
+ * Adds sorted entries to a database as one SST file, atomically with a batch that holds their changelog position. That
+ * takes about half of the CPU time of the way through a memtable.
+ *
+ * <p>RocksDB cannot do both at once. So an intent is flushed first, which the batch deletes. A restart that finds the
+ * intent finishes the work: the file exists until it is ingested, and ingesting it again changes nothing, since any later
+ * write becomes durable together with the batch.
+ *
+ * <pre>
+ * key:    0, "ingesting ", store name (among the positions)
+ * value:  number of the file (8), serialized write batch
+ * </pre>
+ *
+ * <p>Used by the thread that writes the database.
+ */
+final class Ingestion {
+    /** The files lie in the database's directory, which each flush syncs. */
+    private static final String SUFFIX = ".ingesting";
+
+    private final ColumnFamilies families;
+    private final String store;
+    private final WriteOptions writing;
+    private final byte[] intentKey;
+
+    Ingestion(ColumnFamilies families, String store, WriteOptions writing) {
+        this.families = families;
+        this.store = store;
+        this.writing = writing;
+        this.intentKey = ("\0ingesting " + store).getBytes(UTF_8);
+    }
+
+    /** Makes the changes and the batch durable. Nothing else may be written before {@link #finish}. */
+    void prepare(StoreUpdate.Changes changes, WriteBatch batch) throws RocksDBException {
+        long number = Nonces.next();
+        DiskSpaceWait.retry(directory(), () -> SstFiles.write(file(number), changes));
+        batch.delete(families.positions(), intentKey);
+        RocksDB database = families.database();
+        byte[] intent = Bytes.concat(Longs.toByteArray(number), batch.data());
+        try (FlushOptions options = new FlushOptions().setWaitForFlush(true)) {
+            DiskSpaceWait.retry(directory(), () -> {
+                database.put(families.positions(), writing, intentKey, intent);
+                database.flush(options, families.all());
+            });
+        }
+    }
+
+    /** Applies the prepared changes and batch, if there are any. */
+    void finish() throws RocksDBException {
+        RocksDB database = families.database();
+        byte[] intent = database.get(families.positions(), intentKey);
+        if (intent == null) {
+            return;
+        }
+        Path file = file(Longs.fromByteArray(intent));
+        try (var options = new IngestExternalFileOptions();
+                var batch = new WriteBatch(Arrays.copyOfRange(intent, Long.BYTES, intent.length))) {
+            if (!Files.notExists(file)) {
+                database.ingestExternalFile(
+                        families.store(store), List.of(file.toString()), options.setMoveFiles(true));
+            }
+            database.write(writing, batch);
+        }
+    }
+
+    /** Finishes what an earlier process has prepared, and deletes the files that it has left without an intent. */
+    void recover() throws RocksDBException {
+        finish();
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory(), "*" + suffix())) {
+            for (Path file : files) {
+                Files.delete(file);
+            }
+        } catch (IOException e) {
+            throw new ProcessorStateException("cannot delete the files *" + suffix() + " in " + directory(), e);
+        }
+    }
+
+    private Path file(long number) {
+        return directory().resolve("x" + Long.toHexString(number) + suffix());
+    }
+
+    private String suffix() {
+        return "." + families.store(store).getID() + SUFFIX;
+    }
+
+    private Path directory() {
+        return Path.of(families.database().getName());
+    }
+}
