@@ -31,8 +31,12 @@ final class TopologySettings {
                     false,
                     MEDIUM,
                     "Whether counts are combined before their repartition topics. Pass the settings to StreamsBuilder.build as well."),
-            Setting.flag(StreamsConfig.DSL_AGGREGATES_AS_OBJECTS_CONFIG, false, MEDIUM, "Whether a cached aggregate stays an object until the commit, instead of passing through its serde for each record."),
-Setting.flag(
+            Setting.flag(
+                    StreamsConfig.DSL_AGGREGATES_AS_OBJECTS_CONFIG,
+                    false,
+                    MEDIUM,
+                    "Whether a cached aggregate stays an object until the commit, instead of passing through its serde for each record."),
+            Setting.flag(
                     StreamsConfig.ENSURE_EXPLICIT_INTERNAL_RESOURCE_NAMING_CONFIG,
                     false,
                     HIGH,

@@ -99,7 +99,7 @@ final class StreamsConfigTest {
                 "application.id",
                 "deployment.accepted.changes",
                 "dsl.aggregates.as.objects",
-"dsl.combine.counts",
+                "dsl.combine.counts",
                 "sink.retention.ms",
                 "watermarks.enabled",
                 "watermark.idle.ms",

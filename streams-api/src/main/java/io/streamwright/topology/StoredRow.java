@@ -37,16 +37,16 @@ public interface StoredRow<K, V> {
     }
 
     /** Returns whether the store keeps the timestamps with which rows are written. */
-default boolean hasTimestamp() {
-return false;
-}
+    default boolean hasTimestamp() {
+        return false;
+    }
 
-/** Returns whether both rows of a store are known to have the same serialized value, whatever their timestamps. */
-default boolean hasValueOf(StoredRow<K, V> other) {
-return false;
-}
+    /** Returns whether both rows of a store are known to have the same serialized value, whatever their timestamps. */
+    default boolean hasValueOf(StoredRow<K, V> other) {
+        return false;
+    }
 
-/** Does a {@link Prefetch} of the serialized value. */
+    /** Does a {@link Prefetch} of the serialized value. */
     default int prefetchValue() {
         return 0;
     }

@@ -89,16 +89,19 @@ record Row<K, V>(StoreSerdes<K, V> serdes, Bytes keyBytes, byte @Nullable [] sto
     }
 
     @Override
-public boolean hasTimestamp() {
-return serdes.layout().hasTimestamp();
-}
+    public boolean hasTimestamp() {
+        return serdes.layout().hasTimestamp();
+    }
 
-@Override
-public boolean hasValueOf(StoredRow<K, V> other) {
-return other instanceof Row<K, V> that && stored != null && that.stored != null && serdes.layout().haveSameValue(stored, that.stored);
-}
+    @Override
+    public boolean hasValueOf(StoredRow<K, V> other) {
+        return other instanceof Row<K, V> that
+                && stored != null
+                && that.stored != null
+                && serdes.layout().haveSameValue(stored, that.stored);
+    }
 
-@Override
+    @Override
     public K key() {
         return serdes.readKey(keyBytes, stored, headersOfDeletion);
     }
@@ -136,16 +139,16 @@ return other instanceof Row<K, V> that && stored != null && that.stored != null 
         }
 
         @Override
-public boolean hasTimestamp() {
-return row.hasTimestamp();
-}
+        public boolean hasTimestamp() {
+            return row.hasTimestamp();
+        }
 
-@Override
-public boolean hasValueOf(StoredRow<Windowed<K>, V> other) {
-return other instanceof InWindow<K, V> that && row.hasValueOf(that.row);
-}
+        @Override
+        public boolean hasValueOf(StoredRow<Windowed<K>, V> other) {
+            return other instanceof InWindow<K, V> that && row.hasValueOf(that.row);
+        }
 
-@Override
+        @Override
         public Windowed<K> key() {
             return new Windowed<>(row.key(), window);
         }

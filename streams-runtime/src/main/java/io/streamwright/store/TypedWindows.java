@@ -107,12 +107,12 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V>
                 ? earlier.windowKey()
                 : windowKey(row.id(), key.window());
         if (earlier != null && earlier.exists() && hasExpired(spec.form().timeOf(windowKey))) {
-// The write was deferred, and the changelog must not end with an earlier value.
-putInPlaces(binding.bytes(), windowKey, row);
-} else {
-putRow(row, windowKey);
-}
-binding.putDone(start);
+            // The write was deferred, and the changelog must not end with an earlier value.
+            putInPlaces(binding.bytes(), windowKey, row);
+        } else {
+            putRow(row, windowKey);
+        }
+        binding.putDone(start);
         return new Row.InWindow<>(row, key.window(), windowKey);
     }
 
@@ -226,10 +226,10 @@ binding.putDone(start);
     }
 
     private void putInPlaces(StoreBytes bytes, byte[] windowKey, Row<K, V> row) {
-layout().forEachPlace(windowKey, place -> bytes.put(place, row.stored(), row.headersOfDeletion()));
-}
+        layout().forEachPlace(windowKey, place -> bytes.put(place, row.stored(), row.headersOfDeletion()));
+    }
 
-/** Returns the stored value of a window; null if it is absent or expired. */
+    /** Returns the stored value of a window; null if it is absent or expired. */
     final byte @Nullable [] find(Binding<K, V> binding, byte[] windowKey) {
         long start = binding.meter().get().start();
         byte[] stored = spec.form().timeOf(windowKey) < layout().firstLiveMs(header(binding))

@@ -1,14 +1,16 @@
 package io.streamwright.dsl.operator;
 
-import io.streamwright.processor.StateStore;
-import com.google.common.math.LongMath;
-import org.jspecify.annotations.Nullable;
-import io.streamwright.errors.ProcessorStateException;
-import io.streamwright.topology.StoredRow;
-import io.streamwright.StreamsConfig;
 import static java.util.Objects.requireNonNull;
-import io.streamwright.topology.TableStore;
+
+import com.google.common.math.LongMath;
+import io.streamwright.StreamsConfig;
+import io.streamwright.errors.ProcessorStateException;
+import io.streamwright.processor.StateStore;
 import io.streamwright.state.ValueAndTimestamp;
+import io.streamwright.topology.StoredRow;
+import io.streamwright.topology.TableStore;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The store of a cached aggregation, in which a key that a transaction updates repeatedly keeps its aggregate as an object.
  * The object lives in the key's {@linkplain PendingUpdates cached update}, so it ends with the transaction.
@@ -43,9 +45,9 @@ final class LiveAggregates<K, V> implements TableStore<K, V> {
         this.store = TableStores.serialized(store);
         this.pending = pending;
         this.defersWrites = defersWrites;
-if (defersWrites) {
-pending.writeBeforeEmitting(this::settle);
-}
+        if (defersWrites) {
+            pending.writeBeforeEmitting(this::settle);
+        }
     }
 
     @Override
@@ -99,7 +101,7 @@ pending.writeBeforeEmitting(this::settle);
         if (!(row instanceof Live<K, V> live) || live.isWritten) {
             return row;
         }
-        
+
         try {
             StoredRow<K, V> written = store.write(live.key(), live.read.value(), live.read.timestamp(), live.stored);
             return written.exists() ? new Live<>(written, live.read, live.updates, true) : written;
@@ -119,8 +121,7 @@ pending.writeBeforeEmitting(this::settle);
      * @param updates how often the transaction has updated the key
      * @param isWritten whether the store has this value
      */
-    private record Live<K, V>(
-            StoredRow<K, V> stored, ValueAndTimestamp<V> read, long updates, boolean isWritten)
+    private record Live<K, V>(StoredRow<K, V> stored, ValueAndTimestamp<V> read, long updates, boolean isWritten)
             implements StoredRow<K, V> {
         @Override
         public byte[] id() {

@@ -1,6 +1,5 @@
 package io.streamwright.dsl.operator;
 
-import java.util.function.UnaryOperator;
 import io.streamwright.kstream.Window;
 import io.streamwright.kstream.Windowed;
 import io.streamwright.processor.api.ProcessorContext;
@@ -14,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.common.header.Headers;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +38,7 @@ final class PendingUpdates<K, V> {
     private WriteOrderTable<Pending<K, V>> byKey = new WriteOrderTable<>(0);
 
     private int unforwarded;
-private @Nullable UnaryOperator<StoredRow<K, V>> deferredWrite;
+    private @Nullable UnaryOperator<StoredRow<K, V>> deferredWrite;
 
     PendingUpdates(ProcessorContext<K, Change<V>> context, boolean sendsOldValues) {
         this.context = OperatorNotes.of(context);
@@ -82,17 +82,18 @@ private @Nullable UnaryOperator<StoredRow<K, V>> deferredWrite;
     }
 
     /** Makes {@link #emit} pass all rows through a function that writes them, before it forwards any. */
-void writeBeforeEmitting(UnaryOperator<StoredRow<K, V>> write) {
-deferredWrite = write;
-}
+    void writeBeforeEmitting(UnaryOperator<StoredRow<K, V>> write) {
+        deferredWrite = write;
+    }
 
-/** Returns the row of a key's cached update; null if it has none. */
-@Nullable StoredRow<K, V> lastWritten(StoredRow<K, V> current) {
-Pending<K, V> pending = byKey.find(current.id(), current.idHash());
-return pending == null || pending.forwarded ? null : pending.after;
-}
+    /** Returns the row of a key's cached update; null if it has none. */
+    @Nullable
+    StoredRow<K, V> lastWritten(StoredRow<K, V> current) {
+        Pending<K, V> pending = byKey.find(current.id(), current.idHash());
+        return pending == null || pending.forwarded ? null : pending.after;
+    }
 
-/** Returns the last forwarded state of a row, given its current state in the store. */
+    /** Returns the last forwarded state of a row, given its current state in the store. */
     StoredRow<K, V> lastForwarded(StoredRow<K, V> current) {
         Pending<K, V> pending = byKey.find(current.id(), current.idHash());
         return pending == null || pending.forwarded ? current : pending.before;
@@ -109,10 +110,10 @@ return pending == null || pending.forwarded ? null : pending.after;
             return;
         }
         UnaryOperator<StoredRow<K, V>> write = deferredWrite;
-if (write != null) {
-byKey.forEach(pending -> pending.after = write.apply(pending.after));
-}
-List<RuntimeException> unreadable = new ArrayList<>();
+        if (write != null) {
+            byKey.forEach(pending -> pending.after = write.apply(pending.after));
+        }
+        List<RuntimeException> unreadable = new ArrayList<>();
         try {
             byKey.forEach(pending -> forward(pending, unreadable));
         } finally {
@@ -125,8 +126,8 @@ List<RuntimeException> unreadable = new ArrayList<>();
     }
 
     private void forward(Pending<K, V> pending, List<RuntimeException> unreadable) {
-        
-// Marked first: a join that receives the update must look up the new row.
+
+        // Marked first: a join that receives the update must look up the new row.
         pending.forwarded = true;
         unforwarded--;
         if (!pending.after.exists() && !pending.before.exists()) {

@@ -44,7 +44,9 @@ public final class StoredTable<K, V> {
 
     private StoredTable(
             ProcessorContext<K, Change<V>> context,
-            StateStore store, TableStore<K, V> rows, TableUpdates<K, V> updates,
+            StateStore store,
+            TableStore<K, V> rows,
+            TableUpdates<K, V> updates,
             @Nullable RowExpiry<K> ttl) {
         this.context = context;
         this.store = store;
@@ -54,24 +56,27 @@ public final class StoredTable<K, V> {
     }
 
     /** Opens the table of an aggregation, which reads each {@link #row} before it updates it. */
-static <K, V> @Nullable StoredTable<K, V> ofAggregates(ProcessorContext<K, Change<V>> context, TableRole role) {
-return open(context, role, true);
-}
+    static <K, V> @Nullable StoredTable<K, V> ofAggregates(ProcessorContext<K, Change<V>> context, TableRole role) {
+        return open(context, role, true);
+    }
 
-/** Opens an operator's table; returns null if it is not materialized. */
+    /** Opens an operator's table; returns null if it is not materialized. */
     public static <K, V> @Nullable StoredTable<K, V> open(ProcessorContext<K, Change<V>> context, TableRole role) {
-return open(context, role, false);
-}
+        return open(context, role, false);
+    }
 
-private static <K, V> @Nullable StoredTable<K, V> open(ProcessorContext<K, Change<V>> context, TableRole role, boolean aggregates) {
-if (role.store().isEmpty()) {
+    private static <K, V> @Nullable StoredTable<K, V> open(
+            ProcessorContext<K, Change<V>> context, TableRole role, boolean aggregates) {
+        if (role.store().isEmpty()) {
             return null;
         }
         StateStore store = TableStores.table(context, role.store().get());
         TableUpdates<K, V> updates = TableUpdates.of(context, role);
         role.unforwarded().ifPresent(unforwarded -> updates.enter(unforwarded, store));
-        TableStore<K, V> rows = aggregates && role.timeToLiveMs().isEmpty() ? updates.aggregatesIn(store, context, role) : TableStores.serialized(store);
-if (role.timeToLiveMs().isEmpty()) {
+        TableStore<K, V> rows = aggregates && role.timeToLiveMs().isEmpty()
+                ? updates.aggregatesIn(store, context, role)
+                : TableStores.serialized(store);
+        if (role.timeToLiveMs().isEmpty()) {
             return new StoredTable<>(context, store, rows, updates, null);
         }
         RowExpiry<K> ttl =

@@ -1,12 +1,12 @@
 package io.streamwright.dsl.operator;
 
-import io.streamwright.topology.TableStore;
-import io.streamwright.topology.OperatorNotes;
 import io.streamwright.StreamsConfig;
 import io.streamwright.processor.StateStore;
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.Record;
 import io.streamwright.state.VersionedKeyValueStore;
+import io.streamwright.topology.OperatorNotes;
+import io.streamwright.topology.TableStore;
 import java.util.Map;
 import java.util.Objects;
 
@@ -57,15 +57,20 @@ public abstract sealed class TableUpdates<K, V> {
     public void enter(UnforwardedUpdates unforwarded, StateStore store) {}
 
     /** Returns the rows for an aggregation that reads and writes its store through them alone. */
-public final TableStore<K, V> aggregatesIn(StateStore store, ProcessorContext<?, ?> context, TableRole role) {
-if (!(this instanceof WithCommit<K, V> cache) || OperatorNotes.of(context).sharesStore(store.name())) {
-return TableStores.serialized(store);
-}
-Object requested = context.appConfigs().get(StreamsConfig.DSL_AGGREGATES_AS_OBJECTS_CONFIG);
-return new LiveAggregates<>(store, cache.pending, role.unforwarded().isEmpty() && Boolean.parseBoolean(String.valueOf(requested).trim()));
-}
+    public final TableStore<K, V> aggregatesIn(StateStore store, ProcessorContext<?, ?> context, TableRole role) {
+        if (!(this instanceof WithCommit<K, V> cache)
+                || OperatorNotes.of(context).sharesStore(store.name())) {
+            return TableStores.serialized(store);
+        }
+        Object requested = context.appConfigs().get(StreamsConfig.DSL_AGGREGATES_AS_OBJECTS_CONFIG);
+        return new LiveAggregates<>(
+                store,
+                cache.pending,
+                role.unforwarded().isEmpty()
+                        && Boolean.parseBoolean(String.valueOf(requested).trim()));
+    }
 
-/** Returns whether only the last update of each key in a transaction is forwarded. */
+    /** Returns whether only the last update of each key in a transaction is forwarded. */
     public final boolean isCached() {
         return this instanceof WithCommit;
     }

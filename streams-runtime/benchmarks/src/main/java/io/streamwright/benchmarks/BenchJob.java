@@ -33,7 +33,7 @@ import picocli.CommandLine.Parameters;
                 """)
 public final class BenchJob extends Job {
     private static final List<Integer> LEDGER_PARTITIONS = List.of(8, 128, 512);
-private static final int NEXMARK_SECONDS = 60;
+    private static final int NEXMARK_SECONDS = 60;
 
     @Parameters(paramLabel = "WORKLOAD", description = "${COMPLETION-CANDIDATES} (default: all).")
     List<Workload> workloadArguments = new ArrayList<>();
@@ -125,7 +125,7 @@ private static final int NEXMARK_SECONDS = 60;
         Map<Workload, List<Engine>> plan = plan();
         boolean ledgerOnly = plan.keySet().equals(Set.of(Workload.PARTITIONS));
         boolean nexmarkOnly = Workload.NEXMARK.containsAll(plan.keySet());
-int runs = runCount.orElse(quick || ledgerOnly || nexmarkOnly ? 1 : 3);
+        int runs = runCount.orElse(quick || ledgerOnly || nexmarkOnly ? 1 : 3);
         int seconds = measuredSeconds.orElse(nexmarkOnly ? NEXMARK_SECONDS : ledgerOnly ? 10 : 5);
         List<Input> ledgerInputs = ledgerInputs(seconds);
         Path parent = data.orElse(console.home().resolve("data")).toAbsolutePath();
@@ -139,7 +139,8 @@ int runs = runCount.orElse(quick || ledgerOnly || nexmarkOnly ? 1 : 3);
                 runs,
                 seconds,
                 scale);
-        try (Testbed testbed = new Testbed(directory, jvmOptions, settings, seconds, measuredSeconds.orElse(NEXMARK_SECONDS))) {
+        try (Testbed testbed =
+                new Testbed(directory, jvmOptions, settings, seconds, measuredSeconds.orElse(NEXMARK_SECONDS))) {
             Suite suite = new Suite(testbed, console, runs, scale, ledgerInputs);
             if (plan.entrySet().stream()
                             .filter(part -> part.getKey() != Workload.RESTORE) // it has its own brokers

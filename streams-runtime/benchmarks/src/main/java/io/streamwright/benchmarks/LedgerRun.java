@@ -1,9 +1,9 @@
 package io.streamwright.benchmarks;
 
-import io.streamwright.benchmarks.trial.BrokerMeter;
 import io.streamwright.benchmarks.data.Input;
 import io.streamwright.benchmarks.data.Payments;
 import io.streamwright.benchmarks.data.Pipeline;
+import io.streamwright.benchmarks.trial.BrokerMeter;
 import io.streamwright.benchmarks.trial.Feed;
 import io.streamwright.benchmarks.trial.Footprint;
 import io.streamwright.benchmarks.trial.Latency;

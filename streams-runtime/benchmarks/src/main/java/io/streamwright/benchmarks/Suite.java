@@ -1,18 +1,18 @@
 package io.streamwright.benchmarks;
 
-import io.streamwright.benchmarks.data.Nexmark;
 import com.google.common.collect.LinkedListMultimap;
 import com.google.common.collect.ListMultimap;
 import com.google.common.math.Quantiles;
 import io.streamwright.StreamsConfig;
 import io.streamwright.benchmarks.data.Input;
+import io.streamwright.benchmarks.data.Nexmark;
 import io.streamwright.benchmarks.trial.Engine;
 import io.streamwright.benchmarks.trial.EngineSettings;
 import io.streamwright.benchmarks.trial.Latency;
 import io.streamwright.benchmarks.trial.PageCost;
+import io.streamwright.benchmarks.trial.SteadyState;
 import io.streamwright.benchmarks.trial.Throughput;
 import io.streamwright.benchmarks.trial.Trial;
-import io.streamwright.benchmarks.trial.SteadyState;
 import io.streamwright.examples.Console;
 import io.streamwright.examples.database.LocalPostgres;
 import java.io.IOException;
@@ -105,44 +105,62 @@ final class Suite {
     private void nexmark(Workload query, List<Engine> engines, Function<Engine, Input> input)
             throws IOException, InterruptedException {
         Results<SteadyState> results = repeat(engines, Trial.Mode.SUSTAINED, input, Map.of(), trial -> {
-try (TrialProcess process = testbed.launch(trial)) {
-SteadyState result = process.awaitResult(SteadyState.class);
-// Progress is counted in offsets, a few of which are end markers.
-testbed.check(trial, new Nexmark(trial.input().pipeline(), result.nextEvents()), result.work().steps() * 99 / 100);
-return result;
-}
-});
-if (Workload.NEXMARK.contains(query)) {
-queries.add(results);
-}
-new Table<>(query.toString(), results)
-.median("records/s", "%,.0f", SteadyState::recordsPerSecond)
-.spread(SteadyState::recordsPerSecond)
-.ratio("vs ks", Engine::isKafkaStreams, SteadyState::recordsPerSecond)
-.ratio("vs Flink", Engine::isFlink, SteadyState::recordsPerSecond)
-.ratioToOneThread("vs 1 thread", SteadyState::recordsPerSecond)
-.median("app CPU s/M", "%.2f", run -> run.work().cpuSecondsPerMillion())
-.median("broker CPU s/M", "%.2f", run -> 1e6 * run.work().brokerCpuSeconds() / run.work().records())
-.ratio("CPU vs ks", Engine::isKafkaStreams, SteadyState::cpuSecondsPerMillion)
-.median("broker bytes/record", "%.0f", run -> run.brokerBytes() / run.work().records())
-.median("peak RSS MB", "%.0f", SteadyState::peakRssMegabytes)
-.ratio("RSS vs ks", Engine::isKafkaStreams, SteadyState::peakRssMegabytes)
-.median("measured s", "%.0f", run -> run.work().seconds())
-.median("JIT s", "%.1f", run -> run.work().jitSeconds())
-.print(console);
-}
+            try (TrialProcess process = testbed.launch(trial)) {
+                SteadyState result = process.awaitResult(SteadyState.class);
+                // Progress is counted in offsets, a few of which are end markers.
+                testbed.check(
+                        trial,
+                        new Nexmark(trial.input().pipeline(), result.nextEvents()),
+                        result.work().steps() * 99 / 100);
+                return result;
+            }
+        });
+        if (Workload.NEXMARK.contains(query)) {
+            queries.add(results);
+        }
+        new Table<>(query.toString(), results)
+                .median("records/s", "%,.0f", SteadyState::recordsPerSecond)
+                .spread(SteadyState::recordsPerSecond)
+                .ratio("vs ks", Engine::isKafkaStreams, SteadyState::recordsPerSecond)
+                .ratio("vs Flink", Engine::isFlink, SteadyState::recordsPerSecond)
+                .ratioToOneThread("vs 1 thread", SteadyState::recordsPerSecond)
+                .median("app CPU s/M", "%.2f", run -> run.work().cpuSecondsPerMillion())
+                .median(
+                        "broker CPU s/M",
+                        "%.2f",
+                        run -> 1e6 * run.work().brokerCpuSeconds() / run.work().records())
+                .ratio("CPU vs ks", Engine::isKafkaStreams, SteadyState::cpuSecondsPerMillion)
+                .median(
+                        "broker bytes/record",
+                        "%.0f",
+                        run -> run.brokerBytes() / run.work().records())
+                .median("peak RSS MB", "%.0f", SteadyState::peakRssMegabytes)
+                .ratio("RSS vs ks", Engine::isKafkaStreams, SteadyState::peakRssMegabytes)
+                .median("measured s", "%.0f", run -> run.work().seconds())
+                .median("JIT s", "%.1f", run -> run.work().jitSeconds())
+                .print(console);
+    }
 
-void printNexmarkMeans() {
-if (queries.size() > 1) {
-new Table<>("geometric means of " + queries.size() + " queries", queries.get(0))
-.column("vs ks", "%.2fx", engine -> meanRatio(engine, Engine::isKafkaStreams, SteadyState::recordsPerSecond))
-.column("vs Flink", "%.2fx", engine -> meanRatio(engine, Engine::isFlink, SteadyState::recordsPerSecond))
-.column("CPU vs ks", "%.2fx", engine -> meanRatio(engine, Engine::isKafkaStreams, SteadyState::cpuSecondsPerMillion))
-.print(console);
-}
-}
+    void printNexmarkMeans() {
+        if (queries.size() > 1) {
+            new Table<>("geometric means of " + queries.size() + " queries", queries.get(0))
+                    .column(
+                            "vs ks",
+                            "%.2fx",
+                            engine -> meanRatio(engine, Engine::isKafkaStreams, SteadyState::recordsPerSecond))
+                    .column(
+                            "vs Flink",
+                            "%.2fx",
+                            engine -> meanRatio(engine, Engine::isFlink, SteadyState::recordsPerSecond))
+                    .column(
+                            "CPU vs ks",
+                            "%.2fx",
+                            engine -> meanRatio(engine, Engine::isKafkaStreams, SteadyState::cpuSecondsPerMillion))
+                    .print(console);
+        }
+    }
 
-private double meanRatio(Engine engine, Predicate<Engine> peers, ToDoubleFunction<SteadyState> figure) {
+    private double meanRatio(Engine engine, Predicate<Engine> peers, ToDoubleFunction<SteadyState> figure) {
         return Math.exp(queries.stream()
                         .mapToDouble(query -> Math.log(query.ratio(engine, peers, figure)))
                         .sum()

@@ -1,10 +1,10 @@
 package io.streamwright.benchmarks;
 
-import io.streamwright.benchmarks.data.Dataset;
 import static com.google.common.base.Verify.verify;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
+import io.streamwright.benchmarks.data.Dataset;
 import io.streamwright.benchmarks.data.Input;
 import io.streamwright.benchmarks.trial.Engine;
 import io.streamwright.benchmarks.trial.EngineSettings;
@@ -34,7 +34,7 @@ final class Testbed implements AutoCloseable {
     private final List<String> jvmOptions;
     private final Map<String, String> overrides;
     private final int seconds;
-private final int sustainedSeconds;
+    private final int sustainedSeconds;
     private final Map<Input, String> loadedTopics = new HashMap<>();
     private final Thread cleanUpAtExit = new Thread(this::cleanUp, "clean-up");
     private @Nullable LocalBroker broker;
@@ -46,7 +46,7 @@ private final int sustainedSeconds;
         this.jvmOptions = jvmOptions;
         this.overrides = overrides;
         this.seconds = seconds;
-this.sustainedSeconds = sustainedSeconds;
+        this.sustainedSeconds = sustainedSeconds;
         Runtime.getRuntime().addShutdownHook(cleanUpAtExit);
     }
 
@@ -93,11 +93,12 @@ this.sustainedSeconds = sustainedSeconds;
                 topic,
                 home,
                 engine.isEmbedded() ? 0 : broker().pid(),
-                settings, mode == Trial.Mode.SUSTAINED ? sustainedSeconds : seconds);
+                settings,
+                mode == Trial.Mode.SUSTAINED ? sustainedSeconds : seconds);
         try (LogClient log = Logs.open(address, EngineSettings.TUNED_PRODUCER)) {
             Consumer<String> create = name -> log.topics().create(new TopicSpec(name, input.partitions(), Map.of()));
             create.accept(trial.outputTopic());
-            if (mode == Trial.Mode.REHEARSED ) {
+            if (mode == Trial.Mode.REHEARSED) {
                 create.accept(trial.rehearsal().outputTopic());
             }
             if (!loadedTopics.containsValue(topic)) {
@@ -154,10 +155,10 @@ this.sustainedSeconds = sustainedSeconds;
 
     /** Checks that the committed output is correct and accounts for at least this many steps. */
     void check(Trial trial, long steps) {
-check(trial, trial.input().dataset(), steps);
-}
+        check(trial, trial.input().dataset(), steps);
+    }
 
-void check(Trial trial, Dataset processed, long steps) {
+    void check(Trial trial, Dataset processed, long steps) {
         try (TopicReader<byte[], byte[]> output = trial.openOutput()) {
             long committed = processed.check(output.readAll());
             verify(committed >= steps, "the output accounts for only %s of %s steps", committed, steps);

@@ -78,9 +78,7 @@ final class TrialProcess implements AutoCloseable {
     /** Returns the result of each trial, in order. */
     <T> List<T> awaitResults(Class<T> type) throws IOException, InterruptedException {
         long limitSeconds = trials.stream()
-                .mapToLong(trial -> 90
-                        + 10L * trial.seconds()
-                        + trial.input().records() / 100_000)
+                .mapToLong(trial -> 90 + 10L * trial.seconds() + trial.input().records() / 100_000)
                 .sum();
         if (!process.waitFor(limitSeconds, TimeUnit.SECONDS)) {
             throw failure("no result after " + limitSeconds + " s");

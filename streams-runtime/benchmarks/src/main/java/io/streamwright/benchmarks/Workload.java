@@ -1,7 +1,7 @@
 package io.streamwright.benchmarks;
 
-import io.streamwright.benchmarks.data.Nexmark;
 import io.streamwright.benchmarks.data.Input;
+import io.streamwright.benchmarks.data.Nexmark;
 import io.streamwright.benchmarks.data.Pipeline;
 import io.streamwright.benchmarks.trial.Engine;
 import java.util.EnumSet;
@@ -66,9 +66,10 @@ enum Workload {
             case CALLS_200, KEYED_CALLS_200 -> new Input(Pipeline.SLOW_CALLS, 80_000, 1, 0);
             case CALLS_5, KEYED_CALLS_5 -> new Input(Pipeline.FAST_CALLS, 400_000, 1, 0);
             case DATABASE -> new Input(Pipeline.PASS_THROUGH, MILLION, 4, 0);
-            case Q5, Q7, Q11, Q17, Q19, UNIQUE_KEYS -> new Input(Pipeline.valueOf(name()), (embedded ? 20 : 90) * MILLION, Nexmark.PARTITIONS, 0);
-case Q8 -> new Input(Pipeline.Q8, (embedded ? 10 : 30) * MILLION, Nexmark.PARTITIONS, 0);
-case WATERMARKS -> new Input(Pipeline.JSON, MILLION / 2, 4, 0);
+            case Q5, Q7, Q11, Q17, Q19, UNIQUE_KEYS ->
+                new Input(Pipeline.valueOf(name()), (embedded ? 20 : 90) * MILLION, Nexmark.PARTITIONS, 0);
+            case Q8 -> new Input(Pipeline.Q8, (embedded ? 10 : 30) * MILLION, Nexmark.PARTITIONS, 0);
+            case WATERMARKS -> new Input(Pipeline.JSON, MILLION / 2, 4, 0);
             case BEYOND_MEMORY -> new Input(Pipeline.WIDE_SUM, 4 * MILLION, 4, MILLION);
             case PARTITIONS -> throw new IllegalStateException("the input of the ledger depends on the options");
         };
@@ -95,7 +96,9 @@ case WATERMARKS -> new Input(Pipeline.JSON, MILLION / 2, 4, 0);
                         Set.<Engine>of();
                     case RECOVERY -> Set.of(Engine.KS_DEFAULT, Engine.KS_TRANSACTIONAL);
                 });
-        if (NEXMARK.contains(this) || EnumSet.of(UNIQUE_KEYS, TENFOLD_INPUT, LATENCY_64, PARTITIONS, WATERMARKS).contains(this)) {
+        if (NEXMARK.contains(this)
+                || EnumSet.of(UNIQUE_KEYS, TENFOLD_INPUT, LATENCY_64, PARTITIONS, WATERMARKS)
+                        .contains(this)) {
             engines.remove(Engine.STREAMWRIGHT_EMBEDDED);
         }
         return engines;

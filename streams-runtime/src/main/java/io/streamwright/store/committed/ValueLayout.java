@@ -64,13 +64,14 @@ public enum ValueLayout {
     }
 
     /** Returns whether two stored values differ at most in their timestamps. */
-public boolean haveSameValue(byte[] one, byte[] other) {
-int end = headersEnd(one);
-return one.length == other.length && Arrays.equals(one, 0, end, other, 0, end)
-&& Arrays.equals(one, end + timestampBytes, one.length, other, end + timestampBytes, other.length);
-}
+    public boolean haveSameValue(byte[] one, byte[] other) {
+        int end = headersEnd(one);
+        return one.length == other.length
+                && Arrays.equals(one, 0, end, other, 0, end)
+                && Arrays.equals(one, end + timestampBytes, one.length, other, end + timestampBytes, other.length);
+    }
 
-/** Returns the stored form of a value that serializes to eight big-endian bytes. The layout must keep no headers. */
+    /** Returns the stored form of a value that serializes to eight big-endian bytes. The layout must keep no headers. */
     public byte[] encodeLong(long value, long timestamp) {
         byte[] stored = new byte[timestampBytes + Long.BYTES];
         if (hasTimestamp()) {

@@ -31,8 +31,8 @@ enum Feature {
     REKEYED_TABLES(2),
     /** Aggregations begin before a repartition. */
     COMBINING(2),
-/** Aggregates stay objects until the commit. */
-OBJECTS(2),
+    /** Aggregates stay objects until the commit. */
+    OBJECTS(2),
     /** Streams are written to a {@link Database}, which has faults of its own. */
     SINKS(4),
 

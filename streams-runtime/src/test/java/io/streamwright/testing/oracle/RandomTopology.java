@@ -157,7 +157,7 @@ final class RandomTopology {
     private void chooseSettings(Dice dice) {
         settings.put(StreamsConfig.TOPOLOGY_OPTIMIZATION_CONFIG, dice.pick(List.of("all", "none")));
         settings.put(StreamsConfig.DSL_COMBINE_COUNTS_CONFIG, choices.has(Feature.COMBINING));
-settings.put(StreamsConfig.DSL_AGGREGATES_AS_OBJECTS_CONFIG, choices.has(Feature.OBJECTS));
+        settings.put(StreamsConfig.DSL_AGGREGATES_AS_OBJECTS_CONFIG, choices.has(Feature.OBJECTS));
         settings.put(StreamsConfig.STATESTORE_CACHE_MAX_BYTES_CONFIG, dice.oneIn(3) ? "0" : "10485760");
         if (dice.oneIn(10) && choices.takes("rocksdb")) { // opening RocksDB costs more than the rest of a trial
             settings.put("dsl.store.format", dice.pick(List.of("DEFAULT", "HEADERS")));

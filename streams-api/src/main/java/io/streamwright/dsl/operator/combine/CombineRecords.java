@@ -1,11 +1,11 @@
 package io.streamwright.dsl.operator.combine;
 
-import io.streamwright.dsl.operator.Immutables;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElseGet;
 
 import io.streamwright.dsl.operator.DroppedRecords;
 import io.streamwright.dsl.operator.HeaderCopies;
+import io.streamwright.dsl.operator.Immutables;
 import io.streamwright.dsl.operator.Slice;
 import io.streamwright.kstream.TimeWindows;
 import io.streamwright.processor.api.ContextualProcessor;

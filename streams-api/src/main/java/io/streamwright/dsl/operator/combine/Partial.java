@@ -1,8 +1,8 @@
 package io.streamwright.dsl.operator.combine;
 
-import io.streamwright.dsl.operator.Immutables;
 import static java.util.Objects.requireNonNull;
 
+import io.streamwright.dsl.operator.Immutables;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.serialization.Serde;

@@ -47,7 +47,7 @@ final class WindowRows<K, V extends @Nullable Object, A> {
         this.context = context;
         this.store = TableStores.table(context, role.store().orElseThrow());
         this.updates = TableUpdates.of(context, role);
-this.rows = windowing.isSliding() ? TableStores.serialized(store) : updates.aggregatesIn(store, context, role);
+        this.rows = windowing.isSliding() ? TableStores.serialized(store) : updates.aggregatesIn(store, context, role);
         this.adding = adding;
         this.closed = new ClosedWindows<>(windowing, store, context);
         this.forwardsChanges = emission == EmitStrategy.StrategyType.ON_WINDOW_UPDATE;
@@ -69,7 +69,7 @@ this.rows = windowing.isSliding() ? TableStores.serialized(store) : updates.aggr
     }
 
     /** Adds a record to its key's aggregate in {@code window}, which the aggregator may modify. */
-void add(Record<K, V> record, Window window) {
+    void add(Record<K, V> record, Window window) {
         add(record, window, adding);
     }
 

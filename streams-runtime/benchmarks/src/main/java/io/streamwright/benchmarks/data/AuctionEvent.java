@@ -21,7 +21,7 @@ public record AuctionEvent(byte kind, long number, long auction, long person, lo
     static final int TEXT_BYTES = BYTES - 1 - 4 * Long.BYTES;
 
     public static AuctionEvent read(byte[] bytes) {
-        
+
         return read(ByteBuffer.wrap(bytes));
     }
 

@@ -25,19 +25,19 @@ public record Input(Pipeline pipeline, int records, int partitions, int keys, in
     }
 
     /** Returns the dataset of a query of Nexmark. */
-public Nexmark nexmark() {
-return new Nexmark(pipeline, records);
-}
+    public Nexmark nexmark() {
+        return new Nexmark(pipeline, records);
+    }
 
-/** Returns the same value for all inputs that consist of the same records. */
-public Input content() {
-return switch (pipeline) {
-case Q7, Q11, Q17, Q19, UNIQUE_KEYS -> new Input(Pipeline.Q5, records, partitions, keys);
-default -> this;
-};
-}
+    /** Returns the same value for all inputs that consist of the same records. */
+    public Input content() {
+        return switch (pipeline) {
+            case Q7, Q11, Q17, Q19, UNIQUE_KEYS -> new Input(Pipeline.Q5, records, partitions, keys);
+            default -> this;
+        };
+    }
 
-/** Returns the dataset of the ledger. */
+    /** Returns the dataset of the ledger. */
     public Payments payments() {
         return new Payments(records, keys, rate);
     }

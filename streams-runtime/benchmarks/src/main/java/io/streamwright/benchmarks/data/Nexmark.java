@@ -1,16 +1,10 @@
 package io.streamwright.benchmarks.data;
 
-import java.util.List;
-import java.util.Collections;
-import static com.google.common.base.Verify.verify;
-
-import com.google.common.collect.MapDifference;
-import com.google.common.collect.Maps;
 import com.google.common.primitives.Longs;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.Collections;
+import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -25,7 +19,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
  * @param nextEvents for each partition, the number below which its events belong to the input
  */
 public record Nexmark(Pipeline query, List<Long> nextEvents) implements Dataset {
-public static final int PARTITIONS = 4;
+    public static final int PARTITIONS = 4;
 
     /** The size of windows, the gap of sessions and the distance of joined records. */
     public static final Duration WINDOW = Duration.ofSeconds(10);
@@ -42,11 +36,13 @@ public static final int PARTITIONS = 4;
     private static final int HOT_SPAN = 100;
     private static final int MAX_PRICE = 1_000_000;
     private static final String TEXT = "the quick brown fox jumps over the lazy dog 0123456789 ".repeat(4);
-private static final List<String> TEXTS = IntStream.range(0, TEXT.length() - AuctionEvent.TEXT_BYTES).mapToObj(start -> TEXT.substring(start, start + AuctionEvent.TEXT_BYTES)).toList();
+    private static final List<String> TEXTS = IntStream.range(0, TEXT.length() - AuctionEvent.TEXT_BYTES)
+            .mapToObj(start -> TEXT.substring(start, start + AuctionEvent.TEXT_BYTES))
+            .toList();
 
-public Nexmark(Pipeline query, int records) {
-this(query, Collections.nCopies(PARTITIONS, (long) records));
-}
+    public Nexmark(Pipeline query, int records) {
+        this(query, Collections.nCopies(PARTITIONS, (long) records));
+    }
 
     /** Returns numbers as the key or value of a result. */
     public static byte[] bytes(long... numbers) {
@@ -65,12 +61,14 @@ this(query, Collections.nCopies(PARTITIONS, (long) records));
     }
 
     Stream<AuctionEvent> events() {
-        return numbers().mapToObj(this::event); }
+        return numbers().mapToObj(this::event);
+    }
 
-private IntStream numbers() {
-long inAll = Collections.min(nextEvents);
-return IntStream.range(0, Math.toIntExact(Collections.max(nextEvents))).filter(number -> number < inAll || number < nextEvents.get(Draws.partitionOf(number, PARTITIONS)));
-}
+    private IntStream numbers() {
+        long inAll = Collections.min(nextEvents);
+        return IntStream.range(0, Math.toIntExact(Collections.max(nextEvents)))
+                .filter(number -> number < inAll || number < nextEvents.get(Draws.partitionOf(number, PARTITIONS)));
+    }
 
     private AuctionEvent event(int number) {
         int cycle = query == Pipeline.Q8 ? 1 + AUCTIONS_PER_PERSON : 50;
@@ -79,7 +77,7 @@ return IntStream.range(0, Math.toIntExact(Collections.max(nextEvents))).filter(n
         int lastAuction = lastPerson * AUCTIONS_PER_PERSON + Math.min(place, AUCTIONS_PER_PERSON) - 1;
         long draw = 8L * number;
         String text = TEXTS.get(Draws.below(TEXTS.size(), draw));
-if (place == 0) {
+        if (place == 0) {
             return new AuctionEvent(AuctionEvent.PERSON, number, -1, lastPerson, 0, text);
         }
         long person = choose(lastPerson, RECENT_PERSONS, Draws.below(4, draw + 1) > 0, draw + 2);
@@ -102,28 +100,28 @@ if (place == 0) {
 
     @Override
     public long steps() {
-return numbers().count();
-}
+        return numbers().count();
+    }
 
-/** Returns the events up to the expiry of the first windows. The state of q17 and q19 grows for ever. */
-@Override
-public long stepsToFillState() {
-return GRACE.plus(WINDOW.multipliedBy(2)).toMillis() * EVENTS_PER_MS;
-}
+    /** Returns the events up to the expiry of the first windows. The state of q17 and q19 grows for ever. */
+    @Override
+    public long stepsToFillState() {
+        return GRACE.plus(WINDOW.multipliedBy(2)).toMillis() * EVENTS_PER_MS;
+    }
 
-/** Compares the last value of each key, or all records if the results are no updates. */
-@Override
-public long check(Iterable<ConsumerRecord<byte[], byte[]>> output) {
-var found = new ResultDigest();
-boolean updates = query != Pipeline.Q8 && query != Pipeline.UNIQUE_KEYS;
-for (ConsumerRecord<byte[], byte[]> record : output) {
-if (updates) {
-found.update(record.key(), record.value());
-} else {
-found.add(record.key(), record.value());
-}
-}
-found.verifyEqualTo(new NexmarkModel(this).results());
-return steps();
-}
+    /** Compares the last value of each key, or all records if the results are no updates. */
+    @Override
+    public long check(Iterable<ConsumerRecord<byte[], byte[]>> output) {
+        var found = new ResultDigest();
+        boolean updates = query != Pipeline.Q8 && query != Pipeline.UNIQUE_KEYS;
+        for (ConsumerRecord<byte[], byte[]> record : output) {
+            if (updates) {
+                found.update(record.key(), record.value());
+            } else {
+                found.add(record.key(), record.value());
+            }
+        }
+        found.verifyEqualTo(new NexmarkModel(this).results());
+        return steps();
+    }
 }

@@ -1,19 +1,21 @@
 package io.streamwright.benchmarks.data;
 
-import java.util.function.ToLongFunction;
-import java.util.Map;
-import java.util.ArrayList;
-import com.google.common.collect.Comparators;
-import java.util.function.Consumer;
-import java.util.List;
-import java.util.stream.Stream;
-import java.util.Collections;
-import com.google.common.collect.Iterables;
-import java.util.Comparator;
-import java.util.function.ObjLongConsumer;
-import java.util.HashMap;
-import static io.streamwright.benchmarks.data.Nexmark.timeMs;
 import static io.streamwright.benchmarks.data.Nexmark.bytes;
+import static io.streamwright.benchmarks.data.Nexmark.timeMs;
+
+import com.google.common.collect.Comparators;
+import com.google.common.collect.Iterables;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
+
 /** Computes the final results of a query in one pass over its ordered input, in little memory. Confined to one thread. */
 final class NexmarkModel {
     private static final long WINDOW_MS = Nexmark.WINDOW.toMillis();
@@ -31,8 +33,14 @@ final class NexmarkModel {
     ResultDigest results() {
         switch (input.query()) {
             case Q5 -> hotItems();
-            case Q7 -> group(bids(), bid -> timeMs(bid) / WINDOW_MS, 1,
-                    (bids, window) -> results.add(bytes(window * WINDOW_MS), Collections.min(bids, BEST_FIRST).toBytes()));
+            case Q7 ->
+                group(
+                        bids(),
+                        bid -> timeMs(bid) / WINDOW_MS,
+                        1,
+                        (bids, window) -> results.add(
+                                bytes(window * WINDOW_MS),
+                                Collections.min(bids, BEST_FIRST).toBytes()));
             case Q8 -> group(input.events(), AuctionEvent::person, Nexmark.RECENT_PERSONS, this::newSeller);
             case Q11 -> group(bids(), AuctionEvent::person, Nexmark.RECENT_PERSONS, this::sessions);
             case Q17 -> group(bids(), AuctionEvent::auction, Nexmark.RECENT_AUCTIONS, this::statistics);
@@ -53,8 +61,12 @@ final class NexmarkModel {
      * @param span an id does not occur again after one that is higher by this much
      */
     private static void group(
-            Stream<AuctionEvent> events, ToLongFunction<AuctionEvent> id, int span, ObjLongConsumer<List<AuctionEvent>> groups) {
-        List<List<AuctionEvent>> open = Stream.<List<AuctionEvent>>generate(ArrayList::new).limit(span).toList();
+            Stream<AuctionEvent> events,
+            ToLongFunction<AuctionEvent> id,
+            int span,
+            ObjLongConsumer<List<AuctionEvent>> groups) {
+        List<List<AuctionEvent>> open =
+                Stream.<List<AuctionEvent>>generate(ArrayList::new).limit(span).toList();
         Consumer<List<AuctionEvent>> close = group -> {
             groups.accept(group, id.applyAsLong(group.get(0)));
             group.clear();
@@ -110,6 +122,8 @@ final class NexmarkModel {
     }
 
     private void topTen(List<AuctionEvent> bids, long auction) {
-        results.add(bytes(auction), new TopBids(bids.stream().collect(Comparators.least(TopBids.SIZE, BEST_FIRST))).toBytes());
+        results.add(
+                bytes(auction),
+                new TopBids(bids.stream().collect(Comparators.least(TopBids.SIZE, BEST_FIRST))).toBytes());
     }
 }

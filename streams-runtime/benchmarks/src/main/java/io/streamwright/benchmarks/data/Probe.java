@@ -1,6 +1,5 @@
 package io.streamwright.benchmarks.data;
 
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
@@ -17,11 +16,11 @@ public final class Probe {
     /** Reports input that causes steps only in a later stage. */
     static void input() {
         if (!hadInput) {
-hadInput = true;
-}
-}
+            hadInput = true;
+        }
+    }
 
-public static boolean hasStarted() {
+    public static boolean hasStarted() {
         return hadInput || steps() > 0;
     }
 

@@ -1,12 +1,14 @@
 package io.streamwright.benchmarks.data;
 
+import static com.google.common.base.Verify.verify;
+
+import com.google.common.hash.HashFunction;
+import com.google.common.hash.Hashing;
+import com.google.common.primitives.Bytes;
+import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import java.util.HashMap;
-import com.google.common.hash.Hashing;
-import com.google.common.hash.HashFunction;
-import com.google.common.primitives.Bytes;
-import static com.google.common.base.Verify.verify;
+
 /** The number of results and the sum of their fingerprints, for more results than the heap can hold. Not thread-safe. */
 final class ResultDigest {
     private static final HashFunction HASH = Hashing.farmHashFingerprint64();

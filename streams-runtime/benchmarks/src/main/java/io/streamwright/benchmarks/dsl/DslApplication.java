@@ -64,7 +64,9 @@ public final class DslApplication {
     }
 
     public static AutoCloseable start(StreamsBuilder builder, Trial trial, Properties settings) {
-        StreamsApp app = trial.mode() == Trial.Mode.SUSTAINED ? new StreamsApp(builder.build(settings), settings, new GatedClients(trial.inputTopic())) : new StreamsApp(builder.build(settings), settings);
+        StreamsApp app = trial.mode() == Trial.Mode.SUSTAINED
+                ? new StreamsApp(builder.build(settings), settings, new GatedClients(trial.inputTopic()))
+                : new StreamsApp(builder.build(settings), settings);
         app.setUncaughtExceptionHandler(failure -> {
             if (trial.mode() != Trial.Mode.RECOVERY) {
                 TrialMain.fail(failure);

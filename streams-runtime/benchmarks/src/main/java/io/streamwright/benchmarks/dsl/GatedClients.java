@@ -1,13 +1,14 @@
 package io.streamwright.benchmarks.dsl;
 
 import io.streamwright.KafkaClientSupplier;
-import org.apache.kafka.clients.producer.Producer;
-import org.apache.kafka.clients.producer.KafkaProducer;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
+import io.streamwright.benchmarks.trial.InputGate;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.Consumer;
-import io.streamwright.benchmarks.trial.InputGate;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+
 /** Kafka's clients, with an {@link InputGate} before one topic. */
 record GatedClients(String topic) implements KafkaClientSupplier {
     @Override

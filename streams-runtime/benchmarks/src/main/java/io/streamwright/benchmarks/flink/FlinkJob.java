@@ -1,6 +1,5 @@
 package io.streamwright.benchmarks.flink;
 
-import io.streamwright.benchmarks.trial.InputGate;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.primitives.Longs;
@@ -14,6 +13,7 @@ import io.streamwright.benchmarks.data.Probe;
 import io.streamwright.benchmarks.data.Service;
 import io.streamwright.benchmarks.trial.Engine;
 import io.streamwright.benchmarks.trial.EngineSettings;
+import io.streamwright.benchmarks.trial.InputGate;
 import io.streamwright.benchmarks.trial.Trial;
 import io.streamwright.benchmarks.trial.TrialMain;
 import java.io.Serializable;
@@ -35,7 +35,6 @@ import org.apache.flink.connector.base.DeliveryGuarantee;
 import org.apache.flink.connector.kafka.sink.KafkaSink;
 import org.apache.flink.connector.kafka.source.KafkaSource;
 import org.apache.flink.connector.kafka.source.KafkaSourceBuilder;
-import org.apache.flink.connector.kafka.source.enumerator.initializer.OffsetsInitializer;
 import org.apache.flink.connector.kafka.source.reader.deserializer.KafkaRecordDeserializationSchema;
 import org.apache.flink.core.execution.JobClient;
 import org.apache.flink.core.execution.SavepointFormatType;
@@ -106,16 +105,18 @@ public final class FlinkJob {
                 TrialMain.fail(failure);
             }
         });
-        
+
         String savepoints = trial.directory().resolve("savepoints").toUri().toString();
         return () -> {
             // The cluster shuts down with the job, possibly before it responds to this request.
-            var unused = client.stopWithSavepoint(/* advanceToEndOfEventTime= */ job.isNexmark(), savepoints, SavepointFormatType.NATIVE);
+            var unused = client.stopWithSavepoint(
+                    /* advanceToEndOfEventTime= */ job.isNexmark(), savepoints, SavepointFormatType.NATIVE);
             ended.get();
         };
     }
 
-    private boolean isNexmark() { return trial.mode() == Trial.Mode.SUSTAINED;
+    private boolean isNexmark() {
+        return trial.mode() == Trial.Mode.SUSTAINED;
     }
 
     /** Each partition of the input is in order. */
@@ -256,9 +257,9 @@ public final class FlinkJob {
         @Override
         public void deserialize(ConsumerRecord<byte[], byte[]> record, Collector<Tuple2<K, V>> out) {
             if (isNexmark) {
-InputGate.passed(record);
-}
-out.collect(Tuple2.of(keys.decode.apply(record.key()), values.decode.apply(record.value())));
+                InputGate.passed(record);
+            }
+            out.collect(Tuple2.of(keys.decode.apply(record.key()), values.decode.apply(record.value())));
         }
 
         @Override

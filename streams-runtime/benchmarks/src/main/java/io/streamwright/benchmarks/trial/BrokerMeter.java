@@ -17,7 +17,7 @@ import javax.management.remote.JMXServiceURL;
 /** Reads the counters of the testbed's broker through JMX. */
 public final class BrokerMeter implements AutoCloseable {
     private static final String REQUEST_METRICS = "kafka.network:type=RequestMetrics,";
-private static final String TOPIC_METRICS = "kafka.server:type=BrokerTopicMetrics,";
+    private static final String TOPIC_METRICS = "kafka.server:type=BrokerTopicMetrics,";
 
     /** The first two are also counted as {@code Fetch}. No client causes the last. */
     private static final Set<String> IGNORED = Set.of("FetchConsumer", "FetchFollower", "BrokerHeartbeat");
@@ -61,12 +61,13 @@ private static final String TOPIC_METRICS = "kafka.server:type=BrokerTopicMetric
     }
 
     /** Returns the bytes of the records that the broker has received and sent. */
-long bytesInAndOut() throws IOException, JMException {
-MBeanServerConnection broker = connector.getMBeanServerConnection();
-return sum(broker, TOPIC_METRICS + "name=BytesInPerSec", "Count") + sum(broker, TOPIC_METRICS + "name=BytesOutPerSec", "Count");
-}
+    long bytesInAndOut() throws IOException, JMException {
+        MBeanServerConnection broker = connector.getMBeanServerConnection();
+        return sum(broker, TOPIC_METRICS + "name=BytesInPerSec", "Count")
+                + sum(broker, TOPIC_METRICS + "name=BytesOutPerSec", "Count");
+    }
 
-private static long sum(MBeanServerConnection server, String pattern, String attribute)
+    private static long sum(MBeanServerConnection server, String pattern, String attribute)
             throws IOException, JMException {
         long sum = 0;
         for (ObjectName name : server.queryNames(new ObjectName(pattern), null)) {

@@ -19,7 +19,7 @@ final class Combining implements Merging {
     static AutoCloseable start(Trial trial, Properties settings) {
         settings.setProperty(StreamsConfig.DSL_COMBINE_COUNTS_CONFIG, "true");
         settings.setProperty(StreamsConfig.DSL_AGGREGATES_AS_OBJECTS_CONFIG, "true");
-StreamsBuilder builder = new StreamsBuilder();
+        StreamsBuilder builder = new StreamsBuilder();
         NexmarkQueries.addTo(
                 builder, trial.input().pipeline(), trial.inputTopic(), trial.outputTopic(), new Combining());
         return DslApplication.start(builder, trial, settings);

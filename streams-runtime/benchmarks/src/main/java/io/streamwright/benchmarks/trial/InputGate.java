@@ -1,23 +1,24 @@
 package io.streamwright.benchmarks.trial;
 
-import org.apache.kafka.clients.consumer.ConsumerRecords;
-import java.util.HashSet;
-import java.util.stream.IntStream;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
-import com.google.common.collect.Sets;
-import java.util.Map;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import java.util.Set;
-import java.time.Duration;
-import java.util.List;
-import org.apache.kafka.common.TopicPartition;
-import com.google.common.primitives.Longs;
-import java.util.Collections;
 import com.google.common.collect.Iterables;
-import org.apache.kafka.clients.consumer.Consumer;
-import java.util.concurrent.atomic.AtomicLongArray;
+import com.google.common.collect.Sets;
+import com.google.common.primitives.Longs;
 import io.streamwright.benchmarks.data.Nexmark;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+
 /**
  * Makes the preloaded input of Nexmark arrive as from a live producer: evenly in all partitions, and only while the engine
  * keeps up. Otherwise the first sub-topology would run far ahead of the others, and no part of a run would be

@@ -1,6 +1,7 @@
 package io.streamwright.benchmarks.trial;
 
 import java.util.List;
+
 /**
  * What a query of Nexmark has done and used in the measured interval.
  *

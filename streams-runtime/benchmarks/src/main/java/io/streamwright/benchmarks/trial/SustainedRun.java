@@ -1,23 +1,24 @@
 package io.streamwright.benchmarks.trial;
 
-import io.streamwright.log.LogTopics;
-import java.util.stream.IntStream;
-import java.util.function.ToLongFunction;
-import java.util.Map;
-import java.io.IOException;
 import com.google.common.collect.Comparators;
+import com.google.common.collect.Maps;
+import io.streamwright.benchmarks.data.Nexmark;
 import io.streamwright.log.LogClient;
+import io.streamwright.log.LogTopics;
+import io.streamwright.log.Logs;
+import java.io.IOException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import java.util.Map;
+import java.util.function.ToLongFunction;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.management.JMException;
-import com.google.common.collect.Maps;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
-import io.streamwright.log.Logs;
-import java.util.HashMap;
-import io.streamwright.benchmarks.data.Nexmark;
+
 /**
  * Runs a query of Nexmark as fast as its slowest stage allows. After a warm-up it measures for a fixed time. Then it ends
  * the input, and waits until all results are committed. Confined to the main thread of the measured JVM.
@@ -30,7 +31,9 @@ final class SustainedRun {
     private static final int MAX_BACKLOG_SECONDS = 4;
 
     private static final long MIN_BACKLOG_RECORDS = 100_000;
-    private static final Duration MAX_WARM_UP = Duration.ofSeconds(20);
+
+    /** On two busy cores, the JIT compiler needs about this long. */
+    private static final Duration MAX_WARM_UP = Duration.ofSeconds(40);
 
     private final Trial trial;
     private final LogTopics topics;
@@ -72,7 +75,8 @@ final class SustainedRun {
                 run.drain();
             }
         }
-        return new SteadyState(work, brokerBytes, embedded ? trial.input().nexmark().nextEvents() : InputGate.nextEvents());
+        return new SteadyState(
+                work, brokerBytes, embedded ? trial.input().nexmark().nextEvents() : InputGate.nextEvents());
     }
 
     private double brokerBytes() throws IOException, JMException {
@@ -113,7 +117,8 @@ final class SustainedRun {
 
     private ToLongFunction<TopicPartition> committedOffsets() {
         Map<TopicPartition, OffsetAndMetadata> committed = topics.lastCommittedOffsets(trial.id());
-        return partition -> committed.getOrDefault(partition, new OffsetAndMetadata(0)).offset();
+        return partition ->
+                committed.getOrDefault(partition, new OffsetAndMetadata(0)).offset();
     }
 
     private static long lag(Map<TopicPartition, Long> ends, ToLongFunction<TopicPartition> committed) {

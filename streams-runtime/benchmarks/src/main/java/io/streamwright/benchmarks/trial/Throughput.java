@@ -57,11 +57,12 @@ public record Throughput(
             Sample start = Sample.take(trial, Probe.steps());
             // A steady run stops before the first partition runs dry.
             awaitSteps(steady ? total * 95 / 100 : total, steady ? phase : UNLIMITED);
-            return Sample.take(trial, Probe.steps()).since(start, (double) trial.input().records() / total);
-}
-}
+            return Sample.take(trial, Probe.steps())
+                    .since(start, (double) trial.input().records() / total);
+        }
+    }
 
-private static void awaitSteps(long steps, Duration limit) throws InterruptedException {
+    private static void awaitSteps(long steps, Duration limit) throws InterruptedException {
         long startNanos = System.nanoTime();
         while (Probe.steps() < steps && System.nanoTime() - startNanos < limit.toNanos()) {
             Thread.sleep(SAMPLE_INTERVAL_MS);
@@ -90,16 +91,24 @@ private static void awaitSteps(long steps, Duration limit) throws InterruptedExc
     }
 
     record Sample(long steps, long nanos, double cpuSeconds, double brokerCpuSeconds, double jitSeconds) {
-        static Sample take(Trial trial, long steps) { return new Sample(steps,
+        static Sample take(Trial trial, long steps) {
+            return new Sample(
+                    steps,
                     System.nanoTime(),
                     cpuOf(ProcessHandle.current().pid()),
                     trial.engine().isEmbedded() ? Double.NaN : cpuOf(trial.brokerPid()),
                     ManagementFactory.getCompilationMXBean().getTotalCompilationTime() / 1e3);
         }
 
-Throughput since(Sample start, double recordsPerStep) throws IOException {
-return new Throughput(steps, recordsPerStep * (double) (steps - start.steps), (nanos - start.nanos) / 1e9, cpuSeconds - start.cpuSeconds,
-brokerCpuSeconds - start.brokerCpuSeconds, jitSeconds - start.jitSeconds, peakRssOf(ProcessHandle.current().pid()));
-}
+        Throughput since(Sample start, double recordsPerStep) throws IOException {
+            return new Throughput(
+                    steps,
+                    recordsPerStep * (double) (steps - start.steps),
+                    (nanos - start.nanos) / 1e9,
+                    cpuSeconds - start.cpuSeconds,
+                    brokerCpuSeconds - start.brokerCpuSeconds,
+                    jitSeconds - start.jitSeconds,
+                    peakRssOf(ProcessHandle.current().pid()));
+        }
     }
 }

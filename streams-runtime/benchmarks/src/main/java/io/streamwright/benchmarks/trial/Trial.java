@@ -61,8 +61,8 @@ public record Trial(
         /** Warms up under another application id, then measures the whole input. */
         REHEARSED,
         /** Like {@link #STEADY}, for a query of Nexmark, which has several stages. See {@link SustainedRun}. */
-SUSTAINED,
-/** Warms up on a backlog, then measures with and without requests to the inspector. */
+        SUSTAINED,
+        /** Warms up on a backlog, then measures with and without requests to the inspector. */
         INSPECTED,
         /** Feeds the input at a fixed rate and measures when its results become visible. */
         LATENCY,

@@ -38,8 +38,8 @@ final class NexmarkTest {
 
         byte[] lastKey = output.get(output.size() - 1).key();
         output.set(output.size() - 1, new ConsumerRecord<>("out", 0, 0, lastKey, Nexmark.bytes(-1)));
-assertThatThrownBy(() -> input.check(output)).isInstanceOf(VerifyException.class);
-output.set(output.size() - 1, new ConsumerRecord<>("out", 0, 0, lastKey, null));
+        assertThatThrownBy(() -> input.check(output)).isInstanceOf(VerifyException.class);
+        output.set(output.size() - 1, new ConsumerRecord<>("out", 0, 0, lastKey, null));
         assertThatThrownBy(() -> input.check(output)).isInstanceOf(VerifyException.class);
     }
 }
