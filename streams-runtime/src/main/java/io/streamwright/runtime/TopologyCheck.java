@@ -90,8 +90,8 @@ final class TopologyCheck {
             settings.strictness()
                     .reject(new TopologyException("serdes are missing: " + String.join("; ", missing)
                             + ". Name them where the topology reads, writes, groups or stores (Consumed.with,"
-                            + " Produced.with, Grouped.with, Materialized.with, StreamJoined.with, Repartitioned.with), or set"
-                            + " default.key.serde and default.value.serde"));
+                            + " Produced.with, Grouped.with, Materialized.with, StreamJoined.with, Repartitioned.with,"
+                            + " which writeTo takes too), or set default.key.serde and default.value.serde"));
         }
     }
 

@@ -65,7 +65,7 @@ final class Redistribution {
                         : move(name, store, changelogOfSource(name, saved), draft.path());
                 changelog = rows.name();
                 moved.put(changelog, rows);
-                progress.accept("divided " + rows.records() + " records of " + changelog + " among "
+                progress.accept("divided the rows of " + changelog + " among "
                         + rows.partitions().size() + " partitions");
             }
             deployment.put(

@@ -101,7 +101,8 @@ final class RestorePlan {
                         + target.id() + ". Choose another application id");
             }
         }
-        deletedTopics.forEach(topic -> lines.add("delete topic " + topic));
+        deletedTopics.forEach(
+                topic -> lines.add((newNames.containsValue(topic) ? "recreate topic " : "delete topic ") + topic));
     }
 
     /** A sink's topic is kept only if it is as it was saved, and has nothing left to write. */

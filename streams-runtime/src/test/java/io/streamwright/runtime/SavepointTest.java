@@ -98,7 +98,7 @@ final class SavepointTest {
 
         assertThatThrownBy(() -> tool().restore(tuesday, RestoreOptions.defaults()))
                 .hasMessageContaining("--overwrite");
-        assertThat(tool().restore(tuesday, OVERWRITING.dryRun())).contains("delete topic app-texts-changelog");
+        assertThat(tool().restore(tuesday, OVERWRITING.dryRun())).contains("recreate topic app-texts-changelog");
         assertThat(rows(save("after the dry run"))).containsEntry("ann", "acd");
         tool().restore(tuesday, OVERWRITING);
         assertThat(rows(save("restored"))).isEqualTo(Map.of("ann", "ac", "bob", "b"));

@@ -180,7 +180,7 @@ public final class SharedDirectory implements AutoCloseable {
 
     private synchronized void handOver() {
         if (pins > 0) {
-            throw refusal("runs an application on it. Stop that process, or choose another directory");
+            throw refusal("runs an application on it. Stop that process, or use another log");
         }
         if (ownership != null && !ownership.transactions().drain(HAND_OVER_TIMEOUT)) {
             throw refusal("is in a transaction or backup. Try again when that has finished");
