@@ -178,11 +178,6 @@ final class EntryArena implements KeyOrder.Keys {
         return (int) INTS.get(chunk(address), offset(address) + KEY_LENGTH);
     }
 
-    /** Returns one byte of the key, unsigned. */
-    int keyByte(int address, int index) {
-        return chunk(address)[keyStart(address) + index] & 0xFF;
-    }
-
     /** Pulls entries into the CPU cache, with their last bytes, which often lie in another cache line. Ignores {@link #NONE}. */
     void prefetch(int[] addresses, int start, int end) {
         int sum = 0;
