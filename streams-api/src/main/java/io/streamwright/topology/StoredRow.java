@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A row of a table in serialized form. It shares nothing with user objects, so operators can keep it while user code
- * changes those. Each read deserializes a new object.
+ * changes those. Each read of a store's row deserializes a new object.
  *
  * @param <K> the table's keys
  * @param <V> the table's values

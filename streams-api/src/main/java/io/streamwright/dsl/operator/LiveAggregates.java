@@ -27,6 +27,11 @@ final class LiveAggregates<K, V> implements TableStore<K, V> {
     /** From here on, an aggregate is written whenever its updates have doubled, so that its growth counts as uncommitted state. */
     private static final int FIRST_MEASURED_UPDATE = 16;
 
+    /** If no object is used again in this many writes, as for a sum, none is kept for the rest of {@link #WRITES_PER_TRIAL}. */
+    private static final int TRIAL_WRITES = 256;
+
+    private static final int WRITES_PER_TRIAL = 16_384;
+
     private final String name;
     private final TableStore<K, V> store;
     private final PendingUpdates<K, V> pending;
@@ -34,6 +39,8 @@ final class LiveAggregates<K, V> implements TableStore<K, V> {
 
     /** Whether the last aggregate was worth keeping. If not, rows are not looked up among the cached updates. */
     private boolean keepsObjects;
+
+    private long writesSinceReuse;
 
     /**
      * Wraps a store.
@@ -66,9 +73,8 @@ final class LiveAggregates<K, V> implements TableStore<K, V> {
 
     @Override
     public StoredRow<K, V> write(K key, @Nullable V value, long timestamp, @Nullable StoredRow<K, V> previous) {
+        keepsObjects = defersWrites || (writesSinceReuse++ % WRITES_PER_TRIAL < TRIAL_WRITES && isWorthKeeping(value));
         if (!(previous instanceof Live<K, V> live)) {
-            // A number is read faster than it is looked up.
-            keepsObjects = defersWrites || (value != null && !(value instanceof Number) && Immutables.include(value));
             return store.write(key, value, timestamp, previous);
         }
         long updates = live.updates + 1;
@@ -83,9 +89,16 @@ final class LiveAggregates<K, V> implements TableStore<K, V> {
             return new Live<>(written, at(value, timestamp), updates, true);
         }
         V before = live.read.value();
-        return written.hasValueOf(live.stored) && Immutables.include(before)
-                ? new Live<>(written, at(before, timestamp), updates, true)
-                : written;
+        if (!written.hasValueOf(live.stored) || !Immutables.include(before)) {
+            return written;
+        }
+        writesSinceReuse = 0;
+        return new Live<>(written, at(before, timestamp), updates, true);
+    }
+
+    /** A number is read faster than it is looked up. */
+    private static boolean isWorthKeeping(@Nullable Object value) {
+        return value != null && !(value instanceof Number) && Immutables.include(value);
     }
 
     private ValueAndTimestamp<V> at(V value, long timestamp) {
