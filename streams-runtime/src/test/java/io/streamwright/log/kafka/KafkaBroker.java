@@ -1,5 +1,8 @@
 package io.streamwright.log.kafka;
 
+import static com.google.common.base.Preconditions.checkState;
+
+import com.google.common.collect.Iterables;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -33,6 +36,7 @@ import org.apache.kafka.common.Uuid;
 public final class KafkaBroker implements AutoCloseable {
     private static final Duration START_LIMIT = Duration.ofSeconds(60);
     private static final int SHOWN_LINES = 40;
+    private static final int SHOWN_ERRORS = 6;
     /** Where the shared broker says that it is. */
     public static final String RACK = "rack-1";
 
@@ -230,7 +234,8 @@ public final class KafkaBroker implements AutoCloseable {
         }
         try (Admin admin =
                 Admin.create(Map.<String, Object>of(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, address()))) {
-            admin.describeCluster().nodes().get(START_LIMIT.toSeconds(), TimeUnit.SECONDS);
+            String serving = admin.describeCluster().clusterId().get(START_LIMIT.toSeconds(), TimeUnit.SECONDS);
+            checkState(clusterId.equals(serving), "the broker of another cluster listens at %s", address());
         } catch (ExecutionException | TimeoutException | InterruptedException failure) {
             throw new IllegalStateException("the broker does not serve; the end of its log:\n" + endOfLog(), failure);
         }
@@ -263,14 +268,21 @@ public final class KafkaBroker implements AutoCloseable {
         }
     }
 
-    /** Returns the last lines that the broker wrote to its log. */
+    /** Returns the last lines that the broker wrote to its log, after its last errors, which a shutdown buries. */
     public String endOfLog() {
         try {
             List<String> lines = Files.readAllLines(logFile());
-            return String.join("\n", lines.subList(Math.max(0, lines.size() - SHOWN_LINES), lines.size()));
+            List<String> errors = lines.stream()
+                    .filter(line -> line.contains(" ERROR ") || line.startsWith("Caused by:"))
+                    .toList();
+            return String.join("\n", Iterables.concat(last(errors, SHOWN_ERRORS), last(lines, SHOWN_LINES)));
         } catch (IOException failure) {
             return "(no log: " + failure + ")";
         }
+    }
+
+    private static List<String> last(List<String> lines, int count) {
+        return lines.subList(Math.max(0, lines.size() - count), lines.size());
     }
 
     /** Shuts it down in order, or by force if that takes too long; its data stays. */
