@@ -67,6 +67,12 @@ public class StreamsConfig extends AbstractConfig {
      */
     public static final String TRANSACTION_SCOPE_CONFIG = "transaction.scope";
 
+    /**
+     * Whether records bypass a repartition topic if their reader runs in the same instance. Such records have offset -1,
+     * advance no query's position, and are missing for other consumers of the topic. Default false.
+     */
+    public static final String REPARTITION_HAND_OVER_CONFIG = "repartition.hand.over";
+
     /** Value of {@link #TRANSACTION_SCOPE_CONFIG} with which a few producers commit all tasks of an instance. */
     public static final String TRANSACTION_SCOPE_INSTANCE = "instance";
 

@@ -175,6 +175,11 @@ final class StreamsConfigDef {
                     MEDIUM,
                     Rule.oneOfAnyCase(StreamsConfig.TRANSACTION_SCOPE_INSTANCE, StreamsConfig.TRANSACTION_SCOPE_TASK),
                     "Whether the tasks of an instance share transactions, or each has a transactional id of its own."),
+            Setting.flag(
+                    StreamsConfig.REPARTITION_HAND_OVER_CONFIG,
+                    false,
+                    MEDIUM,
+                    "Whether records bypass a repartition topic if their reader runs in the same instance."),
             new Setting(
                     StreamsConfig.FAILOVER_TIMEOUT_MS_CONFIG,
                     LONG,

@@ -117,6 +117,7 @@ final class StreamsConfigTest {
                 "transaction.error.handler",
                 "transaction.error.classifier",
                 "transaction.scope",
+                "repartition.hand.over",
                 "state.snapshot.location",
                 "state.snapshot.interval.ms",
                 "failover.timeout.ms",

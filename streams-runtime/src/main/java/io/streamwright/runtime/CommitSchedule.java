@@ -2,10 +2,12 @@ package io.streamwright.runtime;
 
 import io.streamwright.task.Task;
 import io.streamwright.transaction.committer.Gathering;
+import io.streamwright.transaction.committer.HandOverPlan;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Starts the commits of a worker's tasks together, and together with those of the other workers, so that they can share
@@ -21,6 +23,9 @@ import java.util.function.LongSupplier;
  *
  * <p>The end of a window makes all tasks due at once, and one transaction for their results would hold up new records
  * for seconds. So while some tasks have input, those without any join a few at a time, oldest first.
+ *
+ * <p>With a {@link HandOverPlan}, the tasks join stage by stage. Readers first work on their offers, while the tasks that
+ * have already joined wait.
  *
  * <p>Owner: the worker. Times are milliseconds of a monotonic clock.
  */
@@ -45,38 +50,90 @@ final class CommitSchedule {
     private static final int MAX_SPREAD = 32;
 
     private final Gathering.Attendee groups;
+    private final HandOverPlan handOver;
     private final LongSupplier clockMs;
+
+    /** The tasks that have offered records left. */
+    private final List<Task> readers = new ArrayList<>();
+
+    /** The call that waits for them. */
+    private Gathering.@Nullable Call unanswered;
+
+    private long readUntilMs;
+    private boolean readersHaveInput;
 
     private long lastStartMs = Long.MIN_VALUE;
     private long nextDueMs = NEVER;
 
-    CommitSchedule(Gathering.Attendee groups, LongSupplier clockMs) {
+    CommitSchedule(Gathering.Attendee groups, HandOverPlan handOver, LongSupplier clockMs) {
         this.groups = groups;
+        this.handOver = handOver;
         this.clockMs = clockMs;
     }
 
-    /** Starts the commits that are due, and returns whether there was one. */
+    /** Starts the commits that are due, and returns whether there was one, or a task was offered records. */
     boolean commitDue(List<ScheduledTask> tasks) {
-        nextDueMs = NEVER;
         long nowMs = clockMs.getAsLong();
-        if (!groups.isCalled()) {
-            if (groups.mustWait()) {
-                return false;
+        Gathering.Call call = unanswered;
+        boolean offered = false;
+        if (call == null) {
+            if (!groups.isCalled()) {
+                nextDueMs = groups.mustWait() ? NEVER : earliestDueMs(tasks);
+                if (nextDueMs > nowMs) {
+                    return false;
+                }
             }
-            nextDueMs = earliestDueMs(tasks);
-            if (nextDueMs > nowMs) {
-                return false;
-            }
+            call = groups.join(nowMs);
+            offered = call.stage() > 0 && offer(tasks, call.stage(), nowMs);
         }
+        if (awaitsReaders(nowMs)) {
+            unanswered = call;
+            nextDueMs = readUntilMs;
+            return offered;
+        }
+        unanswered = null;
         boolean committed = false;
-        for (ScheduledTask scheduled : nextGroup(tasks, nowMs)) {
+        for (ScheduledTask scheduled : nextGroup(tasks, call, nowMs)) {
             scheduled.commit(nowMs);
             committed = true;
             lastStartMs = nowMs;
         }
-        groups.responded();
+        groups.responded(call);
         nextDueMs = nowMs; // for the tasks that did not join
         return committed;
+    }
+
+    private boolean offer(List<ScheduledTask> tasks, int stage, long nowMs) {
+        for (ScheduledTask scheduled : tasks) {
+            Task task = scheduled.task();
+            if (handOver.stageOf(task.id()) == stage && task.offer(groups::accept)) {
+                readers.add(task);
+                scheduled.changed();
+            }
+        }
+        readUntilMs = nowMs + Gathering.READING_MS;
+        return !readers.isEmpty();
+    }
+
+    private boolean awaitsReaders(long nowMs) {
+        readersHaveInput = false;
+        readers.removeIf(task -> {
+            boolean isDone = nowMs >= readUntilMs
+                    || !task.isRunning()
+                    || !task.handedInput().hasMore();
+            if (isDone) {
+                task.handedInput().stop();
+            } else {
+                readersHaveInput |= task.inputs().queues().nonEmptyCount() > 0;
+            }
+            return isDone;
+        });
+        return !readers.isEmpty();
+    }
+
+    /** Returns whether a task leaves its turn to the readers that its commit waits for. It works while the group is sent. */
+    boolean holdsBack(Task task) {
+        return readersHaveInput && task.isCommitting();
     }
 
     private long earliestDueMs(List<ScheduledTask> tasks) {
@@ -105,11 +162,12 @@ final class CommitSchedule {
                 : regularMs;
     }
 
-    private static List<ScheduledTask> nextGroup(List<ScheduledTask> tasks, long nowMs) {
+    private List<ScheduledTask> nextGroup(List<ScheduledTask> tasks, Gathering.Call call, long nowMs) {
         List<ScheduledTask> group = new ArrayList<>();
         List<ScheduledTask> withoutInput = new ArrayList<>();
         for (ScheduledTask scheduled : tasks) {
-            if (joinsGroup(scheduled.task(), nowMs)) {
+            if (joinsGroup(scheduled.task(), nowMs)
+                    && call.includes(handOver.stageOf(scheduled.task().id()))) {
                 (scheduled.hasUncommittedInput() ? group : withoutInput).add(scheduled);
             }
         }
@@ -126,6 +184,7 @@ final class CommitSchedule {
         long sinceMs = task.committableSinceMs();
         return sinceMs != NEVER
                 && (task.commitIntervalMs() <= Task.MAX_INTERVAL_FOR_EARLY_OUTPUT_MS
+                        || task.handedInput().isUncommitted()
                         || nowMs - sinceMs >= task.commitIntervalMs() / 2);
     }
 

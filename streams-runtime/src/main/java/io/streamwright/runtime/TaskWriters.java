@@ -9,11 +9,14 @@ import io.streamwright.log.LogClient;
 import io.streamwright.log.WriterLoad;
 import io.streamwright.store.TaskStore;
 import io.streamwright.topology.SinkNode;
+import io.streamwright.topology.SubTopology;
+import io.streamwright.topology.TopicRef;
 import io.streamwright.topology.TopologyNode;
 import io.streamwright.transaction.TaskWriter;
 import io.streamwright.transaction.committer.CommitterResources;
 import io.streamwright.transaction.committer.CommitterSettings;
 import io.streamwright.transaction.committer.Committers;
+import io.streamwright.transaction.committer.HandOverPlan;
 import io.streamwright.transaction.committer.Loops;
 import io.streamwright.transaction.committer.OwnCommitters;
 import io.streamwright.transaction.committer.SharedCommitters;
@@ -46,6 +49,7 @@ final class TaskWriters {
     /** The topics for dead letters and late records, which any task may write. */
     private final Set<String> sideOutputs;
 
+    private final HandOverPlan handOver;
     private final Committers committers;
 
     /** Starts the shared committers, unless the settings or the log ask for one for each task. */
@@ -79,11 +83,35 @@ final class TaskWriters {
         boolean shares = support.sharesTransactions()
                 && !scope.equalsIgnoreCase(StreamsConfig.TRANSACTION_SCOPE_TASK)
                 && !tasks.isEmpty();
+        this.handOver = shares && config.getBoolean(StreamsConfig.REPARTITION_HAND_OVER_CONFIG)
+                ? HandOverPlan.of(services.topology(), this::needsNoOffsets, settings.applicationId())
+                : HandOverPlan.NONE;
         Loops untraced = UntracedLoops.of(loops, definitions);
         this.committers = shares
                 ? new SharedCommitters(
-                        resources, instanceName(log, membership), loadOf(tasks), log.hasSharedGroups(), untraced)
+                        resources,
+                        instanceName(log, membership),
+                        loadOf(tasks),
+                        handOver,
+                        log.hasSharedGroups(),
+                        untraced)
                 : new OwnCommitters(resources, untraced);
+    }
+
+    /**
+     * Returns whether a sub-topology can work on records that are not in its topics. Calls identify records by their
+     * offsets, and a stream waits for a repartitioned table by them. A store without a changelog of its own is checked against its input.
+     */
+    private boolean needsNoOffsets(SubTopology reader) {
+        return !reader.delaysRecords()
+                && !reader.tableJoins().waitsForUpstream()
+                && reader.stores().stream()
+                        .map(services.topology().stores()::get)
+                        .allMatch(store -> store != null
+                                && store.changelog().isPresent()
+                                && store.sourceAsChangelog()
+                                        .filter(TopicRef::internal)
+                                        .isEmpty());
     }
 
     /** The name outlives the process if it can, so that a restart ends the transactions that a crash has left open. */
@@ -108,7 +136,7 @@ final class TaskWriters {
      * @param wake makes the worker ask its schedule again
      */
     CommitSchedule scheduleFor(Runnable wake) {
-        return new CommitSchedule(committers.attend(wake), services.clock()::monotonicMs);
+        return new CommitSchedule(committers.attend(wake), handOver, services.clock()::monotonicMs);
     }
 
     private WriterLoad loadOf(List<TaskSpec> tasks) {

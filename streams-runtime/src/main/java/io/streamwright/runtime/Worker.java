@@ -326,7 +326,7 @@ final class Worker {
         long nowMs = nowMs();
         roundStartMs = nowMs;
         for (ScheduledTask scheduled : round) {
-            if (scheduled.task().isClosed()) {
+            if (scheduled.task().isClosed() || commits.holdsBack(scheduled.task())) {
                 continue;
             }
             if (scheduled.skipTurn()) {

@@ -88,6 +88,7 @@ final class RecordPipeline implements TransactionParticipant {
     private final ProcessorGraph graph;
     private final TaskInputs inputs;
     private final InputQueues queues;
+    private final HandedInput handed;
     private final BackgroundWork work;
     private final TaskSink sink;
     private final TableGate tables;
@@ -130,6 +131,8 @@ final class RecordPipeline implements TransactionParticipant {
         this.faults = rollback.register(faults);
         this.inputs = inputs;
         this.queues = inputs.queues();
+        this.handed = rollback.register(new HandedInput(inputs, writer));
+        faults.postponeWhile(handed::isUncommitted);
         this.sink = context.connectSink(inputs);
         this.search = rollback.register(new PoisonSearch(context.environment().taskId()));
         this.size = rollback.register(new TransactionSize());
@@ -214,6 +217,7 @@ final class RecordPipeline implements TransactionParticipant {
                 "The number of records fetched and not yet processed",
                 () -> queues.all().stream().mapToInt(InputQueue::size).sum());
         task.total("lost-offsets", "input offsets that were deleted before they were read", inputs::lostOffsets);
+        task.total("handed-over-records", "committed input records that came from memory", handed::committedRecords);
         graph.publishMetrics(task, queues.all());
         TaskStores stores = context.stores();
         task.value("cache-size-bytes-total", "The estimated heap size of uncommitted writes", stores::uncommittedBytes);
@@ -244,6 +248,15 @@ final class RecordPipeline implements TransactionParticipant {
 
     Optional<OperatorWait> operatorWait() {
         return work.waiting(labels);
+    }
+
+    HandedInput handedInput() {
+        return handed;
+    }
+
+    /** Returns whether the task can do without offsets, and can rewind cheaply. */
+    boolean takesOffers() {
+        return !sink.isPresent() && limits.mayRiskRewind();
     }
 
     TransactionLimits limits() {
@@ -579,7 +592,8 @@ final class RecordPipeline implements TransactionParticipant {
 
     @Override
     public boolean narrow(Throwable cause) {
-        return !sink.isPresent() && search.refused(cause); // a sink finds its own rejected records
+        // A sink finds its own rejected records, and those from memory return through the topic in another order.
+        return !sink.isPresent() && !handed.isUncommitted() && search.refused(cause);
     }
 
     @Override
@@ -637,6 +651,7 @@ final class RecordPipeline implements TransactionParticipant {
             long offset = position == null ? startOffset(queue.partition()) : position.offset();
             CommittedTime metadata = position == null ? CommittedTime.NONE : CommittedTime.decode(position.metadata());
             inputs.seek(queue, offset, metadata.partitionTime());
+            queue.setHandedRecords(metadata.saved().get(SavedTimes.HANDED_RECORDS, 0));
             offsets.put(queue.partition(), offset);
             time.table().unpack(metadata.saved());
             saved.merge(metadata.saved());

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.base.Throwables;
 import io.streamwright.errors.StreamsException;
+import io.streamwright.loop.Causes;
 import io.streamwright.loop.LastSteps;
 import io.streamwright.loop.Owner;
 import io.streamwright.metrics.DropSite;
@@ -32,7 +33,9 @@ import io.streamwright.task.output.Output;
 import io.streamwright.task.output.TransactionOutput;
 import io.streamwright.task.output.TransactionOutput.Appending;
 import io.streamwright.task.time.TimeStatus;
+import io.streamwright.transaction.HandOverFailedException;
 import io.streamwright.transaction.LogCallFailedException;
+import io.streamwright.transaction.Offer;
 import io.streamwright.transaction.TaskTransaction;
 import io.streamwright.transaction.TransactionCounters;
 import io.streamwright.transaction.TransactionEvent;
@@ -318,6 +321,28 @@ public final class Task {
         guarded(() -> commitIfFull(nowMs), nowMs);
     }
 
+    /** Offers the task the records of other tasks' commits, and returns whether it will work on some. */
+    public boolean offer(Function<TopicPartition, List<? extends Offer>> offers) {
+        owner.check();
+        HandedInput handed = handedInput();
+        if (isRunning() && !paused && waitsForNoRetry() && pipeline.takesOffers()) {
+            handed.accept(offers);
+            if (transaction.isCommitting()) {
+                handed.stop(); // its transaction was full, so that the writers must slow down
+            }
+        }
+        return handed.hasMore();
+    }
+
+    private boolean waitsForNoRetry() {
+        return (transaction.isReady() || transaction.isCommitting())
+                && lastStepMs >= Math.max(resumeAtMs, transaction.notBeforeMs());
+    }
+
+    public HandedInput handedInput() {
+        return pipeline.handedInput();
+    }
+
     /** Makes the next call of {@code step} commit, including writes that a test made directly to a store. */
     public void requestCommit(long nowMs) {
         owner.check();
@@ -404,7 +429,9 @@ public final class Task {
     private void recover(Throwable error, String where, long nowMs) {
         LogCallFailedException call = LogCallFailedException.in(error);
         try {
-            if (call != null) {
+            if (Causes.of(error).anyMatch(HandOverFailedException.class::isInstance)) {
+                transaction.handOverFailed(error, nowMs);
+            } else if (call != null) {
                 transaction.failed(call, nowMs);
             } else if (error instanceof TransactionFailedException) {
                 report(new TaskFailure(id, "", error));

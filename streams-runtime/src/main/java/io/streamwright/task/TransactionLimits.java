@@ -67,8 +67,12 @@ final class TransactionLimits {
      * of one transaction.
      */
     boolean mayOverlap() {
-        return !isFull()
-                && !search.isActive()
+        return !isFull() && mayRiskRewind();
+    }
+
+    /** Returns whether the task may do work that depends on a commit whose outcome is open. */
+    boolean mayRiskRewind() {
+        return !search.isActive()
                 && !faults.hasFailedSinceCommit()
                 && !context.stores().needsRebuild();
     }

@@ -305,6 +305,10 @@ public final class TaskTransaction {
     }
 
     private void commitCompleted(@Nullable CommitResult result, @Nullable Throwable error, long nowMs) {
+        if (error instanceof HandOverFailedException) {
+            handOverFailed(error, nowMs);
+            return;
+        }
         if (error instanceof LogCallFailedException write) {
             failed(write, nowMs); // the committer did not get as far as the commit
             return;
@@ -345,6 +349,19 @@ public final class TaskTransaction {
             }
             case COMMITTING, COMMIT_BACKOFF -> throw illegal("cannot abort");
             case ABORTING -> {}
+        }
+    }
+
+    /** Rolls back work on offered records. A commit in flight must have failed for that reason. */
+    public void handOverFailed(Throwable cause, long nowMs) {
+        LOG.info(
+                "task {} rewinds, to read from the topic the records that it was handed: {}",
+                resources.task(),
+                cause.getMessage());
+        if (state == COMMITTING) {
+            rollBack(nowMs);
+        } else {
+            abort(cause, nowMs);
         }
     }
 

@@ -35,6 +35,9 @@ public interface TaskWriter {
     void append(
             TopicPartition partition, long timestamp, byte @Nullable [] key, byte @Nullable [] value, Header[] headers);
 
+    /** Says how many records of each offer the transaction has processed. Its offset metadata must count them too. */
+    void addTaken(Map<Offer, Integer> counts);
+
     /**
      * Adds the task's input offsets, as the last call before the commit.
      *

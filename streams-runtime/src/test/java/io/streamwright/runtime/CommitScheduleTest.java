@@ -13,6 +13,7 @@ import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.ProcessorSupplier;
 import io.streamwright.processor.api.Record;
 import io.streamwright.task.Task;
+import io.streamwright.transaction.committer.HandOverPlan;
 import io.streamwright.transaction.committer.ManualGathering;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,7 +37,8 @@ class CommitScheduleTest {
     private final ManualGathering gathering = new ManualGathering();
     private long nowMs;
     private int wakeUps;
-    private final CommitSchedule schedule = new CommitSchedule(gathering.attend(() -> wakeUps++), () -> nowMs);
+    private final CommitSchedule schedule =
+            new CommitSchedule(gathering.attend(() -> wakeUps++), HandOverPlan.NONE, () -> nowMs);
 
     private AppHarness harness;
     private ManualCommitApp app;

@@ -22,6 +22,7 @@ import io.streamwright.task.output.NoOutput;
 import io.streamwright.task.output.Output;
 import io.streamwright.task.output.OutputRecord;
 import io.streamwright.task.rollback.TransactionalState;
+import io.streamwright.transaction.HandOverFailedException;
 import io.streamwright.transaction.LogCallFailedException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -30,6 +31,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -82,6 +84,9 @@ public final class RecordFaults implements TransactionalState {
     private int failuresInARow;
     private @Nullable RecordFault fatal;
 
+    private BooleanSupplier lacksOffsets = () -> false;
+    private @Nullable HandOverFailedException postponed;
+
     /**
      * Creates an instance for one task.
      *
@@ -92,6 +97,23 @@ public final class RecordFaults implements TransactionalState {
 
         this.handlers = handlers;
         this.output = output;
+    }
+
+    /**
+     * Keeps faults from the handlers while the task works on records that were handed over. It rewinds instead, and meets the
+     * record again in the topic, where it has an offset.
+     */
+    public void postponeWhile(BooleanSupplier hasHandedRecords) {
+        lacksOffsets = hasHandedRecords;
+    }
+
+    private void requireOffsets(Exception error) {
+        if (postponed == null && lacksOffsets.getAsBoolean()) {
+            postponed = new HandOverFailedException(error.toString());
+        }
+        if (postponed != null) {
+            throw postponed;
+        }
     }
 
     public FaultCounts counts() {
@@ -389,6 +411,7 @@ public final class RecordFaults implements TransactionalState {
 
     private <R> R callHandler(FaultKind kind, FaultContext at, Exception error, Supplier<@Nullable R> call) {
 
+        requireOffsets(error);
         R response;
         try {
             response = call.get();
@@ -480,6 +503,7 @@ public final class RecordFaults implements TransactionalState {
      * @param error why the record was dropped
      */
     private void write(FaultKind kind, FaultContext at, Exception error, ProducerRecord<byte[], byte[]> deadLetter) {
+        requireOffsets(error);
         KafkaException refusal = sendDeadLetter(deadLetter, at.timestamp());
         if (refusal != null) {
             RecordFault fault = fail(
@@ -545,6 +569,7 @@ public final class RecordFaults implements TransactionalState {
             Exception error,
             Throwable cause,
             List<ProducerRecord<byte[], byte[]>> deadLetters) {
+        requireOffsets(error);
         counts = counts.plusFailed(kind);
         failuresInARow++;
         announce(kind, at, error, failuresInARow, Fate.FAILS_TASK);
@@ -579,7 +604,7 @@ public final class RecordFaults implements TransactionalState {
      * @throws RecordFault if the task has failed
      */
     public void check() {
-        RecordFault known = fatal;
+        RuntimeException known = postponed != null ? postponed : fatal;
         if (known != null) {
             throw known;
         }
@@ -615,6 +640,7 @@ public final class RecordFaults implements TransactionalState {
     /** Clears the failure after a rollback. */
     @Override
     public void rewound() {
+        postponed = null;
         fatal = null;
     }
 }

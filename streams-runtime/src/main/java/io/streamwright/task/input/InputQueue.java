@@ -8,16 +8,21 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Records of one input partition that are fetched and not yet processed. Only the first one is deserialized.
  *
+ * <p>During a hand-over, the queue refills itself from memory whenever it runs empty. Only its first batch can therefore
+ * have records without offsets.
+ *
  * <p>Confined to the task's thread.
  */
 public final class InputQueue {
     private static final int PREFETCHED_RECORDS = 64;
+    private static final long NOT_HANDED = -1;
 
     private final TopicPartition partition;
     private final InputSource source;
@@ -36,6 +41,13 @@ public final class InputQueue {
 
     private long partitionTime;
     private long fetchedOffset;
+    private long handedRecords;
+    private @Nullable Supplier<List<LogRecord>> handOver;
+    private long handOverAfterOffset;
+
+    /** The consumed offset while the first batch is one that was handed over. */
+    private long offsetBeforeHanded = NOT_HANDED;
+
     private long addedRecords;
     private long addedPayloadBytes;
 
@@ -70,6 +82,7 @@ public final class InputQueue {
         size = 0;
         lookedAhead = 0;
         fetchedOffset = offset;
+        offsetBeforeHanded = NOT_HANDED;
         this.partitionTime = partitionTime;
     }
 
@@ -86,6 +99,14 @@ public final class InputQueue {
      */
     public long add(FetchedRecords records, long maxBytes) {
         List<LogRecord> all = records.records();
+        int count = append(all, maxBytes);
+        fetchedOffset =
+                count == all.size() ? records.nextOffset() : all.get(count).offset();
+        refill();
+        return fetchedOffset;
+    }
+
+    private int append(List<LogRecord> all, long maxBytes) {
         int count = 0;
         long added = 0;
         long overhead = 0;
@@ -103,8 +124,50 @@ public final class InputQueue {
             size += count;
             bytes += added;
         }
-        fetchedOffset = whole ? records.nextOffset() : all.get(count).offset();
-        return fetchedOffset;
+        return count;
+    }
+
+    /** Takes batches from memory once the topic is consumed up to an offset. */
+    public void startHandOver(long afterOffset, Supplier<List<LogRecord>> batches) {
+        handOver = batches;
+        handOverAfterOffset = afterOffset;
+        refill();
+    }
+
+    private void refill() {
+        if (handOver != null
+                && size == 0
+                && fetchedOffset >= handOverAfterOffset
+                && append(handOver.get(), Long.MAX_VALUE) > 0) {
+            offsetBeforeHanded = fetchedOffset;
+        }
+    }
+
+    /** Removes the unprocessed records of the last batch from memory, and returns their number. */
+    public int endHandOver() {
+        handOver = null;
+        if (!hasHandedRecords()) {
+            return 0;
+        }
+        int unprocessed = firstBatch.records.size() - nextInFirst;
+        size -= unprocessed;
+        lookedAhead = 0;
+        removeFirstBatch();
+        return unprocessed;
+    }
+
+    public boolean hasHandedRecords() {
+        return offsetBeforeHanded != NOT_HANDED;
+    }
+
+    /** Returns how many records were ever consumed from memory. With the consumed offset, that is the task's position. */
+    public long handedRecords() {
+        return handedRecords + (hasHandedRecords() ? nextInFirst : 0);
+    }
+
+    /** Sets the {@link #handedRecords} after a {@link #reset}. */
+    public void setHandedRecords(long count) {
+        handedRecords = count;
     }
 
     /** Returns how many records were ever queued, including those that were fetched again after an abort. */
@@ -187,6 +250,9 @@ public final class InputQueue {
 
     /** Returns the offset to commit. All records before it are processed. */
     public long consumedOffset() {
+        if (hasHandedRecords()) {
+            return offsetBeforeHanded;
+        }
         return size > 0 ? first().offset() : fetchedOffset;
     }
 
@@ -203,10 +269,17 @@ public final class InputQueue {
         size--;
         lookedAhead = Math.max(0, lookedAhead - 1);
         if (++nextInFirst == firstBatch.records.size()) {
-            bytes -= fetched.remove().bytes;
-            firstBatch = fetched.isEmpty() ? new Batch(List.of(), 0) : fetched.element();
-            nextInFirst = 0;
+            removeFirstBatch();
+            refill();
         }
+    }
+
+    private void removeFirstBatch() {
+        handedRecords = handedRecords();
+        offsetBeforeHanded = NOT_HANDED;
+        bytes -= fetched.remove().bytes;
+        firstBatch = fetched.isEmpty() ? new Batch(List.of(), 0) : fetched.element();
+        nextInFirst = 0;
     }
 
     private static final class Batch {

@@ -24,6 +24,9 @@ public final class SavedTimes {
     /** The value of a name without an entry. */
     public static final long NONE = -1;
 
+    /** The name of {@link InputQueue#handedRecords}, in the metadata of that input. Absent if it is 0. */
+    public static final String HANDED_RECORDS = "handed";
+
     static final int ENTRY_BYTES = 2 * Long.BYTES;
 
     /**

@@ -21,7 +21,7 @@ final class IdleAdvance {
     private final String key;
 
     private Reading last = Reading.NONE;
-    private long silentAtOffset = -1;
+    private long silentAtPosition = -1;
     private long silentSinceMs;
     private long baseMs;
     private long lastStep;
@@ -36,14 +36,15 @@ final class IdleAdvance {
 
     /** Takes a new reading, and returns the time that the partition has reached by the wall clock. */
     long next(Reading reading) {
-        boolean isSilent = silentAtOffset == queue.consumedOffset() && queue.size() == 0;
+        long position = queue.consumedOffset() + queue.handedRecords();
+        boolean isSilent = silentAtPosition == position && queue.size() == 0;
         boolean hadOutage = reading.outages() != last.outages();
         long nowMs = reading.wallClockMs();
         last = reading;
         if (queue.consumedOffset() < reading.endOffset(queue.partition())) {
-            silentAtOffset = -1;
+            silentAtPosition = -1;
         } else if (!isSilent || hadOutage) {
-            silentAtOffset = queue.consumedOffset();
+            silentAtPosition = position;
             silentSinceMs = nowMs;
             baseMs = timeMs();
         } else if (baseMs != Watermark.UNKNOWN && nowMs - silentSinceMs > delayMs && nowMs / STEP_MS != lastStep) {

@@ -14,7 +14,7 @@ import org.apache.kafka.common.TopicPartition;
  * @param leaderMs the time that its fastest writer has reached
  * @param earlierLeaderMs the same one idle time ago; silent writers and inputs follow this
  * @param delayMs how far operators upstream emit their held results behind their own time
- * @param idleAt if it is idle, the sum of the end offsets up to here; otherwise {@link #LIVE}. A task commits this number
+ * @param idleAt if it is idle, the sum of the {@link Reading#arrivals} up to here; otherwise {@link #LIVE}. A task commits this number
  *     to show that it has emitted all that is due.
  */
 record InputProgress(
@@ -33,7 +33,7 @@ record InputProgress(
     static InputProgress ofSource(TopicPartition partition, Reading now, Reading earlier) {
         long leaderMs = now.plausible(now.position(partition).time().partitionTime());
         long earlierMs = earlier.plausible(earlier.position(partition).time().partitionTime());
-        long idleAt = now.isSilent(partition, earlier) ? now.endOffset(partition) : LIVE;
+        long idleAt = now.isSilent(partition, earlier) ? now.arrivals(partition) : LIVE;
         long limitMs = idleAt == LIVE ? UNKNOWN : Long.MAX_VALUE;
         return new InputProgress(UNKNOWN, UNKNOWN, limitMs, UNKNOWN, leaderMs, earlierMs, 0, idleAt);
     }

@@ -33,6 +33,7 @@ final class InputTime {
     private AtOffset applied;
     private long earlierLeaderMs = UNKNOWN;
     private long approachedMs = UNKNOWN;
+    private long handedAtReading;
     /** How far the latest reading lets the input follow the task's leading input. */
     private long followedMs = UNKNOWN;
     /** The {@link InputProgress#idleAt} of the last pass that did not pause. */
@@ -77,6 +78,7 @@ final class InputTime {
         if (endOffset == null) {
             return;
         }
+        handedAtReading = progress.reading().position(queue.partition()).handedRecords();
         AtOffset last = pending.isEmpty() ? applied : pending.getLast();
         if (!pending.isEmpty() && (pending.size() == MAX_PENDING || last.endOffset == endOffset)) {
             pending.removeLast();
@@ -142,7 +144,9 @@ final class InputTime {
 
     /** Returns whether the task has consumed just the records in the latest reading. */
     private boolean isUnchanged() {
-        return pending.isEmpty() && applied.endOffset == queue.consumedOffset();
+        return pending.isEmpty()
+                && applied.endOffset == queue.consumedOffset()
+                && handedAtReading == queue.handedRecords();
     }
 
     /** Returns whether the input has become idle since the last pass. */
@@ -162,6 +166,9 @@ final class InputTime {
     }
 
     void save(SavedTimes saved, boolean withIdleAt) {
+        if (queue.handedRecords() > 0) {
+            saved.put(SavedTimes.HANDED_RECORDS, queue.handedRecords());
+        }
         if (withIdleAt) {
             saved.put(InputProgress.idleKey(topic()), passedIdleAt);
         }

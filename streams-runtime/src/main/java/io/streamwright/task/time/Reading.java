@@ -1,5 +1,6 @@
 package io.streamwright.task.time;
 
+import com.google.common.math.LongMath;
 import io.streamwright.task.input.CommittedTime;
 import io.streamwright.task.input.SavedTimes;
 import java.time.Duration;
@@ -54,6 +55,11 @@ record Reading(
         return endOffsets.getOrDefault(partition, Long.MAX_VALUE);
     }
 
+    /** Returns a number that grows with each record for a partition, whether that is written to it or handed over. */
+    long arrivals(TopicPartition partition) {
+        return LongMath.saturatedAdd(endOffset(partition), position(partition).handedRecords());
+    }
+
     /** Returns the number of uncommitted offsets; 0 if that is not known. */
     long lag(TopicPartition partition) {
         return Math.max(0, endOffsets.getOrDefault(partition, 0L) - position(partition).offset);
@@ -77,7 +83,8 @@ record Reading(
 
     boolean hasOffsetsOf(Reading other) {
         return endOffsets.equals(other.endOffsets)
-                && endOffsets.keySet().stream().allMatch(one -> position(one).offset == other.position(one).offset);
+                && endOffsets.keySet().stream()
+                        .allMatch(one -> position(one).offset == other.position(one).offset && isSilent(one, other));
     }
 
     /** Returns the times that are committed with the partitions' offsets. */
@@ -88,7 +95,7 @@ record Reading(
 
     /** Returns whether a partition has had no record since an earlier reading. */
     boolean isSilent(TopicPartition partition, Reading earlier) {
-        return endOffsets.containsKey(partition) && endOffset(partition) == earlier.endOffset(partition);
+        return endOffsets.containsKey(partition) && arrivals(partition) == earlier.arrivals(partition);
     }
 
     /** Ignores an absurd timestamp, so that other writers and partitions do not follow it. */
@@ -99,6 +106,10 @@ record Reading(
     /** A committed offset with its metadata. */
     record Position(long offset, CommittedTime time) {
         static final Position NONE = new Position(0, CommittedTime.NONE);
+
+        long handedRecords() {
+            return time.saved().get(SavedTimes.HANDED_RECORDS, 0);
+        }
 
         /** Returns the offset below which no record waits for a call. */
         long processedOffset() {

@@ -113,7 +113,7 @@ record TopicProgress(
         long timeMs = lowest(writers, writer -> following(writer.now.timeMs(), writer.limitMs(), earlierLeaderMs));
         boolean idle = writers.stream().allMatch(writer -> writer.idleAt != LIVE)
                 && now.hasReached(partitions, now, Reading.Position::offset);
-        long endOffsets = partitions.stream().mapToLong(now::endOffset).sum();
+        long arrivals = partitions.stream().mapToLong(now::arrivals).sum();
         return new InputProgress(
                 timeMs,
                 Math.min(timeMs, highest(writers, Writer::floorMs)),
@@ -122,7 +122,7 @@ record TopicProgress(
                 highest(writers, writer -> writer.now.leaderMs(delayMs, now)),
                 earlierLeaderMs,
                 delayMs,
-                idle ? endOffsets + writers.stream().mapToLong(Writer::idleAt).sum() : LIVE);
+                idle ? arrivals + writers.stream().mapToLong(Writer::idleAt).sum() : LIVE);
     }
 
     private static long highest(List<Writer> writers, ToLongFunction<Writer> value) {

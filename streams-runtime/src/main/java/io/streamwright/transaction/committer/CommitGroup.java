@@ -1,11 +1,14 @@
 package io.streamwright.transaction.committer;
 
 import io.streamwright.log.TransactionalWriter;
+import io.streamwright.transaction.Offer;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
@@ -22,8 +25,19 @@ record CommitGroup(List<PendingCommit> commits, Set<TopicPartition> stalled) {
 
     /** Appends the records of the selected partitions to a writer's transaction, and returns their number. */
     long writeTo(TransactionalWriter writer, Predicate<TopicPartition> selected) {
+        Map<Offer, Integer> taken = new HashMap<>();
+        commits.forEach(pending -> taken.putAll(pending.commit().taken()));
         return RecordBuffer.writeTo(
-                commits.stream().map(pending -> pending.commit().records()).toList(), writer, selected);
+                commits.stream().map(pending -> pending.commit().records()).toList(), taken, writer, selected);
+    }
+
+    /** Returns the commits that have taken records from a commit outside this group, and so must never succeed. */
+    Set<PendingCommit> withoutTheirWriters() {
+        Set<Offer> offers = new HashSet<>();
+        commits.forEach(pending -> offers.addAll(pending.commit().records().offers()));
+        return commits.stream()
+                .filter(pending -> !offers.containsAll(pending.commit().taken().keySet()))
+                .collect(Collectors.toSet());
     }
 
     Map<TopicPartition, OffsetAndMetadata> offsets() {

@@ -2,6 +2,7 @@ package io.streamwright.transaction.committer;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.collect.Iterables;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -49,10 +50,10 @@ final class CommitQueue {
 
     private long mainSentMs;
 
-    CommitQueue(LongSupplier clockMs, IntConsumer wake) {
+    CommitQueue(int stages, LongSupplier clockMs, IntConsumer wake) {
         this.clockMs = clockMs;
         this.wake = wake;
-        this.gathering = new Gathering(this, this::wakeCommitter);
+        this.gathering = new Gathering(this, stages, this::wakeCommitter);
         for (Lane lane : Lane.values()) {
             waiting.put(lane, new ArrayDeque<>());
         }
@@ -129,6 +130,9 @@ final class CommitQueue {
             }
             return Optional.empty();
         }
+        while (gathering.hasMoreStages() && gathering.endMs() <= nowMs) {
+            gathering.nextStage(Iterables.concat(batches(Lane.MAIN)), nowMs);
+        }
         for (Lane lane : Lane.values()) {
             if (dueMs(lane) <= nowMs) {
                 CommitGroup group = nextGroup(lane);
@@ -169,16 +173,16 @@ final class CommitQueue {
     }
 
     private long dueMs(Lane lane) {
-        if (inFlight.containsKey(lane) || batches(lane).isEmpty()) {
-            return NEVER;
+        if (lane == Lane.MAIN) {
+            return gathering.endMs();
         }
-        return lane == Lane.MAIN ? gathering.endMs() : Long.MIN_VALUE;
+        return inFlight.containsKey(lane) || batches(lane).isEmpty() ? NEVER : Long.MIN_VALUE;
     }
 
     private CommitGroup nextGroup(Lane lane) {
         Deque<List<PendingCommit>> batches = batches(lane);
-        List<PendingCommit> commits = new ArrayList<>(batches.remove());
-        while (lane.merges && !batches.isEmpty()) {
+        List<PendingCommit> commits = new ArrayList<>();
+        while ((lane.merges || commits.isEmpty()) && !batches.isEmpty()) {
             commits.addAll(batches.remove());
         }
         commits.removeIf(PendingCommit::isWithdrawn);

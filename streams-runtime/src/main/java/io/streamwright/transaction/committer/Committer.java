@@ -9,6 +9,7 @@ import io.streamwright.log.BatchRejectedException;
 import io.streamwright.log.CommitResult;
 import io.streamwright.log.LogErrors;
 import io.streamwright.log.TransactionalWriter;
+import io.streamwright.transaction.HandOverFailedException;
 import io.streamwright.transaction.LogCallFailedException;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,6 +41,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p><b>Invariant: an id begins a transaction only once its last one is closed in all of its partitions.</b> The {@link
  * ProducerSource} checks that after each transaction, while other committers take the next groups.
+ *
+ * <p><b>Invariant: a commit that has taken records from an {@link Offer} shares its transaction with the commit that
+ * offered them,</b> and only such a transaction leaves them out.
  *
  * <p><b>Rule for waiting: a commit waits only for what it needs itself.</b> Whenever a transaction has had no
  * acknowledgement for the {@link StallLimit}, it is given up if it {@linkplain #holdsUpACommit holds up a commit}, and
@@ -157,6 +161,7 @@ final class Committer implements SteppedLoop {
         attempt = new Attempt(group, nowMs);
         if (group.commits().isEmpty()
                 || !group.commits().stream().allMatch(this::isHeld)
+                || !group.withoutTheirWriters().isEmpty()
                 || (deletedInputs.areSuspectedIn(group) && deletedInputs.areFoundIn(group))) {
             sendAgain();
             return;
@@ -475,8 +480,13 @@ final class Committer implements SteppedLoop {
     /** Queues the commits again, except those that cannot succeed. */
     private void sendAgain() {
         List<PendingCommit> again = new ArrayList<>();
+        Set<PendingCommit> separated = attempt().group.withoutTheirWriters();
         for (PendingCommit pending : attempt().group.commits()) {
-            obstacleTo(pending).ifPresentOrElse(pending::failed, () -> again.add(pending));
+            if (separated.contains(pending)) {
+                pending.failed(new HandOverFailedException("their writer does not commit in the same transaction"));
+            } else {
+                obstacleTo(pending).ifPresentOrElse(pending::failed, () -> again.add(pending));
+            }
         }
         finish(again);
     }

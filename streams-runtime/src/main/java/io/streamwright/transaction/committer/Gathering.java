@@ -1,10 +1,15 @@
 package io.streamwright.transaction.committer;
 
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.ListMultimap;
 import com.google.common.primitives.Longs;
+import io.streamwright.transaction.Offer;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
 
 /**
  * Lets the workers of an instance seal their tasks' transactions together, just before the next group is sent. Sealing
@@ -13,17 +18,32 @@ import java.util.Set;
  * <p>The first commit starts the gathering, which calls all workers. It ends when they have responded, or when no
  * commit has arrived for a part of the time that a transaction takes: a worker may be busy with a slow record.
  *
+ * <p>With a {@link HandOverPlan}, the workers are called once for each stage. Before they seal the tasks of a stage, those
+ * take what the commits so far have offered them.
+ *
  * <p>Thread-safe: guarded by the lock of the {@link CommitQueue}, which holds it when it calls. Times are milliseconds of a monotonic clock.
  */
 public final class Gathering {
+    /** How long the tasks of a stage may work on their offers. What they leave goes through the topic. */
+    public static final long READING_MS = 250;
+
+    /** How long a group waits for tasks that have accepted offers. Without it, they lose their work. */
+    private static final long MAX_READER_WAIT_MS = 4 * READING_MS;
+
     private static final long MIN_WAIT_MS = 10;
     private static final long MAX_WAIT_MS = 250;
     private static final int WAITS_PER_TRANSACTION = 3;
 
     private final Object lock;
+    private final int stages;
     private final Runnable wakeCommitter;
     private final List<Attendee> workers = new ArrayList<>();
     private final Set<Attendee> awaited = new HashSet<>();
+
+    private final ListMultimap<TopicPartition, BufferedOffer> offers = ArrayListMultimap.create();
+
+    /** The number of the last call. Its stage is the remainder by {@link #stages}. */
+    private long lastCall = -1;
 
     private boolean started;
     private boolean sending;
@@ -31,8 +51,9 @@ public final class Gathering {
     private long startMs;
     private long deadlineMs;
 
-    Gathering(Object lock, Runnable wakeCommitter) {
+    Gathering(Object lock, int stages, Runnable wakeCommitter) {
         this.lock = lock;
+        this.stages = stages;
         this.wakeCommitter = wakeCommitter;
     }
 
@@ -44,6 +65,7 @@ public final class Gathering {
     public Attendee attend(Runnable wake) {
         Attendee worker = new Attendee(wake);
         synchronized (lock) {
+            worker.answered = lastCall;
             workers.add(worker);
         }
         return worker;
@@ -54,30 +76,55 @@ public final class Gathering {
             return;
         }
         started = true;
+        callWorkers(nowMs);
+    }
+
+    boolean hasMoreStages() {
+        return stageOf(lastCall) < stages - 1;
+    }
+
+    void nextStage(Iterable<PendingCommit> commits, long nowMs) {
+        offers.clear();
+        for (PendingCommit pending : Iterables.filter(commits, commit -> !commit.isWithdrawn())) {
+            pending.commit().records().offers().forEach(offer -> offers.put(offer.partition(), offer));
+        }
+        callWorkers(nowMs);
+    }
+
+    private void callWorkers(long nowMs) {
         startMs = nowMs;
-        deadlineMs = nowMs + waitMs;
+        deadlineMs = nowMs + (stages > 1 ? MAX_WAIT_MS : waitMs);
+        awaited.clear();
         for (Attendee worker : workers) {
-            if (!worker.called) { // otherwise it has missed the last group too
-                worker.called = true;
+            if (worker.answered == lastCall) { // otherwise it has missed the last call too
                 awaited.add(worker);
                 worker.wake.run();
             }
         }
+        lastCall++;
+    }
+
+    private int stageOf(long call) {
+        return Math.floorMod(call, stages);
     }
 
     /** Keeps the group open for a worker that is still sealing its tasks, whose rest would wait a whole transaction. */
     void commitArrived(long nowMs) {
-        deadlineMs = Math.min(nowMs + waitMs, startMs + MAX_WAIT_MS);
+        deadlineMs = Math.max(deadlineMs, Math.min(nowMs + waitMs, startMs + MAX_WAIT_MS));
     }
 
-    /** Returns when the group is to be sent. */
+    /** Returns when the stage ends, and after the last one the group is sent. */
     long endMs() {
+        if (!started) {
+            return Long.MAX_VALUE;
+        }
         return awaited.isEmpty() ? Long.MIN_VALUE : deadlineMs;
     }
 
     void sent() {
         started = false;
         sending = true;
+        offers.clear();
         awaited.clear();
     }
 
@@ -93,38 +140,83 @@ public final class Gathering {
         }
     }
 
+    /**
+     * A request to seal the tasks of a stage.
+     *
+     * @param unanswered how many calls it stands for: itself, and those that the worker has missed
+     */
+    public record Call(long number, long unanswered, int stages) {
+        public int stage() {
+            return Math.floorMod(number, stages);
+        }
+
+        public boolean includes(int stage) {
+            return Math.floorMod(number - stage, stages) < unanswered;
+        }
+    }
+
     /** One worker's part in the gatherings. */
     public final class Attendee {
         private final Runnable wake;
-        private boolean called;
+        private long answered;
         private boolean waiting;
 
         private Attendee(Runnable wake) {
             this.wake = wake;
         }
 
-        /** Returns whether a group has been started since the last {@link #responded}. */
+        /** Returns whether a stage has begun since the last {@link #responded}. */
         public boolean isCalled() {
             synchronized (lock) {
-                return called;
+                return answered < lastCall;
             }
         }
 
-        /** Returns whether a group is being sent. If so, the worker is woken when that ends. */
+        /** Returns whether a group is being sent or goes through its stages. If so, the worker is woken when it ends. */
         public boolean mustWait() {
             synchronized (lock) {
-                waiting = sending;
-                return sending;
+                waiting = sending || (started && stages > 1);
+                return waiting;
             }
         }
 
-        /** Says that the worker has added all commits that it has for the next group. */
-        public void responded() {
+        /** Returns the call to respond to. Stages start here if there is none, since the first may have nothing to commit. */
+        public Call join(long nowMs) {
             synchronized (lock) {
-                called = false;
-                if (awaited.remove(this) && awaited.isEmpty()) {
+                if (stages > 1 && !sending && !isCalled()) {
+                    start(nowMs);
                     wakeCommitter.run();
                 }
+                return new Call(lastCall, Math.max(1, lastCall - answered), stages);
+            }
+        }
+
+        /** Returns what is offered for a partition, and makes the group wait for its reader. */
+        public List<? extends Offer> accept(TopicPartition partition) {
+            synchronized (lock) {
+                List<BufferedOffer> accepted = offers.removeAll(partition);
+                if (!accepted.isEmpty()) {
+                    accepted.forEach(BufferedOffer::accepted);
+                    awaited.add(this);
+                    deadlineMs = startMs + MAX_READER_WAIT_MS;
+                }
+                return accepted;
+            }
+        }
+
+        /** Says that the worker has added all commits that it has for a call. That also answers a later one for the same stage. */
+        public void responded(Call call) {
+            synchronized (lock) {
+                answered = call.stage() == stageOf(lastCall) ? lastCall : call.number;
+                if (!isCalled()) {
+                    stopWaiting();
+                }
+            }
+        }
+
+        private void stopWaiting() {
+            if (awaited.remove(this) && awaited.isEmpty()) {
+                wakeCommitter.run();
             }
         }
 
@@ -132,7 +224,7 @@ public final class Gathering {
         public void leave() {
             synchronized (lock) {
                 workers.remove(this);
-                responded();
+                stopWaiting();
             }
         }
     }

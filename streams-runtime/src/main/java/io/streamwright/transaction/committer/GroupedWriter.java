@@ -2,6 +2,7 @@ package io.streamwright.transaction.committer;
 
 import io.streamwright.log.CommitResult;
 import io.streamwright.processor.TaskId;
+import io.streamwright.transaction.Offer;
 import io.streamwright.transaction.TaskWriter;
 import java.util.Map;
 import java.util.Set;
@@ -24,10 +25,14 @@ final class GroupedWriter implements TaskWriter {
     private final String transactionalId;
     private final CommitRoute route;
     private final Supplier<RecordBuffer> buffers;
+    private final OfferedTopics offeredTopics;
+    private final OfferLimit offerLimit = new OfferLimit();
 
     private RecordBuffer records;
     private Map<TopicPartition, OffsetAndMetadata> offsets = Map.of();
     private boolean offsetsChanged;
+    private Map<Offer, Integer> taken = Map.of();
+    private long openingsAtSeal;
     private @Nullable PendingCommit pending;
 
     /** Whether a commit has failed since the last one that succeeded, so that the next should fail no group. */
@@ -37,13 +42,19 @@ final class GroupedWriter implements TaskWriter {
     private int openings;
 
     GroupedWriter(
-            TaskId task, String transactionalId, CommitRoute route, CommitterResources shared, BufferBudget budget) {
+            TaskId task,
+            String transactionalId,
+            CommitRoute route,
+            CommitterResources shared,
+            BufferBudget budget,
+            OfferedTopics offeredTopics) {
         this.task = task;
         this.memberSince = shared.membership().memberSince();
         this.transactionalId = transactionalId;
         this.route = route;
-        this.buffers =
-                () -> new RecordBuffer(budget, partition -> shared.support().recordCheck(transactionalId, partition));
+        this.offeredTopics = offeredTopics;
+        this.buffers = () -> new RecordBuffer(
+                budget, partition -> shared.support().recordCheck(transactionalId, partition), offeredTopics);
         this.records = buffers.get();
     }
 
@@ -54,7 +65,7 @@ final class GroupedWriter implements TaskWriter {
 
     @Override
     public boolean isFull() {
-        return records.isFull();
+        return records.isFull() || records.offeredRecords() >= offerLimit.records();
     }
 
     @Override
@@ -82,9 +93,15 @@ final class GroupedWriter implements TaskWriter {
     }
 
     @Override
+    public void addTaken(Map<Offer, Integer> counts) {
+        taken = Map.copyOf(counts);
+    }
+
+    @Override
     public void addOffsets(Map<TopicPartition, OffsetAndMetadata> newOffsets, boolean changed) {
         offsets = newOffsets;
         offsetsChanged = changed;
+        openingsAtSeal = offeredTopics.openings();
         records.seal();
     }
 
@@ -95,7 +112,8 @@ final class GroupedWriter implements TaskWriter {
             if (records.isEmpty() && !offsetsChanged) { // an idle task leaves no trace on the log
                 return CompletableFuture.completedFuture(CommitResult.NOTHING_WRITTEN);
             }
-            var commit = new TaskCommit(task, records, offsets, memberSince);
+            var commit = new TaskCommit(task, records, offsets, taken, memberSince);
+            taken = Map.of();
             records = buffers.get();
             return submit(commit);
         }
@@ -122,7 +140,10 @@ final class GroupedWriter implements TaskWriter {
     @Override
     public void committed() {
         if (pending != null) {
-            pending.commit().records().recycle();
+            RecordBuffer sent = pending.commit().records();
+            offeredTopics.written(pending.result(), openingsAtSeal);
+            offerLimit.committed(sent.offeredRecords(), sent.offers());
+            sent.recycle();
             pending = null;
             suspect = false;
         }
@@ -156,6 +177,7 @@ final class GroupedWriter implements TaskWriter {
 
     /** Drops the open transaction and withdraws the committing one. */
     private CompletableFuture<Boolean> discard() {
+        taken = Map.of();
         records.release();
         records = buffers.get();
         if (pending == null) {

@@ -44,7 +44,7 @@ final class OwnCommitter implements CommitRoute, SteppedLoop {
         this.task = task;
         this.shared = shared;
         this.loops = loops;
-        this.queue = new CommitQueue(shared::nowMs, any -> signal.raise());
+        this.queue = new CommitQueue(1, shared::nowMs, any -> signal.raise());
         this.openings = new TaskOpenings(shared, load, signal::raise);
         this.committer = new Committer(
                 0,

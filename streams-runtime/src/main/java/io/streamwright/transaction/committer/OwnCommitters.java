@@ -15,7 +15,7 @@ public final class OwnCommitters implements Committers {
     private final BufferBudget budget;
 
     /** Never starts, because no transaction is shared. */
-    private final Gathering gathering = new Gathering(this, () -> {});
+    private final Gathering gathering = new Gathering(this, 1, () -> {});
 
     public OwnCommitters(CommitterResources resources, Loops loops) {
         this.resources = resources;
@@ -27,7 +27,13 @@ public final class OwnCommitters implements Committers {
     @Override
     public TaskWriter writerFor(TaskId task, WriterLoad load) {
         String id = resources.settings().ownId(task);
-        return new GroupedWriter(task, id, new OwnCommitter(task, load, resources, loops), resources, budget);
+        return new GroupedWriter(
+                task,
+                id,
+                new OwnCommitter(task, load, resources, loops),
+                resources,
+                budget,
+                new OfferedTopics(Set.of()));
     }
 
     @Override

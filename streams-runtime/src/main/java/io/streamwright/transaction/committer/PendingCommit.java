@@ -52,6 +52,11 @@ final class PendingCommit {
         return next;
     }
 
+    /** Returns the result of a commit that has succeeded. */
+    CommitResult result() {
+        return outcome.join();
+    }
+
     boolean hasFailed() {
         return outcome.isCompletedExceptionally();
     }

@@ -1,12 +1,13 @@
 package io.streamwright.transaction.committer;
 
 import static io.streamwright.transaction.committer.BufferBudget.MAX_CHUNK_BYTES;
+import static java.util.Objects.requireNonNull;
 
 import com.google.common.primitives.Ints;
 import io.streamwright.log.GroupCommitSupport.RecordCheck;
-import io.streamwright.log.LogRecord;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.client.ChunkSpool;
+import io.streamwright.transaction.Offer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -21,7 +22,6 @@ import java.util.function.Predicate;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
-import org.apache.kafka.common.header.internals.RecordHeader;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,24 +33,31 @@ import org.jspecify.annotations.Nullable;
  */
 final class RecordBuffer {
     private static final int FIRST_CHUNK_BYTES = 512;
-    private static final int NULL = -1;
 
     /** Follows the last record of a chunk, if there is room for another. Partitions are numbered from 1. */
     private static final int END_OF_CHUNK = 0;
 
-    private static final int FIXED_RECORD_BYTES = Long.BYTES + 4 * Integer.BYTES;
+    /** The number of the partition, and the timestamp. */
+    private static final int PREFIX_BYTES = Integer.BYTES + Long.BYTES;
+
+    private static final int FIXED_RECORD_BYTES = PREFIX_BYTES + RecordFields.MIN_BYTES;
 
     private final BufferBudget budget;
     private final Function<TopicPartition, RecordCheck> checks;
+    private final OfferedTopics offeredTopics;
     private final ChunkSpool chunks = new ChunkSpool();
     private final Map<TopicPartition, Destination> destinations = new HashMap<>();
     private final List<TopicPartition> partitions = new ArrayList<>();
 
+    private final List<BufferedOffer> offers = new ArrayList<>();
     private ByteBuffer chunk = ByteBuffer.allocate(0);
+    private int endedChunks;
+    private int offeredRecords;
     private long heapBytes;
     private boolean full;
 
-    RecordBuffer(BufferBudget budget, Function<TopicPartition, RecordCheck> checks) {
+    RecordBuffer(BufferBudget budget, Function<TopicPartition, RecordCheck> checks, OfferedTopics offeredTopics) {
+        this.offeredTopics = offeredTopics;
         this.budget = budget;
         this.checks = checks;
     }
@@ -67,43 +74,28 @@ final class RecordBuffer {
         check.check(timestamp, key, value, headers);
         if (destination == null) {
             partitions.add(partition);
-            destination = new Destination(partitions.size(), check);
+            destination = new Destination(partitions.size(), check, offerFor(partition, timestamp));
             destinations.put(partition, destination);
         }
-        int bytes = FIXED_RECORD_BYTES + length(key) + length(value);
-        for (Header header : headers) {
-            bytes += 2 * Integer.BYTES + Character.BYTES * header.key().length() + length(header.value());
-        }
+        int bytes = PREFIX_BYTES + RecordFields.sizeOf(key, value, headers);
         if (chunk.remaining() < bytes) {
             startChunk(bytes);
         }
-        chunk.putInt(destination.number()).putLong(timestamp);
-        put(key);
-        put(value);
-        chunk.putInt(headers.length);
-        for (Header header : headers) {
-            put(header.key());
-            put(header.value());
+        chunk.putInt(destination.number());
+        if (destination.offer != null && !isLarge()) {
+            destination.offer.add(endedChunks, chunk.position());
+            offeredRecords++;
         }
+        RecordFields.put(chunk.putLong(timestamp), key, value, headers);
     }
 
-    private static int length(byte @Nullable [] field) {
-        return field == null ? 0 : field.length;
-    }
-
-    private void put(byte @Nullable [] field) {
-        if (field == null) {
-            chunk.putInt(NULL);
-        } else {
-            chunk.putInt(field.length).put(field);
+    private @Nullable BufferedOffer offerFor(TopicPartition partition, long timestamp) {
+        if (!offeredTopics.includes(partition)) {
+            return null;
         }
-    }
-
-    private void put(String text) {
-        chunk.putInt(text.length());
-        for (int index = 0; index < text.length(); index++) {
-            chunk.putChar(text.charAt(index));
-        }
+        var offer = new BufferedOffer(partition, timestamp);
+        offers.add(offer);
+        return offer;
     }
 
     private void startChunk(int minBytes) {
@@ -124,6 +116,7 @@ final class RecordBuffer {
                     chunk.putInt(chunk.position(), END_OF_CHUNK);
                 }
                 chunks.add(chunk.array());
+                endedChunks++;
             }
             if (overflows) {
                 chunks.overflowInto(budget.overflowDirectory());
@@ -138,6 +131,26 @@ final class RecordBuffer {
     /** Ends the appending. */
     void seal() {
         endChunk(false);
+        offers.removeIf(offer -> !seal(offer));
+    }
+
+    private boolean seal(BufferedOffer offer) {
+        Long writtenOffset = offeredTopics.writtenOffset(offer.partition());
+        if (writtenOffset == null || isLarge()) {
+            return false;
+        }
+        offer.seal(chunks.onHeap(), writtenOffset);
+        return true;
+    }
+
+    /** Returns what local readers may take from the sealed buffer. */
+    List<BufferedOffer> offers() {
+        return offers;
+    }
+
+    /** Returns the number of records for the {@link OfferedTopics}. */
+    int offeredRecords() {
+        return offeredRecords;
     }
 
     boolean isEmpty() {
@@ -163,23 +176,42 @@ final class RecordBuffer {
      * <p>Each buffer keeps its order, and their chunks are merged by timestamp. One buffer after another would take the
      * reader of a repartition topic through the same span of time once for each task, so that it would have more windows
      * open, and write and emit the same keys in several transactions.
+     *
+     * @param taken how many records to leave out at the start of each offer
      */
-    static long writeTo(List<RecordBuffer> buffers, TransactionalWriter writer, Predicate<TopicPartition> selected) {
+    static long writeTo(
+            List<RecordBuffer> buffers,
+            Map<Offer, Integer> taken,
+            TransactionalWriter writer,
+            Predicate<TopicPartition> selected) {
         Queue<Unwritten> earliestFirst = new PriorityQueue<>(
                 Comparator.comparingLong(Unwritten::timestamp).thenComparingInt(Unwritten::rank));
+        List<int[]> toLeaveOut =
+                buffers.stream().map(buffer -> buffer.leaveOut(taken)).toList();
         long written = 0;
         try {
             for (int rank = 0; rank < buffers.size(); rank++) {
                 queueNext(rank, buffers.get(rank).chunks.read(), earliestFirst);
             }
             for (Unwritten next = earliestFirst.poll(); next != null; next = earliestFirst.poll()) {
-                written += buffers.get(next.rank).write(next.chunk, writer, selected);
+                written += buffers.get(next.rank).write(next.chunk, toLeaveOut.get(next.rank), writer, selected);
                 queueNext(next.rank, next.rest, earliestFirst);
             }
         } catch (IOException e) {
             throw new KafkaException("the buffered output of a large transaction cannot be read: " + e, e);
         }
         return written;
+    }
+
+    /** Returns how many records are not written, by the number of their partition. */
+    private int[] leaveOut(Map<Offer, Integer> taken) {
+        int[] counts = new int[partitions.size() + 1];
+        for (BufferedOffer offer : offers) {
+            int count = taken.getOrDefault(offer, 0);
+            counts[requireNonNull(destinations.get(offer.partition())).number] = count;
+            offer.sentWithout(count);
+        }
+        return counts;
     }
 
     private static void queueNext(int rank, ChunkSpool.Reader chunks, Queue<Unwritten> queue) throws IOException {
@@ -189,7 +221,7 @@ final class RecordBuffer {
         }
     }
 
-    private int write(ByteBuffer in, TransactionalWriter writer, Predicate<TopicPartition> selected) {
+    private int write(ByteBuffer in, int[] toLeaveOut, TransactionalWriter writer, Predicate<TopicPartition> selected) {
         int written = 0;
         while (in.remaining() >= FIXED_RECORD_BYTES) {
             int number = in.getInt();
@@ -198,42 +230,20 @@ final class RecordBuffer {
             }
             TopicPartition partition = partitions.get(number - 1);
             long timestamp = in.getLong();
-            byte[] key = bytes(in);
-            byte[] value = bytes(in);
-            Header[] headers = headers(in);
-            if (selected.test(partition)) {
-                writer.append(partition, timestamp, key, value, headers);
+            if (toLeaveOut[number]-- > 0 || !selected.test(partition)) {
+                RecordFields.skipAll(in);
+            } else {
+                writer.append(
+                        partition, timestamp, RecordFields.bytes(in), RecordFields.bytes(in), RecordFields.headers(in));
                 written++;
             }
         }
         return written;
     }
 
-    private static byte @Nullable [] bytes(ByteBuffer in) {
-        int length = in.getInt();
-        if (length == NULL) {
-            return null;
-        }
-        byte[] field = new byte[length];
-        in.get(field);
-        return field;
-    }
-
-    private static Header[] headers(ByteBuffer in) {
-        int count = in.getInt();
-        Header[] headers = count == 0 ? LogRecord.NO_HEADERS : new Header[count];
-        for (int index = 0; index < count; index++) {
-            char[] key = new char[in.getInt()];
-            for (int at = 0; at < key.length; at++) {
-                key[at] = in.getChar();
-            }
-            headers[index] = new RecordHeader(new String(key), bytes(in));
-        }
-        return headers;
-    }
-
     /** Returns the buffer's memory to the budget and deletes its file. A committer that still reads the file fails. */
     void release() {
+        offers.forEach(BufferedOffer::withdraw);
         budget.release(heapBytes);
         heapBytes = 0;
         chunks.close();
@@ -241,8 +251,8 @@ final class RecordBuffer {
 
     /** Releases the buffer of a transaction that has committed. No committer reads it again, so its chunks are reused. */
     void recycle() {
-        chunks.onHeap().forEach(budget.spareChunks()::recycle);
         release();
+        chunks.onHeap().forEach(budget.spareChunks()::recycle);
     }
 
     /** The next chunk of the buffer with the index {@code rank}, and those after it. */
@@ -252,5 +262,6 @@ final class RecordBuffer {
         }
     }
 
-    private record Destination(int number, RecordCheck check) {}
+    private record Destination(
+            int number, RecordCheck check, @Nullable BufferedOffer offer) {}
 }

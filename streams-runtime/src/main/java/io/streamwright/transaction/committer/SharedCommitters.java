@@ -28,6 +28,7 @@ public final class SharedCommitters implements Committers {
     private final CommitterResources resources;
     private final String instance;
     private final BufferBudget budget;
+    private final OfferedTopics offeredTopics;
     private final CommitQueue queue;
     private final TaskOpenings openings;
     private final List<ParkedIds.Sequence> ids = new ArrayList<>();
@@ -42,14 +43,22 @@ public final class SharedCommitters implements Committers {
      * @param isCluster whether the log has other instances, and partitions that can be unavailable
      */
     public SharedCommitters(
-            CommitterResources resources, String instance, WriterLoad load, boolean isCluster, Loops loops) {
+            CommitterResources resources,
+            String instance,
+            WriterLoad load,
+            HandOverPlan handOver,
+            boolean isCluster,
+            Loops loops) {
         this.resources = resources;
         this.instance = instance;
+        this.offeredTopics = new OfferedTopics(handOver.topics());
         CommitterSettings settings = resources.settings();
         this.budget = new BufferBudget(settings.bufferBytes(), settings.overflowDirectory());
         List<Signal> signals = Stream.generate(Signal::new).limit(COUNT).toList();
         this.queue = new CommitQueue(
-                resources::nowMs, committer -> signals.get(committer).raise());
+                handOver.stages(),
+                resources::nowMs,
+                committer -> signals.get(committer).raise());
         var openingsSignal = new Signal();
         this.openings = new TaskOpenings(resources, load, openingsSignal::raise);
         var parkingSignal = new Signal();
@@ -75,7 +84,7 @@ public final class SharedCommitters implements Committers {
     @Override
     public TaskWriter writerFor(TaskId task, WriterLoad load) {
         String pattern = resources.settings().sharedIdPrefix(instance) + "*";
-        return new GroupedWriter(task, pattern, new Route(task), resources, budget);
+        return new GroupedWriter(task, pattern, new Route(task), resources, budget, offeredTopics);
     }
 
     @Override
@@ -120,6 +129,7 @@ public final class SharedCommitters implements Committers {
             // It fences only once: later this instance may be a zombie, which must not fence the next owner.
             return openings.open(task, inputs, !hasFencedPredecessor).thenApply(committed -> {
                 hasFencedPredecessor = true;
+                offeredTopics.taskOpened();
                 return committed;
             });
         }

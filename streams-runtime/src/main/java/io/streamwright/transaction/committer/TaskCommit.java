@@ -2,6 +2,7 @@ package io.streamwright.transaction.committer;
 
 import io.streamwright.log.CommitResult;
 import io.streamwright.processor.TaskId;
+import io.streamwright.transaction.Offer;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -13,9 +14,15 @@ import org.apache.kafka.common.TopicPartition;
  *
  * @param offsets the task's input offsets, even if they have not changed: they make the group fence a former owner, and
  *     the next owner wait for the outcome (KIP-447)
+ * @param taken how many records of other commits' offers the task has processed
  * @param memberSince the value of {@link GroupMembership#memberSince} under which the task was opened
  */
-record TaskCommit(TaskId task, RecordBuffer records, Map<TopicPartition, OffsetAndMetadata> offsets, int memberSince) {
+record TaskCommit(
+        TaskId task,
+        RecordBuffer records,
+        Map<TopicPartition, OffsetAndMetadata> offsets,
+        Map<Offer, Integer> taken,
+        int memberSince) {
     TaskCommit {
         if (offsets.isEmpty()) {
             throw new IllegalArgumentException("the commit of task " + task + " has no offsets, so nothing fences it");

@@ -92,6 +92,7 @@ final class Disturbances {
         if (choices.has(Feature.TASK_SCOPE)) {
             settings.put(StreamsConfig.TRANSACTION_SCOPE_CONFIG, StreamsConfig.TRANSACTION_SCOPE_TASK);
         }
+        settings.put(StreamsConfig.REPARTITION_HAND_OVER_CONFIG, choices.has(Feature.HAND_OVER));
         if (!choices.has(Feature.FAILOVER) || choices.has(Feature.DELETED_TOPIC)) { // whose tasks could not move
             settings.put(StreamsConfig.FAILOVER_TIMEOUT_MS_CONFIG, "0");
         }

@@ -51,6 +51,8 @@ enum Feature {
     SEVERAL_INSTANCES(2),
     /** {@code transaction.scope=task}. */
     TASK_SCOPE(3),
+    /** {@code repartition.hand.over=true}. */
+    HAND_OVER(2),
     /** The brokers reject the transactions of one task. */
     ABORTS(2),
     /** Lost requests and responses, crashes and lost local state. */

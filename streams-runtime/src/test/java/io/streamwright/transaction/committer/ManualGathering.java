@@ -2,7 +2,7 @@ package io.streamwright.transaction.committer;
 
 /** A {@link Gathering} whose groups a test starts, sends and ends in place of the committers. */
 public final class ManualGathering {
-    private final Gathering gathering = new Gathering(this, () -> {});
+    private final Gathering gathering = new Gathering(this, 1, () -> {});
 
     public Gathering.Attendee attend(Runnable wake) {
         return gathering.attend(wake);

@@ -9,7 +9,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
@@ -28,7 +30,8 @@ class RecordBufferTest {
     @ValueSource(ints = {1, 300, 10_000})
     void records_areWrittenAsAppended_eachTime_withinTheBudget(int count) {
         var budget = new BufferBudget(BUDGET_BYTES, directory);
-        var buffer = new RecordBuffer(budget, partition -> (timestamp, key, value, headers) -> {});
+        var buffer = new RecordBuffer(
+                budget, partition -> (timestamp, key, value, headers) -> {}, new OfferedTopics(Set.of()));
         Random random = new Random(count);
         List<String> appended = new ArrayList<>();
         for (int index = 0; index < count; index++) {
@@ -97,6 +100,7 @@ class RecordBufferTest {
 
         long count = RecordBuffer.writeTo(
                 buffers,
+                Map.of(),
                 Reflection.newProxy(TransactionalWriter.class, (proxy, append, args) -> timestamps.add((Long) args[1])),
                 partition -> true);
 
@@ -110,7 +114,8 @@ class RecordBufferTest {
     }
 
     private static RecordBuffer filled(BufferBudget budget, int records) {
-        var buffer = new RecordBuffer(budget, partition -> (timestamp, key, value, headers) -> {});
+        var buffer = new RecordBuffer(
+                budget, partition -> (timestamp, key, value, headers) -> {}, new OfferedTopics(Set.of()));
         for (int index = 0; index < records; index++) {
             buffer.append(new TopicPartition("out", 0), index, null, new byte[10], new Header[0]);
         }
@@ -131,6 +136,7 @@ class RecordBufferTest {
         List<String> records = new ArrayList<>();
         RecordBuffer.writeTo(
                 List.of(buffers),
+                Map.of(),
                 Reflection.newProxy(
                         TransactionalWriter.class, (proxy, append, args) -> records.add(Arrays.deepToString(args))),
                 partition -> true);

@@ -39,6 +39,7 @@ final class SteppedCommitters {
                 resources,
                 instance,
                 new WriterLoad(SharedCommitters.COUNT, cluster.topics().names(), Set.of(), false),
+                HandOverPlan.NONE,
                 true,
                 loops);
     }

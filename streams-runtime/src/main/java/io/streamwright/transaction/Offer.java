@@ -1,0 +1,26 @@
+package io.streamwright.transaction;
+
+import io.streamwright.log.LogRecord;
+import java.util.List;
+
+/**
+ * The records that one sealed commit has for one partition of a repartition topic. The task that reads the partition may
+ * take the first of them from memory. Its commit then succeeds only in one transaction with the writer's, which leaves
+ * them out of the topic.
+ *
+ * <p>Thread-safe. Compared by identity.
+ */
+public interface Offer {
+    /** The offset of the records, which have none. */
+    long NO_OFFSET = -1;
+
+    /** Returns the offset below which all earlier records of the writer are. The reader must get there first. */
+    long afterOffset();
+
+    int size();
+
+    long firstTimestamp();
+
+    /** Returns up to {@code maxRecords} from an index on; none once the writer's commit has ended. */
+    List<LogRecord> read(int first, int maxRecords);
+}
