@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>The end of a window makes all tasks due at once, and one transaction for their results would hold up new records
- * for seconds. So while some tasks have input, those without any join a few at a time, oldest first.
+ * for seconds. So while input keeps arriving, tasks without any join a few at a time, oldest first.
  *
  * <p>With a {@link HandOverPlan}, the tasks join stage by stage. Readers first work on their offers, while the tasks that
  * have already joined wait.
@@ -49,6 +49,9 @@ final class CommitSchedule {
     /** The most groups over which the tasks without input are spread. */
     private static final int MAX_SPREAD = 32;
 
+    /** Under a light load, many groups have no input, although the next record is about to arrive. */
+    private static final long EXPECTS_INPUT_MS = 1_000;
+
     private final Gathering.Attendee groups;
     private final HandOverPlan handOver;
     private final LongSupplier clockMs;
@@ -63,6 +66,7 @@ final class CommitSchedule {
     private boolean readersHaveInput;
 
     private long lastStartMs = Long.MIN_VALUE;
+    private long expectsInputUntilMs = Long.MIN_VALUE;
     private long nextDueMs = NEVER;
 
     CommitSchedule(Gathering.Attendee groups, HandOverPlan handOver, LongSupplier clockMs) {
@@ -171,7 +175,9 @@ final class CommitSchedule {
                 (scheduled.hasUncommittedInput() ? group : withoutInput).add(scheduled);
             }
         }
-        if (group.isEmpty()) {
+        if (!group.isEmpty()) {
+            expectsInputUntilMs = nowMs + EXPECTS_INPUT_MS;
+        } else if (nowMs >= expectsInputUntilMs) {
             return withoutInput;
         }
         withoutInput.sort(Comparator.comparingLong(scheduled -> scheduled.task().committableSinceMs()));

@@ -157,8 +157,8 @@ class CommitScheduleTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"true, 17", "false, 40"})
-    void manyTasksWithoutInput_joinAFewAtATime_whileAnotherHasInput(boolean hasInput, int inFirstGroup) {
+    @CsvSource({"true, 17, 33", "false, 40, 40"})
+    void manyTasksWithoutInput_joinAFewAtATime_whileInputIsRecent(boolean hasInput, int inFirstGroup, int inTwoGroups) {
         app.close();
         harness.createTopic("wide", 40);
         ProcessorSupplier<String, String, Void, Void> punctuating = () -> new Processor<>() {
@@ -178,7 +178,8 @@ class CommitScheduleTest {
         app.run();
 
         assertThat(commitsAt(2 * LONG_INTERVAL_MS)).isEqualTo(inFirstGroup);
-        assertThat(commitsAt(2 * LONG_INTERVAL_MS)).isEqualTo(40);
+        assertThat(commitsAt(2 * LONG_INTERVAL_MS + 50)).isEqualTo(inTwoGroups);
+        assertThat(commitsAt(4 * LONG_INTERVAL_MS)).isEqualTo(40);
     }
 
     @Test
