@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>If the worker has caught up, it is due earlier. Waiting would only add latency.
  *   <li>If the worker lags behind the log, a small transaction is due later, because caches then merge more updates.
+ *   <li>Unless it lags, it leaves a pause after the last group. The readers of that group's repartition records then join the next
+ *       one and not the one after it, and the brokers get fewer transactions.
  * </ul>
  *
  * <p>The end of a window makes all tasks due at once, and one transaction for their results would hold up new records
@@ -158,12 +160,15 @@ final class CommitSchedule {
         if (intervalMs > Task.MAX_INTERVAL_FOR_EARLY_OUTPUT_MS) {
             return regularMs;
         }
-        if (load.caughtUp() && load.inFlight() < MAX_IN_FLIGHT_FOR_EARLY_COMMITS) {
-            return lastStartMs + intervalMs / EARLY_COMMITS_PER_INTERVAL;
+        if (load.lagging()) {
+            return task.uncommittedBytes() < SMALL_TRANSACTION_BYTES
+                    ? regularMs + Math.min((tasks - 1) * intervalMs, task.maxCommitDelayMs())
+                    : regularMs;
         }
-        return load.lagging() && task.uncommittedBytes() < SMALL_TRANSACTION_BYTES
-                ? regularMs + Math.min((tasks - 1) * intervalMs, task.maxCommitDelayMs())
-                : regularMs;
+        boolean isEarly = load.caughtUp() && load.inFlight() < MAX_IN_FLIGHT_FOR_EARLY_COMMITS;
+        return Math.max(
+                isEarly ? lastStartMs + intervalMs / EARLY_COMMITS_PER_INTERVAL : regularMs,
+                groups.pauseEndMs(intervalMs / 2));
     }
 
     private List<ScheduledTask> nextGroup(List<ScheduledTask> tasks, Gathering.Call call, long nowMs) {

@@ -89,6 +89,17 @@ class CommitScheduleTest {
         assertThat(commitsAt(20)).isEqualTo(2);
     }
 
+    @ParameterizedTest
+    @CsvSource({"10, 40", "400, 450"})
+    void workerKeepsUp_pausesLongerAfterASlowGroup_upToHalfAnInterval(long endMs, long dueMs) {
+        process(0);
+        commitEvery(100);
+        gathering.end(0, endMs);
+
+        assertThat(commitsAt(dueMs - 1)).isZero();
+        assertThat(commitsAt(dueMs)).isEqualTo(1);
+    }
+
     @Test
     void longInterval_isKept_butTasksPastHalfOfItJoinTheGroup() {
         process(0);
@@ -121,7 +132,7 @@ class CommitScheduleTest {
         assertThat(commitsAt(LONG_INTERVAL_MS)).isZero();
         assertThat(schedule.nextDueMs()).isEqualTo(Long.MAX_VALUE);
 
-        gathering.end();
+        gathering.end(0, 0);
 
         assertThat(wakeUps).isEqualTo(1);
         assertThat(commitsAt(LONG_INTERVAL_MS)).isEqualTo(TASKS);

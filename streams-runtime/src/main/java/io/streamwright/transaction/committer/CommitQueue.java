@@ -214,7 +214,7 @@ final class CommitQueue {
         Lane lane = laneOf(group);
         inFlight.remove(lane);
         if (lane == Lane.MAIN) {
-            gathering.ended(clockMs.getAsLong() - mainSentMs);
+            gathering.ended(mainSentMs, clockMs.getAsLong());
         }
         if (!batches(lane).isEmpty()) {
             changed(lane);

@@ -33,6 +33,7 @@ public final class Gathering {
     private static final long MIN_WAIT_MS = 10;
     private static final long MAX_WAIT_MS = 250;
     private static final int WAITS_PER_TRANSACTION = 3;
+    private static final int TRANSACTIONS_PER_PAUSE = 3;
 
     private final Object lock;
     private final int stages;
@@ -48,6 +49,8 @@ public final class Gathering {
     private boolean started;
     private boolean sending;
     private long waitMs = MIN_WAIT_MS;
+    private long transactionMs;
+    private long endedMs = Long.MIN_VALUE;
     private long startMs;
     private long deadlineMs;
 
@@ -128,7 +131,9 @@ public final class Gathering {
         awaited.clear();
     }
 
-    void ended(long transactionMs) {
+    void ended(long sentMs, long nowMs) {
+        transactionMs = nowMs - sentMs;
+        endedMs = nowMs;
         started = false;
         sending = false;
         waitMs = Longs.constrainToRange(transactionMs / WAITS_PER_TRANSACTION, MIN_WAIT_MS, MAX_WAIT_MS);
@@ -177,6 +182,13 @@ public final class Gathering {
             synchronized (lock) {
                 waiting = sending || (started && stages > 1);
                 return waiting;
+            }
+        }
+
+        /** Returns the end of a pause after the last group, which is the longer the more that group has cost. */
+        public long pauseEndMs(long limitMs) {
+            synchronized (lock) {
+                return endedMs + Math.min(limitMs, TRANSACTIONS_PER_PAUSE * transactionMs);
             }
         }
 

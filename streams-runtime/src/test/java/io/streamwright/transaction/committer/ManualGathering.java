@@ -20,7 +20,7 @@ public final class ManualGathering {
         gathering.sent();
     }
 
-    public void end() {
-        gathering.ended(0);
+    public void end(long sentMs, long nowMs) {
+        gathering.ended(sentMs, nowMs);
     }
 }
