@@ -110,7 +110,7 @@ record Capture(StoppedApplication application, DraftDirectory draft, Consumer<St
                 topics.topicIds(Set.of(name)).getOrDefault(name, Uuid.ZERO_UUID),
                 spec.config(),
                 partitions);
-        progress.accept("saved " + (role == Role.INPUT ? "the offsets" : saved.records() + " records") + " of " + name);
+        progress.accept("saved " + (role == Role.INPUT ? "the offsets" : saved.describeRecords()) + " of " + name);
         return saved;
     }
 

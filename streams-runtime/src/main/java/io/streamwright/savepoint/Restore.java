@@ -142,7 +142,7 @@ record Restore(
             }
         }
         if (topic.role() != Role.INPUT && !isKept) {
-            progress.accept("wrote " + topic.records() + " records to " + newName(topic.name()));
+            progress.accept("wrote " + topic.describeRecords() + " to " + newName(topic.name()));
         }
     }
 

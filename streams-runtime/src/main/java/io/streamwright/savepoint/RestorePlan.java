@@ -211,7 +211,7 @@ final class RestorePlan {
 
     private void planInternalTopic(SavedTopic topic) {
         if (!keptTopics.contains(topic.name())) {
-            lines.add("write " + topic.records() + " records to topic " + newNames.get(topic.name()));
+            lines.add("write " + topic.describeRecords() + " to topic " + newNames.get(topic.name()));
         }
         if (topic.records() == 0 || target.id().equals(manifest.applicationId())) {
             return;

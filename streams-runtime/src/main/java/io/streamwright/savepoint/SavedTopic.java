@@ -67,6 +67,10 @@ record SavedTopic(String name, Role role, Uuid id, Map<String, String> config, L
         return files().stream().mapToLong(RecordFile::records).sum();
     }
 
+    String describeRecords() {
+        return records() == 1 ? "1 record" : records() + " records";
+    }
+
     SavedTopic withFiles(List<RecordFile> files) {
         return withPartitions(Streams.zip(
                         partitions.stream(),

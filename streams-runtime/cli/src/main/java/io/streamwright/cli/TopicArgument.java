@@ -27,7 +27,7 @@ final class TopicArgument {
     TopicSpec existingIn(LogTopics topics) {
         return topics.describe(name())
                 .orElseThrow(() -> new UsageException("topic " + name()
-                        + " does not exist; create it with 'topics create'. Existing topics include "
+                        + " does not exist; create it with 'topics create', or let the application that writes it do so. Existing topics include "
                         + topics.names().stream().sorted().limit(MAX_LISTED).toList()));
     }
 }
