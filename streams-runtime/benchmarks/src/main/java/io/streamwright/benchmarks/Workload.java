@@ -106,7 +106,7 @@ enum Workload {
 
     boolean supports(Engine engine) {
         if (engine == Engine.STREAMWRIGHT_COMBINING) {
-            return EnumSet.of(Q5, Q7, Q17, Q19, UNIQUE_KEYS).contains(this);
+            return EnumSet.of(Q5, Q7, Q8, Q11, Q17, Q19, UNIQUE_KEYS).contains(this);
         }
         if (engine == Engine.STREAMWRIGHT_2_THREADS) {
             return NEXMARK.contains(this) || QUICK.contains(this) || this == JSON;

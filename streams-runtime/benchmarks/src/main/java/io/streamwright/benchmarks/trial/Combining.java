@@ -12,13 +12,14 @@ import io.streamwright.kstream.Merger;
 import io.streamwright.kstream.Reducer;
 import java.util.Properties;
 
-/** Runs a query of Nexmark with combining before its repartitions, and with aggregates as objects. */
+/** Runs a query of Nexmark with the opt-in features: combining, aggregates as objects and hand-over. */
 final class Combining implements Merging {
     private Combining() {}
 
     static AutoCloseable start(Trial trial, Properties settings) {
         settings.setProperty(StreamsConfig.DSL_COMBINE_COUNTS_CONFIG, "true");
         settings.setProperty(StreamsConfig.DSL_AGGREGATES_AS_OBJECTS_CONFIG, "true");
+        settings.putIfAbsent(StreamsConfig.REPARTITION_HAND_OVER_CONFIG, "true");
         StreamsBuilder builder = new StreamsBuilder();
         NexmarkQueries.addTo(
                 builder, trial.input().pipeline(), trial.inputTopic(), trial.outputTopic(), new Combining());
