@@ -78,7 +78,7 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
     private volatile @Nullable CompletableFuture<?> lastReply;
     private volatile @Nullable KafkaException death;
     // Volatile: any thread may close the writer.
-    private volatile @Nullable OpenTransaction lastBegun;
+    private volatile @Nullable TransactionTargets lastBegun;
 
     /**
      * Creates a writer that runs its transactions on {@code producer}.
@@ -225,8 +225,8 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
             ends.missingMarkers().requireSettled(options);
             producer.beginTransaction();
             open.begun(clock.nanoTime());
-            lastBegun = open;
-            ends.missingMarkers().begun(transactionalId, open);
+            lastBegun = open.targets();
+            ends.missingMarkers().begun(transactionalId, open.targets());
         }
     }
 
@@ -280,7 +280,7 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
         Map<TopicPartition, OffsetAndMetadata> added = new HashMap<>(offsets);
         try {
             offsetLimits.check(added);
-            open.carriesOffsetsOf(member.groupId());
+            open.targets().addOffsetsOf(member.groupId());
             start(open);
         } catch (RuntimeException failure) {
             open.fail(KafkaFailures.of(failure));
@@ -419,7 +419,8 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
         }
         ended();
         if (isTooOld(open)) { // a restarting broker may have aborted it, and skipped the markers
-            var unused = ends.missingMarkers().settle(Set.of(transactionalId), options, open.group());
+            var unused = ends.missingMarkers()
+                    .settle(Set.of(transactionalId), options, open.targets().group());
         }
         return null;
     }
@@ -467,7 +468,8 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
     public void close() {
         if (!order.isClosed()) {
             order.close();
-            Optional.ofNullable(lastBegun).ifPresent(OpenTransaction::abandon);
+            Optional.ofNullable(lastBegun)
+                    .ifPresent(last -> ends.missingMarkers().writerClosed(transactionalId, last));
             // The producer waits for its I/O thread, which may be waiting for a frozen broker.
             try {
                 blockingCalls.execute(this::closeProducer);

@@ -13,11 +13,13 @@ import io.streamwright.log.WriterOptions;
 import io.streamwright.loop.Clock;
 import io.streamwright.loop.Pause;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -61,12 +63,18 @@ final class MissingMarkers {
     private static final long FIRST_PAUSE_MS = 5;
     private static final long REPORT_INTERVAL_MS = 60_000;
 
+    /** Generated ids are never opened again. Beyond this many closed writers, the oldest id is settled as after a restart. */
+    static final int MAX_CLOSED_WRITERS = 2_048;
+
     private final Admin admin;
     private final Clock clock;
     private final OpenPartitions partitions;
 
     /** By transactional id, the transaction that a writer of this client has begun and that is not settled yet. */
-    private final Map<String, OpenTransaction> written = new ConcurrentHashMap<>();
+    private final Map<String, TransactionTargets> written = new ConcurrentHashMap<>();
+
+    /** The last transactions of closed writers, oldest first. Guarded by this. */
+    private final Queue<Map.Entry<String, TransactionTargets>> closed = new ArrayDeque<>();
 
     /** The messages about hanging transactions that were logged lately. */
     private final Cache<String, Boolean> reported = CacheBuilder.newBuilder()
@@ -80,13 +88,22 @@ final class MissingMarkers {
     }
 
     /** Notes a writer's transaction, so that only its partitions have to be checked. */
-    void begun(String transactionalId, OpenTransaction transaction) {
+    void begun(String transactionalId, TransactionTargets transaction) {
         written.put(transactionalId, transaction);
+    }
+
+    synchronized void writerClosed(String transactionalId, TransactionTargets last) {
+        last.abandon();
+        closed.add(Map.entry(transactionalId, last));
+        closed.retainAll(written.entrySet());
+        if (closed.size() > MAX_CLOSED_WRITERS) {
+            written.entrySet().remove(closed.remove());
+        }
     }
 
     /** Returns whether a writer of this client is still waiting for the id to be settled. */
     boolean isAwaited(String transactionalId) {
-        OpenTransaction last = written.get(transactionalId);
+        TransactionTargets last = written.get(transactionalId);
         return last != null && !last.isAbandoned();
     }
 
@@ -107,7 +124,7 @@ final class MissingMarkers {
      * @throws TimeoutException if that takes longer than the open timeout
      */
     void takeOver(WriterOptions writer) {
-        Optional.ofNullable(written.get(writer.transactionalId())).ifPresent(OpenTransaction::abandon);
+        Optional.ofNullable(written.get(writer.transactionalId())).ifPresent(TransactionTargets::abandon);
         awaitSettled(writer, writer.openTimeout());
     }
 
@@ -143,13 +160,13 @@ final class MissingMarkers {
 
     /** See {@link GroupCommitSupport#settle}. */
     Map<String, Set<TopicPartition>> settle(Set<String> ids, WriterOptions like, Optional<String> group) {
-        Map<String, OpenTransaction> own = Map.copyOf(Maps.filterKeys(written, ids::contains));
+        Map<String, TransactionTargets> own = Map.copyOf(Maps.filterKeys(written, ids::contains));
         Ends ends = awaitEnds(ids, like.openTimeout(), own);
         Map<String, Set<TopicPartition>> unsettled = new HashMap<>(ends.waiting());
         Supplier<Set<TopicPartition>> anywhere = Suppliers.memoize(() -> partitions.of(like.load(), group));
         Map<String, Set<TopicPartition>> candidates = new HashMap<>();
         for (String id : ends.completed().keySet()) {
-            OpenTransaction known = own.get(id);
+            TransactionTargets known = own.get(id);
             candidates.put(
                     id,
                     Sets.union(
@@ -177,7 +194,7 @@ final class MissingMarkers {
     }
 
     /** Aborts the open transactions of the ids, and waits briefly for the coordinators. */
-    private Ends awaitEnds(Set<String> ids, Duration timeout, Map<String, OpenTransaction> own) {
+    private Ends awaitEnds(Set<String> ids, Duration timeout, Map<String, TransactionTargets> own) {
         Map<String, Set<TopicPartition>> aborted = new HashMap<>();
         Map<String, Set<TopicPartition>> unsettled = new HashMap<>();
         Map<String, TransactionDescription> ended = new HashMap<>();

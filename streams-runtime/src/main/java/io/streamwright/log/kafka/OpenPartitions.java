@@ -75,7 +75,7 @@ final class OpenPartitions {
     }
 
     /** Returns the partitions of a writer's transaction. */
-    Set<TopicPartition> of(OpenTransaction transaction) {
+    Set<TopicPartition> of(TransactionTargets transaction) {
         Set<TopicPartition> all = new HashSet<>(transaction.partitions());
         transaction.group().flatMap(this::offsetsPartition).ifPresent(all::add);
         return all;

@@ -4,8 +4,6 @@ import io.streamwright.log.CommitResult;
 import io.streamwright.log.kafka.RecordChecks.PartitionCheck;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -25,13 +23,11 @@ import org.jspecify.annotations.Nullable;
  * use only concurrent fields and may be called from producer and blocking-call threads.
  */
 final class OpenTransaction {
+    private final TransactionTargets targets = new TransactionTargets();
     private final Map<TopicPartition, Destination> destinations = new ConcurrentHashMap<>();
     private final AtomicReference<@Nullable RuntimeException> failure = new AtomicReference<>();
     // Volatile: set by the committing thread, read by the owner.
     private volatile boolean outcomeUnknown;
-    // Volatile: set by the owner or a closing thread, read by any thread that settles the transactional id.
-    private volatile Optional<String> group = Optional.empty();
-    private volatile boolean abandoned;
 
     private @Nullable Long startNanos;
     /**
@@ -58,32 +54,14 @@ final class OpenTransaction {
         return destinations.get(partition);
     }
 
-    /** Returns the partitions that have been written. Thread-safe. */
-    Set<TopicPartition> partitions() {
-        return Set.copyOf(destinations.keySet());
-    }
-
-    void carriesOffsetsOf(String groupId) {
-        group = Optional.of(groupId);
-    }
-
-    /** Returns the group whose offsets it carries. Thread-safe. */
-    Optional<String> group() {
-        return group;
-    }
-
-    /** Notes that its writer will not end it. Thread-safe. */
-    void abandon() {
-        abandoned = true;
-    }
-
-    boolean isAbandoned() {
-        return abandoned;
+    TransactionTargets targets() {
+        return targets;
     }
 
     Destination addDestination(TopicPartition partition, PartitionCheck check, Consumer<Exception> onFailure) {
         Destination destination = new Destination(check, onFailure);
         destinations.put(partition, destination);
+        targets.add(partition);
         return destination;
     }
 

@@ -19,6 +19,7 @@ import io.streamwright.log.WriterLoad;
 import io.streamwright.log.WriterOptions;
 import io.streamwright.log.simulated.Proxies;
 import io.streamwright.loop.Clock;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -214,6 +215,44 @@ final class MissingMarkersTest {
         new MissingMarkers(late, Clock.system()).takeOver(options);
 
         assertThat(requests).hasValueGreaterThan(1);
+    }
+
+    @Test
+    void closedWriterWhoseIdIsNeverSettled_releasesItsProducer() {
+        TransactionalWriter writer = log.openWriter(createTopic("markers-closed", LONG));
+        begin(writer, "only");
+        writer.commit().join();
+        writer.close();
+        var reference = new WeakReference<>(writer);
+        writer = null;
+
+        await().atMost(LONG).until(() -> {
+            log.openWriter(options("markers-next", LONG)).close(); // the client then forgets closed writers
+            System.gc();
+            return reference.refersTo(null);
+        });
+    }
+
+    @Test
+    void manyClosedWriters_onlyTheOldestAreForgotten() {
+        var requests = new AtomicInteger();
+        Admin counting = Proxies.around(Admin.class, admin, (method, arguments, call) -> {
+            requests.incrementAndGet();
+            return call.get();
+        });
+        var markers = new MissingMarkers(counting, Clock.system());
+        markers.begun("open", new TransactionTargets());
+        for (int number = 0; number <= MissingMarkers.MAX_CLOSED_WRITERS; number++) {
+            var last = new TransactionTargets();
+            markers.begun("closed" + number, last);
+            markers.writerClosed("closed" + number, last);
+        }
+
+        markers.requireSettled(options("closed0", LONG));
+        assertThat(requests).hasValue(0);
+        markers.requireSettled(options("closed1", LONG));
+        assertThat(requests).hasPositiveValue();
+        assertThat(markers.isAwaited("open")).isTrue();
     }
 
     @Test

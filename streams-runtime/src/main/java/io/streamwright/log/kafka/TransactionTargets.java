@@ -1,0 +1,44 @@
+package io.streamwright.log.kafka;
+
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Where a transaction needs end markers. {@link MissingMarkers} keeps this after the writer has closed, so it must not refer
+ * to the writer, whose producer holds megabytes of buffers.
+ *
+ * <p>Thread-safe: the writer fills it, and any thread may close the writer or settle its id.
+ */
+final class TransactionTargets {
+    private final Set<TopicPartition> partitions = ConcurrentHashMap.newKeySet();
+    private volatile Optional<String> group = Optional.empty();
+    private volatile boolean abandoned;
+
+    void add(TopicPartition partition) {
+        partitions.add(partition);
+    }
+
+    Set<TopicPartition> partitions() {
+        return Set.copyOf(partitions);
+    }
+
+    void addOffsetsOf(String groupId) {
+        group = Optional.of(groupId);
+    }
+
+    /** Returns the group whose offsets the transaction carries. */
+    Optional<String> group() {
+        return group;
+    }
+
+    /** Notes that the writer will neither end nor settle the transaction. */
+    void abandon() {
+        abandoned = true;
+    }
+
+    boolean isAbandoned() {
+        return abandoned;
+    }
+}
