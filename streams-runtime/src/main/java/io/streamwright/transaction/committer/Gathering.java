@@ -48,7 +48,6 @@ public final class Gathering {
 
     private boolean started;
     private boolean sending;
-    private long waitMs = MIN_WAIT_MS;
     private long transactionMs;
     private long endedMs = Long.MIN_VALUE;
     private long startMs;
@@ -96,7 +95,7 @@ public final class Gathering {
 
     private void callWorkers(long nowMs) {
         startMs = nowMs;
-        deadlineMs = nowMs + (stages > 1 ? MAX_WAIT_MS : waitMs);
+        deadlineMs = nowMs + waitMs();
         awaited.clear();
         for (Attendee worker : workers) {
             if (worker.answered == lastCall) { // otherwise it has missed the last call too
@@ -107,13 +106,25 @@ public final class Gathering {
         lastCall++;
     }
 
+    /** A worker that misses a stage costs a trip through the topic. One that misses a plain group only delays its own tasks. */
+    private long waitMs() {
+        return isStaged()
+                ? MAX_WAIT_MS
+                : Longs.constrainToRange(transactionMs / WAITS_PER_TRANSACTION, MIN_WAIT_MS, MAX_WAIT_MS);
+    }
+
+    /** Returns whether the order of the commits matters. Otherwise a worker may add one at any time before the group is sent. */
+    private boolean isStaged() {
+        return stages > 1;
+    }
+
     private int stageOf(long call) {
         return Math.floorMod(call, stages);
     }
 
     /** Keeps the group open for a worker that is still sealing its tasks, whose rest would wait a whole transaction. */
     void commitArrived(long nowMs) {
-        deadlineMs = Math.max(deadlineMs, Math.min(nowMs + waitMs, startMs + MAX_WAIT_MS));
+        deadlineMs = Math.max(deadlineMs, Math.min(nowMs + waitMs(), startMs + MAX_WAIT_MS));
     }
 
     /** Returns when the stage ends, and after the last one the group is sent. */
@@ -136,7 +147,6 @@ public final class Gathering {
         endedMs = nowMs;
         started = false;
         sending = false;
-        waitMs = Longs.constrainToRange(transactionMs / WAITS_PER_TRANSACTION, MIN_WAIT_MS, MAX_WAIT_MS);
         for (Attendee worker : workers) {
             if (worker.waiting) {
                 worker.waiting = false;
@@ -180,7 +190,7 @@ public final class Gathering {
         /** Returns whether a group is being sent or goes through its stages. If so, the worker is woken when it ends. */
         public boolean mustWait() {
             synchronized (lock) {
-                waiting = sending || (started && stages > 1);
+                waiting = sending || (started && isStaged());
                 return waiting;
             }
         }
@@ -195,7 +205,7 @@ public final class Gathering {
         /** Returns the call to respond to. Stages start here if there is none, since the first may have nothing to commit. */
         public Call join(long nowMs) {
             synchronized (lock) {
-                if (stages > 1 && !sending && !isCalled()) {
+                if (isStaged() && !sending && !isCalled()) {
                     start(nowMs);
                     wakeCommitter.run();
                 }
