@@ -3,16 +3,25 @@ package io.streamwright.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.util.concurrent.Futures;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.StreamsConfig;
 import io.streamwright.log.Logs;
 import io.streamwright.log.kafka.KafkaBroker;
+import io.streamwright.process.JavaProcess;
 import io.streamwright.testing.LongRuns;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Properties;
+import java.util.UUID;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringDeserializer;
@@ -23,12 +32,12 @@ import org.junit.jupiter.api.io.TempDir;
 /** Hand-over with real workers and committers, on both logs. */
 final class HandOverBetweenThreadsTest {
     private static final int KEYS = 500;
-    private static final String IN = "handing-in";
-    private static final String OUT = "handing-out";
+    private static final String HAS_HANDED_OVER = "has handed records over";
 
     @TempDir
     private Path directory;
 
+    private final String id = "handing-" + UUID.randomUUID();
     private int rounds;
 
     @Test
@@ -47,38 +56,87 @@ final class HandOverBetweenThreadsTest {
         }
     }
 
+    @Test
+    @Tag("broker")
+    @LongRuns.Only
+    void twoProcessesAreKilledInTurn_recordsArriveOnceAndInOrder() throws IOException, InterruptedException {
+        Deque<JavaProcess> processes = new ArrayDeque<>();
+        try (var harness =
+                new AppHarness(directory, Logs.installed(), KafkaBroker.shared().address())) {
+            createTopics(harness);
+            try {
+                for (int number = 0; number < 8; number++) {
+                    Path home = directory.resolve("process" + number % 2);
+                    JavaProcess process = JavaProcess.start(home, getClass(), home.toString(), harness.address(), id);
+                    processes.add(process);
+                    var firstLine = new FutureTask<>(process::readLine);
+                    new Thread(firstLine).start();
+                    writeUntil(harness, firstLine::isDone);
+                    assertThat(Futures.getUnchecked(firstLine)).isEqualTo(HAS_HANDED_OVER);
+                    if (processes.size() == 2) {
+                        processes.remove().kill();
+                    }
+                }
+            } finally {
+                for (JavaProcess process : processes) {
+                    process.kill();
+                }
+            }
+            finishWithoutHandOver(harness);
+        }
+    }
+
+    public static void main(String[] arguments) throws InterruptedException {
+        StreamsApp app =
+                start(new AppHarness(Path.of(arguments[0]), Logs.installed(), arguments[1]), arguments[2], true);
+        await().forever().pollInterval(Duration.ofMillis(500)).until(() -> handedOver(app) >= 20 * KEYS);
+        System.out.println(HAS_HANDED_OVER);
+        new CountDownLatch(1).await();
+    }
+
+    private void createTopics(AppHarness harness) {
+        harness.createTopic(id + "-in", LongRuns.choose(6, 128));
+        harness.createTopic(id + "-out", 1);
+    }
+
     private void check(AppHarness harness) throws InterruptedException {
-        harness.createTopic(IN, LongRuns.choose(6, 128));
-        harness.createTopic(OUT, 1);
-        try (StreamsApp app = start(harness, true)) {
-            await().atMost(Duration.ofMinutes(2))
-                    .pollInterval(Duration.ofMillis(1))
-                    .until(() -> {
-                        writeRound(harness);
-                        return handedOver(app) >= 20 * KEYS;
-                    });
+        createTopics(harness);
+        try (StreamsApp app = start(harness, id, true)) {
+            writeUntil(harness, () -> handedOver(app) >= 20 * KEYS);
             writeRound(harness);
         }
-        try (StreamsApp app = start(harness, false)) {
+        finishWithoutHandOver(harness);
+    }
+
+    private void writeUntil(AppHarness harness, BooleanSupplier isDone) {
+        await().atMost(Duration.ofMinutes(2)).pollInterval(Duration.ofMillis(1)).until(() -> {
+            writeRound(harness);
+            return isDone.getAsBoolean();
+        });
+    }
+
+    private void finishWithoutHandOver(AppHarness harness) throws InterruptedException {
+        try (StreamsApp app = start(harness, id, false)) {
             writeRound(harness);
             assertThat(app.awaitCaughtUp(Duration.ofMinutes(2))).isTrue();
         }
 
         Map<String, String> last = new HashMap<>();
-        harness.read(OUT, new StringDeserializer()).forEach(record -> last.put(record.key(), record.value()));
+        harness.read(id + "-out", new StringDeserializer()).forEach(record -> last.put(record.key(), record.value()));
         assertThat(last.values()).hasSize(KEYS).containsOnly(Integer.toString(rounds));
     }
 
     /** Keeps each key's last number, or turns to 0 for good if one is out of sequence. */
-    private static StreamsApp start(AppHarness harness, boolean handsOver) {
+    private static StreamsApp start(AppHarness harness, String id, boolean handsOver) {
         var builder = new StreamsBuilder();
-        builder.<String, String>stream(IN)
+        builder.<String, String>stream(id + "-in")
                 .groupBy((key, number) -> key + "'")
                 .reduce((last, number) ->
                         !last.equals("0") && Long.parseLong(number) == Long.parseLong(last) + 1 ? number : "0")
                 .toStream()
-                .to(OUT);
-        Properties settings = harness.settings("application.id", "handing", "num.stream.threads", "3");
+                .to(id + "-out");
+        Properties settings =
+                harness.settings("application.id", id, "num.stream.threads", "3", "session.timeout.ms", "6000");
         settings.put(StreamsConfig.REPARTITION_HAND_OVER_CONFIG, handsOver);
         settings.put(StreamsConfig.DSL_AGGREGATES_AS_OBJECTS_CONFIG, handsOver);
         StreamsApp app = harness.app(builder.build(), settings);
@@ -89,9 +147,9 @@ final class HandOverBetweenThreadsTest {
     private void writeRound(AppHarness harness) {
         String number = Integer.toString(++rounds);
         harness.write(
-                IN,
+                id + "-in",
                 IntStream.range(0, KEYS)
-                        .mapToObj(key -> new ProducerRecord<>(IN, null, 0L, "key" + key, number))
+                        .mapToObj(key -> new ProducerRecord<>(id + "-in", null, 0L, "key" + key, number))
                         .toList());
     }
 

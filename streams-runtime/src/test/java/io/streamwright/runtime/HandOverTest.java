@@ -146,6 +146,49 @@ final class HandOverTest {
     }
 
     @Test
+    void readerIsSlowForGood_returnsToTheTopic_soThatWritersNoLongerWait() {
+        startAndWarmUp(1, 1);
+        inReader = () -> app.cluster().timeline().advance(2 * Task.TURN_MS);
+
+        List<Long> commitsMs = new ArrayList<>();
+        app.cluster().beforeEachCommit(transaction -> {
+            if (app.tasksIn(transaction).stream().anyMatch(task -> task.id().subtopology() == 0)) {
+                commitsMs.add(app.elapsedMs());
+            }
+        });
+        long startMs = app.elapsedMs();
+        for (int round = 0; round < 800; round++) {
+            app.at(startMs + 50L * round, () -> write(1));
+        }
+
+        app.runUntilQuiet(5_000);
+
+        Map<Long, Long> commitsByQuarter = commitsMs.stream()
+                .collect(Collectors.groupingBy(timeMs -> (timeMs - startMs) / 10_000, Collectors.counting()));
+        assertThat(commitsByQuarter.get(3L)).isGreaterThan(commitsByQuarter.get(0L) * 3 / 2);
+        assertExact();
+    }
+
+    @Test
+    void writersGetMoreInput_leaveTheirTurnsToTheReaders() {
+        startAndWarmUp(1, 1);
+        List<Long> writerCallsAtEachRead = new ArrayList<>();
+        inReader = () -> {
+            if (writerCallsAtEachRead.isEmpty()) {
+                write(5);
+            }
+            writerCallsAtEachRead.add(writerCalls);
+            app.cluster().timeline().advance(2);
+        };
+
+        write(5);
+        app.runUntilQuiet(5_000);
+
+        assertThat(writerCallsAtEachRead.subList(0, 5 * SERIES)).containsOnly(6L * SERIES);
+        assertExact();
+    }
+
+    @Test
     void readersChangelogIsUnavailable_writersKeepCommitting() {
         startAndWarmUp(1, 1);
         Partition changelog = app.cluster().partition(new TopicPartition("app-last-changelog", 0));

@@ -154,6 +154,27 @@ class UpstreamMonitorTest implements Clock {
     }
 
     @Test
+    void handedRecords_endIdleness_althoughNoOffsetMoves() {
+        commit(0, 1, 900);
+        watermarkAfter(2 * IDLE_MS);
+        watermark.passed();
+        assertThat(watermark.watermark().idle()).isTrue();
+        assertThat(watermark.isNewlyIdle()).isFalse();
+
+        queue.setHandedRecords(3);
+        watermarkAfter(100);
+        assertThat(watermark.watermark().idle()).as("before their commit").isFalse();
+
+        var saved = new SavedTimes();
+        watermark.save(saved, true);
+        committed.put(SHUFFLED, new OffsetAndMetadata(0, new CommittedTime(950, Map.of(), saved).encode()));
+        watermarkAfter(2 * IDLE_MS);
+        assertThat(watermark.isNewlyIdle())
+                .as("so that their results are emitted")
+                .isTrue();
+    }
+
+    @Test
     void silentWriterWithLiveButOlderInput_holdsTimeAtThatInput() {
         commit(0, 1, 900);
         watermarkAfter(0);
