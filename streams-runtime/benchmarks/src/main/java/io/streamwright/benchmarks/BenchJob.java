@@ -35,6 +35,9 @@ public final class BenchJob extends Job {
     private static final List<Integer> LEDGER_PARTITIONS = List.of(8, 128, 512);
     private static final int NEXMARK_SECONDS = 60;
 
+    /** The warm-up is twice as long, and must outlast the broker's first compaction of the changelogs. */
+    private static final int LEDGER_SECONDS = 25;
+
     @Parameters(paramLabel = "WORKLOAD", description = "${COMPLETION-CANDIDATES} (default: all).")
     List<Workload> workloadArguments = new ArrayList<>();
 
@@ -65,7 +68,7 @@ public final class BenchJob extends Job {
             names = "--seconds",
             paramLabel = "N",
             description =
-                    "The length of a measurement, after its warm-up (default: 5; 60 for Nexmark; 10 for partitions alone).")
+                    "The length of a measurement, after its warm-up (default: 5; 60 for Nexmark; 25 for partitions alone).")
     @Between(max = 600)
     Optional<Integer> measuredSeconds = Optional.empty();
 
@@ -126,7 +129,7 @@ public final class BenchJob extends Job {
         boolean ledgerOnly = plan.keySet().equals(Set.of(Workload.PARTITIONS));
         boolean nexmarkOnly = Workload.NEXMARK.containsAll(plan.keySet());
         int runs = runCount.orElse(quick || ledgerOnly || nexmarkOnly ? 1 : 3);
-        int seconds = measuredSeconds.orElse(nexmarkOnly ? NEXMARK_SECONDS : ledgerOnly ? 10 : 5);
+        int seconds = measuredSeconds.orElse(nexmarkOnly ? NEXMARK_SECONDS : ledgerOnly ? LEDGER_SECONDS : 5);
         List<Input> ledgerInputs = ledgerInputs(seconds);
         Path parent = data.orElse(console.home().resolve("data")).toAbsolutePath();
         Path directory = Files.createTempDirectory(Files.createDirectories(parent), "bench-");
