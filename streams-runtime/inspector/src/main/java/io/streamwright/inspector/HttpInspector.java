@@ -87,6 +87,9 @@ final class HttpInspector implements Inspector {
             exchange.sendResponseHeaders(response.status(), hasBody ? response.body().length : -1);
             if (hasBody) {
                 exchange.getResponseBody().write(response.body());
+                // Newer JDKs buffer the response. Closing the exchange first reads the body of a refused request, and
+                // discards that buffer if the body ends early.
+                exchange.getResponseBody().flush();
             }
         }
     }

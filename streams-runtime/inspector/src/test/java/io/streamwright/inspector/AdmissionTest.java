@@ -135,6 +135,19 @@ final class AdmissionTest {
                 .isEqualTo(413);
     }
 
+    @Test
+    void requestWithABody_isRefusedBeforeTheBodyArrives() throws IOException {
+        String refusal = "HTTP/1.1 413";
+        try (Socket socket = local.connect()) {
+            socket.getOutputStream()
+                    .write("GET / HTTP/1.1\r\nHost: localhost\r\nContent-Length: 9\r\n\r\n".getBytes(UTF_8));
+
+            assertThat(socket.getInputStream().readNBytes(refusal.length()))
+                    .asString(UTF_8)
+                    .isEqualTo(refusal);
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {"/../Routes.class", "/js/../../page/js/main.js", "/%2e%2e/page/js/main.js", "/no.js", "/js"})
