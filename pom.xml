@@ -33,6 +33,7 @@
     </developers>
 
     <modules>
+        <module>streams-runtime/harness</module>
         <module>streams-api</module>
         <module>streams-runtime</module>
         <module>streams-runtime/bom</module>
@@ -43,6 +44,7 @@
         <module>streams-runtime/s3</module>
         <module>streams-runtime/replacement</module>
         <module>examples</module>
+        <module>streams-runtime/harness/jobs</module>
     </modules>
 
     <properties>
@@ -54,15 +56,15 @@
         <javadoc.phase>install</javadoc.phase>
 
         <kafka.version>4.4.0</kafka.version>
-        <!-- The broker that tests and examples start, and the file that receives its class path. -->
-        <kafka.broker.version>${kafka.version}</kafka.broker.version>
-        <kafka.broker.file>${project.build.directory}/broker.classpath</kafka.broker.file>
         <rocksdb.version>10.10.1.1</rocksdb.version>
         <slf4j.version>2.0.20</slf4j.version>
         <guava.version>33.8.0-jre</guava.version>
         <jackson.version>2.21.7</jackson.version>
         <jspecify.version>1.0.1</jspecify.version>
         <sqlite.version>3.53.4.0</sqlite.version>
+        <postgresql.version>42.7.13</postgresql.version>
+        <mariadb.version>3.5.11</mariadb.version>
+        <hikari.version>7.1.0</hikari.version>
         <aws.version>2.59.7</aws.version>
         <micrometer.version>1.16.9</micrometer.version>
         <opentelemetry.version>1.68.0</opentelemetry.version>
@@ -109,6 +111,11 @@
             <dependency>
                 <groupId>io.streamwright</groupId>
                 <artifactId>streams-runtime</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.streamwright</groupId>
+                <artifactId>harness</artifactId>
                 <version>${project.version}</version>
             </dependency>
 
@@ -297,32 +304,9 @@
                         </execution>
                     </executions>
                 </plugin>
-                <!-- A Kafka broker and its tools are dependencies of this plugin, which keeps them off the project's class path. -->
                 <plugin>
                     <artifactId>maven-antrun-plugin</artifactId>
                     <version>3.2.0</version>
-                    <dependencies>
-                        <dependency>
-                            <groupId>org.apache.kafka</groupId>
-                            <artifactId>kafka_2.13</artifactId>
-                            <version>${kafka.broker.version}</version>
-                        </dependency>
-                        <dependency>
-                            <groupId>org.apache.kafka</groupId>
-                            <artifactId>kafka-tools</artifactId>
-                            <version>${kafka.broker.version}</version>
-                        </dependency>
-                        <dependency>
-                            <groupId>org.slf4j</groupId>
-                            <artifactId>slf4j-api</artifactId>
-                            <version>${slf4j.version}</version>
-                        </dependency>
-                        <dependency>
-                            <groupId>org.slf4j</groupId>
-                            <artifactId>slf4j-simple</artifactId>
-                            <version>${slf4j.version}</version>
-                        </dependency>
-                    </dependencies>
                     <executions>
                         <!-- Only the jar gets a module descriptor, so that compilation and tests stay on the class path. -->
                         <execution>
@@ -348,18 +332,6 @@
                                     </javac>
                                     <!-- Ant reads this format as local time, which is what a jar stores. -->
                                     <zip destfile="${project.build.directory}/${project.build.finalName}.jar" basedir="${out}" update="true" modificationtime="01/01/2026 12:00 AM"/>
-                                </target>
-                            </configuration>
-                        </execution>
-                        <execution>
-                            <id>write-broker-class-path</id>
-                            <goals>
-                                <goal>run</goal>
-                            </goals>
-                            <configuration>
-                                <target>
-                                    <pathconvert property="broker.classpath" refid="maven.plugin.classpath"/>
-                                    <echo file="${kafka.broker.file}" message="${broker.classpath}"/>
                                 </target>
                             </configuration>
                         </execution>

@@ -44,7 +44,7 @@
         <dependency>
             <groupId>com.zaxxer</groupId>
             <artifactId>HikariCP</artifactId>
-            <version>7.1.0</version>
+            <version>${hikari.version}</version>
         </dependency>
         <dependency>
             <groupId>org.xerial</groupId>
@@ -55,13 +55,13 @@
         <dependency>
             <groupId>org.postgresql</groupId>
             <artifactId>postgresql</artifactId>
-            <version>42.7.13</version>
+            <version>${postgresql.version}</version>
             <scope>runtime</scope>
         </dependency>
         <dependency>
             <groupId>org.mariadb.jdbc</groupId>
             <artifactId>mariadb-java-client</artifactId>
-            <version>3.5.11</version>
+            <version>${mariadb.version}</version>
             <scope>runtime</scope>
         </dependency>
         <dependency>
@@ -87,6 +87,11 @@
             <version>4.53.0</version>
             <scope>test</scope>
         </dependency>
+        <dependency>
+            <groupId>io.streamwright</groupId>
+            <artifactId>harness</artifactId>
+            <scope>test</scope>
+        </dependency>
     </dependencies>
 
     <build>
@@ -108,13 +113,22 @@
                     </execution>
                 </executions>
             </plugin>
-            <!-- The class path of the broker that the job 'broker' starts. -->
+            <!-- The tests of the harness's jobs run command lines too. -->
             <plugin>
-                <artifactId>maven-antrun-plugin</artifactId>
+                <artifactId>maven-jar-plugin</artifactId>
                 <executions>
                     <execution>
-                        <id>write-broker-class-path</id>
-                        <phase>process-classes</phase>
+                        <id>test-fixtures</id>
+                        <goals>
+                            <goal>test-jar</goal>
+                        </goals>
+                        <configuration>
+                            <!-- Also without tests, as that module refers to it in any case. -->
+                            <skip>false</skip>
+                            <includes>
+                                <include>io/streamwright/examples/CommandLine*.class</include>
+                            </includes>
+                        </configuration>
                     </execution>
                 </executions>
             </plugin>

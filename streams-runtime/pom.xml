@@ -66,6 +66,11 @@
             <artifactId>slf4j-simple</artifactId>
             <scope>test</scope>
         </dependency>
+        <dependency>
+            <groupId>io.streamwright</groupId>
+            <artifactId>harness</artifactId>
+            <scope>test</scope>
+        </dependency>
     </dependencies>
 
     <build>
@@ -112,7 +117,7 @@
                     </execution>
                 </executions>
             </plugin>
-            <!-- The reader of released API lists and archives, the switch for long runs and the broker, which other modules' tests use too. -->
+            <!-- The reader of released API lists and archives and the switch for long runs, which other modules' tests use too. -->
             <plugin>
                 <artifactId>maven-jar-plugin</artifactId>
                 <executions>
@@ -125,9 +130,6 @@
                             <!-- Also without tests, as the JDBC module refers to it in any case. -->
                             <skip>false</skip>
                             <includes>
-                                <include>io/streamwright/log/kafka/BrokerMain.class</include>
-                                <include>io/streamwright/log/kafka/FreePorts.class</include>
-                                <include>io/streamwright/log/kafka/KafkaBroker.class</include>
                                 <include>io/streamwright/released/Release.class</include>
                                 <include>io/streamwright/testing/LongRuns*.class</include>
                             </includes>
@@ -170,20 +172,12 @@
                     </execution>
                 </executions>
             </plugin>
-            <!-- The class path of the broker that tests start in a process of its own. -->
             <plugin>
                 <artifactId>maven-antrun-plugin</artifactId>
                 <executions>
                     <execution>
                         <id>add-module-descriptor</id>
                         <phase>package</phase>
-                    </execution>
-                    <execution>
-                        <id>write-broker-class-path</id>
-                        <phase>process-test-resources</phase>
-                        <configuration>
-                            <skip>${maven.test.skip}</skip>
-                        </configuration>
                     </execution>
                 </executions>
             </plugin>
@@ -192,7 +186,6 @@
                 <configuration>
                     <systemPropertyVariables>
                         <jqwik.database>${project.build.directory}/jqwik-database-${surefire.forkNumber}</jqwik.database>
-                        <streamwright.broker.classpath>${project.build.directory}/broker.classpath</streamwright.broker.classpath>
                     </systemPropertyVariables>
                 </configuration>
             </plugin>

@@ -33,6 +33,10 @@
         </dependency>
         <dependency>
             <groupId>io.streamwright</groupId>
+            <artifactId>harness</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>io.streamwright</groupId>
             <artifactId>streams-s3</artifactId>
             <version>${project.version}</version>
             <scope>runtime</scope>

@@ -48,6 +48,11 @@
             <artifactId>slf4j-simple</artifactId>
             <scope>test</scope>
         </dependency>
+        <dependency>
+            <groupId>io.streamwright</groupId>
+            <artifactId>harness</artifactId>
+            <scope>test</scope>
+        </dependency>
     </dependencies>
 
     <build>
@@ -88,7 +93,6 @@
                     <systemPropertyVariables>
                         <org.slf4j.simpleLogger.defaultLogLevel>error</org.slf4j.simpleLogger.defaultLogLevel>
                         <agent>${project.build.directory}/dependency/opentelemetry-javaagent-${opentelemetry.agent.version}.jar</agent>
-                        <streamwright.broker.classpath>${kafka.broker.file}</streamwright.broker.classpath>
                     </systemPropertyVariables>
                 </configuration>
                 <executions>
@@ -102,7 +106,7 @@
     </build>
 
     <profiles>
-        <!-- The agent and the broker of AgentTest. -->
+        <!-- The agent of AgentTest. -->
         <profile>
             <id>long</id>
             <activation>
@@ -124,15 +128,6 @@
                                 <configuration>
                                     <artifact>io.opentelemetry.javaagent:opentelemetry-javaagent:${opentelemetry.agent.version}</artifact>
                                 </configuration>
-                            </execution>
-                        </executions>
-                    </plugin>
-                    <plugin>
-                        <artifactId>maven-antrun-plugin</artifactId>
-                        <executions>
-                            <execution>
-                                <id>write-broker-class-path</id>
-                                <phase>pre-integration-test</phase>
                             </execution>
                         </executions>
                     </plugin>

@@ -2,8 +2,6 @@ package io.streamwright.examples;
 
 import io.streamwright.cli.Streamwright;
 import io.streamwright.cli.launch.Launcher;
-import io.streamwright.examples.broker.BrokerJob;
-import io.streamwright.examples.chaos.ChaosJob;
 import io.streamwright.examples.deadletters.DeadLettersJob;
 import io.streamwright.examples.flights.FlightsJob;
 import io.streamwright.examples.handlers.HandlersJob;
@@ -15,6 +13,7 @@ import io.streamwright.examples.wordcount.WordCountJob;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.ServiceLoader;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
@@ -40,14 +39,13 @@ public final class Main {
         List<Object> commands = new ArrayList<>(List.of(
                 new WordCountJob(console),
                 new LedgerJob(console),
-                new ChaosJob(console),
                 new HandlersJob(console),
                 new DeadLettersJob(console),
                 new OrdersJob(console),
                 new QuakesJob(console),
                 new FlightsJob(console),
-                new BrokerJob(console),
                 new ResetJob(console)));
+        ServiceLoader.load(JobProvider.class).forEach(provider -> commands.addAll(provider.jobs(console)));
         // Reading the options of every command would add noticeably to a short job.
         Optional<Object> named = commands.stream()
                 .filter(command -> args.length > 0

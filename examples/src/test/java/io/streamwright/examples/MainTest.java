@@ -30,13 +30,11 @@ final class MainTest {
                 .contains(
                         "word-count    Counts",
                         "ledger        Processes",
-                        "chaos         Kills",
                         "handlers      Injects",
                         "dead-letters  Sends",
                         "orders        Calls",
                         "quakes        Aggregates",
                         "flights       Compares",
-                        "broker        Runs",
                         "reset         Resets");
     }
 
@@ -50,12 +48,13 @@ final class MainTest {
     void mistypedJob_getsASuggestion() {
         Outcome outcome = CommandLine.run(home, "wordcount");
 
-        assertThat(outcome.err()).contains("unknown command 'wordcount'", "ledger, chaos", "Did you mean word-count?");
+        assertThat(outcome.err())
+                .contains("unknown command 'wordcount'", "ledger, handlers", "Did you mean word-count?");
         assertThat(outcome.exitCode()).isEqualTo(2);
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"word-count", "ledger", "chaos", "dead-letters", "quakes", "flights"})
+    @ValueSource(strings = {"word-count", "ledger", "dead-letters", "quakes", "flights"})
     void help_explainsEveryOption(String job) {
         Outcome outcome = CommandLine.run(home, job, "--help");
         assertThat(outcome.exitCode()).isZero();
@@ -64,18 +63,7 @@ final class MainTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "word-count",
-                "ledger",
-                "chaos",
-                "handlers",
-                "dead-letters",
-                "quakes",
-                "flights",
-                "broker",
-                "reset"
-            })
+    @ValueSource(strings = {"word-count", "ledger", "handlers", "dead-letters", "quakes", "flights", "reset"})
     void unknownOption_isNamed(String job) {
         Outcome outcome = CommandLine.run(home, job, "--colour", "red");
         assertThat(outcome.exitCode()).isEqualTo(2);

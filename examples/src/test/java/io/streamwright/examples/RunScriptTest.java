@@ -30,13 +30,13 @@ final class RunScriptTest {
     void fromAnotherDirectory_listsTheJobs() throws Exception {
         Ended ended = run();
         assertThat(ended.exitCode).isZero();
-        assertThat(ended.output).contains("word-count", "ledger", "chaos", "handlers", "dead-letters");
+        assertThat(ended.output).contains("word-count", "ledger", "handlers", "dead-letters");
     }
 
     @Test
     void unknownJob_endsWithExitCodeTwo() throws Exception {
         Ended ended = run("nothing");
-        assertThat(ended.output).startsWith("unknown command 'nothing'; the commands are word-count, ledger, chaos");
+        assertThat(ended.output).startsWith("unknown command 'nothing'; the commands are word-count, ledger, handlers");
         assertThat(ended.exitCode).isEqualTo(2);
     }
 

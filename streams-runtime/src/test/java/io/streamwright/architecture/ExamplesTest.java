@@ -6,12 +6,12 @@ import com.sun.source.tree.ImportTree;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The examples use only the public API. Their imports are checked, because they are compiled after this module. */
+/** The examples and the harness use only the public API. Their imports are checked, because they are compiled after this module. */
 final class ExamplesTest {
     @Test
     void examples_useOnlyThePublicApi() {
         List<String> forbidden = SourceTree.main()
-                .filter(file -> file.isIn("examples"))
+                .filter(file -> file.isIn("examples") || file.isIn("streams-runtime/harness"))
                 .flatMap(file -> file.unit().getImports().stream()
                         .map(line -> packageOf(line))
                         .filter(name ->

@@ -66,6 +66,7 @@ final class PackageMap {
             opentelemetry : PUBLIC topology
             s3            : . store
             examples      : PUBLIC jdbc log runtime reset testing cli
+            harness       : PUBLIC jdbc log runtime cli examples
             """;
 
     private static final Map<String, Set<String>> MAY_USE = parse();

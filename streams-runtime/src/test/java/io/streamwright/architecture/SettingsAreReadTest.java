@@ -74,7 +74,9 @@ final class SettingsAreReadTest {
         Set<String> names = new HashSet<>();
         Map<String, Set<String>> indirect = new HashMap<>();
         SourceTree.main()
-                .filter(file -> !file.isIn("examples") && !file.isIn("streams-runtime/benchmarks"))
+                .filter(file -> !file.isIn("examples")
+                        && !file.isIn("streams-runtime/harness")
+                        && !file.isIn("streams-runtime/benchmarks"))
                 .filter(file -> !LISTS.contains(file.path().getFileName().toString()))
                 .forEach(file ->
                         new Mentions(indirect, file.path().endsWith("StreamsConfig.java")).scan(file.unit(), names));

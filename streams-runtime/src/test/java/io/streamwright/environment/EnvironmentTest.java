@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.streamwright.StreamsBuilder;
 import io.streamwright.StreamsConfig;
-import io.streamwright.log.kafka.KafkaBroker;
+import io.streamwright.harness.broker.KafkaBroker;
 import io.streamwright.runtime.StreamsApp;
 import io.streamwright.testing.MockProcessorContext;
 import io.streamwright.testing.TopologyTestDriver;

@@ -3,11 +3,11 @@ package io.streamwright.migration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.StreamsBuilder;
+import io.streamwright.harness.broker.KafkaBroker;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.Logs;
 import io.streamwright.log.TopicReader;
 import io.streamwright.log.TopicSpec;
-import io.streamwright.log.kafka.KafkaBroker;
 import io.streamwright.runtime.InMemoryTempDir;
 import io.streamwright.savepoint.Rescaling;
 import io.streamwright.savepoint.Savepoints;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.streamwright.StreamsBuilder;
+import io.streamwright.harness.broker.KafkaBroker;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.lock.ProcessLock;
 import io.streamwright.log.LogClient;
@@ -13,7 +14,6 @@ import io.streamwright.log.TopicReader;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TopicWriter;
 import io.streamwright.log.WriterOptions;
-import io.streamwright.log.kafka.KafkaBroker;
 import io.streamwright.runtime.InMemoryTempDir;
 import io.streamwright.runtime.StreamsApp;
 import io.streamwright.runtime.deployment.DeploymentTopic;

@@ -4,8 +4,8 @@ import static io.streamwright.runtime.AppHarness.LONG;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.streamwright.harness.broker.KafkaBroker;
 import io.streamwright.log.Logs;
-import io.streamwright.log.kafka.KafkaBroker;
 import java.nio.file.Path;
 import java.util.Properties;
 import java.util.concurrent.Callable;

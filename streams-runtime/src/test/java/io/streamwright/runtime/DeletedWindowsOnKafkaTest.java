@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
+import io.streamwright.harness.broker.KafkaBroker;
 import io.streamwright.kstream.KGroupedStream;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.SessionWindows;
@@ -13,7 +14,6 @@ import io.streamwright.kstream.TimeWindows;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
-import io.streamwright.log.kafka.KafkaBroker;
 import io.streamwright.state.SessionStore;
 import io.streamwright.state.WindowStore;
 import io.streamwright.testing.Warnings;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.streamwright.DefaultKafkaClientSupplier;
+import io.streamwright.harness.broker.KafkaBroker;
 import io.streamwright.log.Logs;
-import io.streamwright.log.kafka.KafkaBroker;
 import io.streamwright.log.simulated.Proxies;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

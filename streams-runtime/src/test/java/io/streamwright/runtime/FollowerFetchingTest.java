@@ -3,7 +3,7 @@ package io.streamwright.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.streamwright.log.kafka.KafkaBroker;
+import io.streamwright.harness.broker.KafkaBroker;
 import io.streamwright.testing.LongRuns;
 import java.time.Duration;
 import java.util.List;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.StreamsBuilder;
 import io.streamwright.StreamsConfig;
+import io.streamwright.harness.broker.KafkaBroker;
 import io.streamwright.log.Logs;
-import io.streamwright.log.kafka.KafkaBroker;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;

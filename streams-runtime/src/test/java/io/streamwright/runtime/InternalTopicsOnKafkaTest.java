@@ -3,12 +3,12 @@ package io.streamwright.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.StreamsBuilder;
+import io.streamwright.harness.broker.KafkaBroker;
 import io.streamwright.kstream.Grouped;
 import io.streamwright.kstream.KGroupedStream;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.TimeWindows;
 import io.streamwright.log.Logs;
-import io.streamwright.log.kafka.KafkaBroker;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.Stores;
 import java.nio.file.Path;

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.streamwright.StreamsBuilder;
+import io.streamwright.harness.broker.KafkaBroker;
 import io.streamwright.kstream.Consumed;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.KTable;
 import io.streamwright.log.Logs;
-import io.streamwright.log.kafka.KafkaBroker;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.UUID;

@@ -6,12 +6,12 @@ import static org.awaitility.Awaitility.await;
 
 import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
+import io.streamwright.harness.broker.KafkaBroker;
 import io.streamwright.kstream.Grouped;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Suppressed;
 import io.streamwright.kstream.TimeWindows;
 import io.streamwright.log.Logs;
-import io.streamwright.log.kafka.KafkaBroker;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Lists;
 import io.streamwright.StreamsBuilder;
+import io.streamwright.harness.broker.KafkaBroker;
 import io.streamwright.kstream.JoinWindows;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.Suppressed;
 import io.streamwright.kstream.TimeWindows;
 import io.streamwright.log.Logs;
 import io.streamwright.log.TopicReader;
-import io.streamwright.log.kafka.KafkaBroker;
 import io.streamwright.testing.LongRuns;
 import java.nio.file.Path;
 import java.time.Duration;

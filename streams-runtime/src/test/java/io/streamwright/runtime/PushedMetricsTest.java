@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.streamwright.ClientInstanceIds;
 import io.streamwright.StreamsBuilder;
+import io.streamwright.harness.broker.KafkaBroker;
 import io.streamwright.log.Logs;
-import io.streamwright.log.kafka.KafkaBroker;
 import io.streamwright.log.kafka.MetricsReceiver;
 import io.streamwright.transaction.committer.SharedCommitters;
 import java.nio.file.Path;

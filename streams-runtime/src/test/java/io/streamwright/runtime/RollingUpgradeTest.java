@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.streamwright.harness.broker.KafkaBroker;
 import io.streamwright.log.KeyPartitioner;
 import io.streamwright.log.Logs;
-import io.streamwright.log.kafka.KafkaBroker;
 import io.streamwright.process.JavaProcess;
 import java.io.File;
 import java.io.IOException;

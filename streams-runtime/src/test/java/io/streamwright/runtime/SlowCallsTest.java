@@ -5,13 +5,13 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.streamwright.StreamsBuilder;
+import io.streamwright.harness.broker.KafkaBroker;
 import io.streamwright.kstream.Async;
 import io.streamwright.kstream.AsyncMapper;
 import io.streamwright.kstream.EmitStrategy;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.TimeWindows;
 import io.streamwright.log.Logs;
-import io.streamwright.log.kafka.KafkaBroker;
 import io.streamwright.process.JavaProcess;
 import io.streamwright.testing.LongRuns;
 import java.nio.file.Path;

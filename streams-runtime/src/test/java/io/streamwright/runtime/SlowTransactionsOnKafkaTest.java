@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.streamwright.StreamsBuilder;
+import io.streamwright.harness.broker.KafkaBroker;
 import io.streamwright.kstream.KStream;
 import io.streamwright.log.Logs;
-import io.streamwright.log.kafka.KafkaBroker;
 import io.streamwright.testing.LongRuns;
 import java.nio.file.Path;
 import java.time.Duration;

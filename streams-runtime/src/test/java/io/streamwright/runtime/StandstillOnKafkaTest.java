@@ -2,7 +2,7 @@ package io.streamwright.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.streamwright.log.kafka.KafkaBroker;
+import io.streamwright.harness.broker.KafkaBroker;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -61,7 +61,7 @@ final class FailoverTrialsTest {
                 cluster.cutOff(broker, () -> measure(fault, "proxied", load));
             }
             awaitSteadyOutput(load);
-            long records = (long) load.finishExactly() * load.watch().counts().size();
+            long records = (long) load.finishExactly() * load.output().counts().size();
             System.out.printf("exact: %d records in %d s%n", records, (System.currentTimeMillis() - startMs) / 1_000);
         } finally {
             instances.values().forEach(InstanceProcess::close);
@@ -87,9 +87,9 @@ final class FailoverTrialsTest {
         await().atMost(Duration.ofMinutes(1)).until(() -> load.tasksOf(name).isEmpty());
         long backMs = System.currentTimeMillis() - startMs;
         load.awaitCommits(ALL, 1);
-        long gapMs = load.watch().waits().stream()
+        long gapMs = load.output().waits().stream()
                 .filter(wait -> wait.toMs() > startMs)
-                .mapToLong(OutputWatch.Wait::ms)
+                .mapToLong(CountedOutput.Wait::ms)
                 .max()
                 .orElseThrow();
         System.out.printf(

@@ -1,5 +1,6 @@
 package io.streamwright.scaling;
 
+import io.streamwright.harness.ProcessPause;
 import io.streamwright.process.JavaProcess;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -88,29 +89,12 @@ final class InstanceProcess implements AutoCloseable {
 
     /** Takes the processor away from it, as a long pause of its machine would. */
     void freeze() {
-        signal("STOP");
+        ProcessPause.signal("STOP", process.pid());
     }
 
     /** Resumes the process. */
     void thaw() {
-        signal("CONT");
-    }
-
-    private void signal(String signal) {
-        try {
-            int code = new ProcessBuilder("kill", "-" + signal, Long.toString(process.pid()))
-                    .inheritIO()
-                    .start()
-                    .waitFor();
-            if (code != 0) {
-                throw new IllegalStateException("kill -" + signal + " of instance " + name + " responded " + code);
-            }
-        } catch (IOException failure) {
-            throw new UncheckedIOException(failure);
-        } catch (InterruptedException interrupt) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException(interrupt);
-        }
+        ProcessPause.signal("CONT", process.pid());
     }
 
     /** Lets it close its application, and waits until it has ended. */

@@ -3,6 +3,7 @@ package io.streamwright.scaling;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.streamwright.harness.broker.OutputWatch;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
@@ -21,6 +22,7 @@ final class Load implements AutoCloseable {
 
     private final LogClient log;
     private final SteadyWriter writer;
+    private final CountedOutput output = new CountedOutput();
     private final OutputWatch watch;
     private final int tasks;
 
@@ -31,7 +33,7 @@ final class Load implements AutoCloseable {
         log.topics().createIfMissing(new TopicSpec(application.input(), tasks, Map.of()));
         log.topics().createIfMissing(new TopicSpec(application.output(), tasks, Map.of()));
         this.writer = new SteadyWriter(application.address(), application.input(), tasks * KEYS_OF_TASK);
-        this.watch = new OutputWatch(log, application.output());
+        this.watch = new OutputWatch(application.address(), application.output(), output::add);
     }
 
     LogClient log() {
@@ -42,14 +44,14 @@ final class Load implements AutoCloseable {
         return tasks;
     }
 
-    OutputWatch watch() {
-        return watch;
+    CountedOutput output() {
+        return output;
     }
 
     /** Waits until these instances, and no others, commit for even shares of the tasks. */
     void awaitShares(String... instances) {
         await().atMost(LONG).until(() -> {
-            Map<String, Long> shares = watch.owners().values().stream()
+            Map<String, Long> shares = output.owners().values().stream()
                     .collect(Collectors.groupingBy(instance -> instance, Collectors.counting()));
             return shares.keySet().equals(Set.of(instances))
                     && shares.values().stream()
@@ -59,16 +61,16 @@ final class Load implements AutoCloseable {
 
     /** Waits for the given number of further commits by each task. */
     void awaitCommits(Set<Integer> chosen, int times) {
-        Map<Integer, Long> before = new HashMap<>(watch.commits());
+        Map<Integer, Long> before = new HashMap<>(output.commits());
         await().atMost(LONG)
                 .until(() -> chosen.stream()
                         .allMatch(task ->
-                                watch.commits().getOrDefault(task, 0L) - before.getOrDefault(task, 0L) >= times));
+                                output.commits().getOrDefault(task, 0L) - before.getOrDefault(task, 0L) >= times));
     }
 
     /** Returns the tasks whose last commit is an instance's. */
     Set<Integer> tasksOf(String instance) {
-        return watch.owners().entrySet().stream()
+        return output.owners().entrySet().stream()
                 .filter(owner -> owner.getValue().equals(instance))
                 .map(Map.Entry::getKey)
                 .collect(Collectors.toCollection(TreeSet::new));
@@ -80,8 +82,8 @@ final class Load implements AutoCloseable {
         Map<String, Long> expected = new TreeMap<>();
         writer.keys().forEach(key -> expected.put(key, (long) rounds));
         await().atMost(LONG)
-                .untilAsserted(() -> assertThat(new TreeMap<>(watch.counts())).isEqualTo(expected));
-        assertThat(watch.mistakes()).isEmpty();
+                .untilAsserted(() -> assertThat(new TreeMap<>(output.counts())).isEqualTo(expected));
+        assertThat(output.mistakes()).isEmpty();
         return rounds;
     }
 

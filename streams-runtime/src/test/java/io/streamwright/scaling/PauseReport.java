@@ -11,14 +11,14 @@ import java.util.Optional;
  * another, and those that stayed where they were.
  */
 final class PauseReport {
-    private final OutputWatch watch;
+    private final CountedOutput output;
     private final int tasks;
     private final List<String> names = new ArrayList<>();
     private final List<List<Pause>> parts = new ArrayList<>();
     private long fromMs = System.currentTimeMillis();
 
-    PauseReport(OutputWatch watch, int tasks) {
-        this.watch = watch;
+    PauseReport(CountedOutput output, int tasks) {
+        this.output = output;
         this.tasks = tasks;
     }
 
@@ -35,19 +35,19 @@ final class PauseReport {
     }
 
     private Pause longest(int task, long toMs) {
-        List<OutputWatch.Wait> all =
-                watch.waits().stream().filter(wait -> wait.task() == task).toList();
-        List<OutputWatch.Wait> inside = all.stream()
+        List<CountedOutput.Wait> all =
+                output.waits().stream().filter(wait -> wait.task() == task).toList();
+        List<CountedOutput.Wait> inside = all.stream()
                 .filter(wait -> wait.toMs() > fromMs && wait.toMs() <= toMs)
                 .toList();
         Optional<String> before = all.stream()
                 .filter(wait -> wait.toMs() <= fromMs)
                 .reduce((first, second) -> second)
-                .map(OutputWatch.Wait::instance);
+                .map(CountedOutput.Wait::instance);
         boolean stayed = inside.stream().allMatch(wait -> wait.instance().equals(before.orElse(wait.instance())));
         long ms = inside.stream()
-                .max(Comparator.comparingLong(OutputWatch.Wait::ms))
-                .map(OutputWatch.Wait::ms)
+                .max(Comparator.comparingLong(CountedOutput.Wait::ms))
+                .map(CountedOutput.Wait::ms)
                 .orElse(toMs - fromMs);
         return new Pause(ms, !stayed);
     }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.streamwright.StreamsConfig;
-import io.streamwright.log.kafka.KafkaBroker;
+import io.streamwright.harness.broker.KafkaBroker;
 import io.streamwright.runtime.StreamsApp;
 import io.streamwright.testing.Fault;
 import io.streamwright.testing.FaultyLog;
@@ -109,7 +109,7 @@ final class ScalingTest {
         try (Load load = new Load(application, tasks);
                 InstanceProcess first = InstanceProcess.start(application, "first", directory)) {
             load.awaitShares(first.name());
-            PauseReport report = new PauseReport(load.watch(), tasks);
+            PauseReport report = new PauseReport(load.output(), tasks);
             Set<Integer> all = load.tasksOf(first.name());
             load.awaitCommits(all, 50);
             report.end("1");
@@ -127,7 +127,7 @@ final class ScalingTest {
                 }
             }
             System.out.println(report + "exact: each of "
-                    + load.watch().counts().size() + " keys was counted " + load.finishExactly() + " times");
+                    + load.output().counts().size() + " keys was counted " + load.finishExactly() + " times");
         }
     }
 }

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.streamwright.StreamsConfig;
+import io.streamwright.harness.broker.KafkaBroker;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.Logs;
 import io.streamwright.log.WriterOptions;
-import io.streamwright.log.kafka.KafkaBroker;
 import io.streamwright.runtime.GroupCommitLog;
 import io.streamwright.runtime.StreamsApp;
 import io.streamwright.testing.Fault;
@@ -125,11 +125,11 @@ final class UnavailablePartitionTest {
         long startMs = System.currentTimeMillis();
         broker.kill();
         load.awaitCommits(HEALTHY, 10);
-        long struckCommits = load.watch().commits().get(0);
+        long struckCommits = load.output().commits().get(0);
         while (System.currentTimeMillis() < startMs + OUTAGE.toMillis()) {
             load.awaitCommits(HEALTHY, 1);
         }
-        assertThat(load.watch().commits().get(0))
+        assertThat(load.output().commits().get(0))
                 .as("commits of the task that needs it")
                 .isEqualTo(struckCommits);
         long endMs = System.currentTimeMillis();
@@ -140,9 +140,9 @@ final class UnavailablePartitionTest {
                 "%s for %d s: the longest pause of another task was %d ms; %d producers were replaced%n",
                 kind,
                 (endMs - startMs) / 1_000,
-                load.watch().waits().stream()
+                load.output().waits().stream()
                         .filter(wait -> wait.task() != 0 && wait.toMs() > startMs && wait.fromMs() < endMs)
-                        .mapToLong(OutputWatch.Wait::ms)
+                        .mapToLong(CountedOutput.Wait::ms)
                         .max()
                         .orElseThrow(),
                 openings.fired() - openedBefore);

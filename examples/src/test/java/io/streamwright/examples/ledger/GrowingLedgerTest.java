@@ -5,9 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.primitives.Ints;
 import io.streamwright.KeyValue;
 import io.streamwright.StreamsBuilder;
-import io.streamwright.examples.broker.LocalBroker;
-import io.streamwright.examples.database.LocalDatabase;
-import io.streamwright.examples.database.LocalPostgres;
+import io.streamwright.harness.FreePorts;
+import io.streamwright.harness.broker.LocalBroker;
+import io.streamwright.harness.database.LocalDatabase;
+import io.streamwright.harness.database.LocalPostgres;
 import io.streamwright.kstream.EmitStrategy;
 import io.streamwright.kstream.Grouped;
 import io.streamwright.kstream.Materialized;
@@ -51,7 +52,7 @@ final class GrowingLedgerTest {
     @Test
     void movesToKafkaAndIsRescaled_everyAuditIsExact() throws Exception {
         String before = "embedded:" + directory.resolve("log");
-        try (LocalBroker broker = LocalBroker.start(directory.resolve("broker"), LocalBroker.ANY_PORT);
+        try (LocalBroker broker = LocalBroker.start(directory.resolve("broker"), FreePorts.next());
                 LocalDatabase server =
                         LocalPostgres.start(LocalPostgres.programs().orElseThrow());
                 LedgerDatabase database = LedgerDatabase.open(server.url());

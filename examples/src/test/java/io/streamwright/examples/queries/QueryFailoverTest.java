@@ -5,8 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.common.base.Suppliers;
 import com.google.common.collect.Lists;
-import io.streamwright.examples.broker.KafkaLauncher;
-import io.streamwright.examples.broker.LocalCluster;
+import io.streamwright.harness.ProcessPause;
+import io.streamwright.harness.broker.KafkaLauncher;
+import io.streamwright.harness.broker.LocalCluster;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.Logs;
 import io.streamwright.log.TopicReader;
@@ -397,11 +398,8 @@ final class QueryFailoverTest {
             return IntStream.range(0, 32).mapToObj(key -> read(mode, key)).toList();
         }
 
-        void signal(String name) throws IOException, InterruptedException {
-            assertThat(new ProcessBuilder("sh", "-c", "kill -s " + name + " " + process.pid())
-                            .start()
-                            .waitFor())
-                    .isZero();
+        void signal(String name) {
+            ProcessPause.signal(name, process.pid());
         }
 
         void kill() {

@@ -5,7 +5,7 @@ import static com.google.common.base.Verify.verify;
 import com.zaxxer.hikari.HikariDataSource;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.benchmarks.trial.Engine;
-import io.streamwright.examples.database.LocalPostgres;
+import io.streamwright.harness.database.LocalPostgres;
 import io.streamwright.jdbc.Database;
 import io.streamwright.kstream.Consumed;
 import io.streamwright.log.LogClient;

@@ -14,7 +14,7 @@ import io.streamwright.benchmarks.trial.SteadyState;
 import io.streamwright.benchmarks.trial.Throughput;
 import io.streamwright.benchmarks.trial.Trial;
 import io.streamwright.examples.Console;
-import io.streamwright.examples.database.LocalPostgres;
+import io.streamwright.harness.database.LocalPostgres;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

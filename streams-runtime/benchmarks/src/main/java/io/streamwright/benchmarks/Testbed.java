@@ -9,7 +9,8 @@ import io.streamwright.benchmarks.data.Input;
 import io.streamwright.benchmarks.trial.Engine;
 import io.streamwright.benchmarks.trial.EngineSettings;
 import io.streamwright.benchmarks.trial.Trial;
-import io.streamwright.examples.broker.LocalBroker;
+import io.streamwright.harness.FreePorts;
+import io.streamwright.harness.broker.LocalBroker;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.Logs;
 import io.streamwright.log.TopicReader;
@@ -138,7 +139,7 @@ final class Testbed implements AutoCloseable {
         if (broker == null) {
             broker = LocalBroker.start(
                     directory.resolve("broker"),
-                    LocalBroker.ANY_PORT,
+                    FreePorts.next(),
                     List.of("-Xms1g", "-Xmx1g"),
                     Map.of("log.segment.delete.delay.ms", "0", "log.initial.task.delay.ms", "0"));
         }

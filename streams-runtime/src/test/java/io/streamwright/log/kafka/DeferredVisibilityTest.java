@@ -3,6 +3,7 @@ package io.streamwright.log.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.streamwright.harness.broker.KafkaBroker;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogRecord;

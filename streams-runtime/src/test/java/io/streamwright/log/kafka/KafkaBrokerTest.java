@@ -2,6 +2,7 @@ package io.streamwright.log.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.streamwright.harness.broker.KafkaBroker;
 import io.streamwright.testing.LongRuns;
 import java.util.Map;
 import java.util.Set;
@@ -22,7 +23,8 @@ final class KafkaBrokerTest {
         try (broker;
                 Admin admin = Admin.create(Map.of("bootstrap.servers", broker.address()))) {
             admin.createTopics(Set.of(new NewTopic("kept", 1, (short) 1))).all().get(30, TimeUnit.SECONDS);
-            broker.restart();
+            broker.stop();
+            broker.start();
             assertThat(admin.listTopics().names().get(30, TimeUnit.SECONDS)).contains("kept");
         }
         assertThat(broker.endOfLog()).contains("no log");

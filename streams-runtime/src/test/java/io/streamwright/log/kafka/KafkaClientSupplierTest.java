@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.streamwright.DefaultKafkaClientSupplier;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.StreamsConfig;
+import io.streamwright.harness.broker.KafkaBroker;
 import io.streamwright.kstream.Consumed;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.log.LogClient;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.streamwright.errors.ErrorCategory;
 import io.streamwright.errors.ErrorClassifier;
 import io.streamwright.errors.TransactionApi;
+import io.streamwright.harness.broker.KafkaBroker;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.GroupParticipant;
 import io.streamwright.log.LogClient;

@@ -2,6 +2,7 @@ package io.streamwright.log.kafka;
 
 import static org.awaitility.Awaitility.await;
 
+import io.streamwright.harness.broker.KafkaBroker;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogContractTest;
 import io.streamwright.log.Logs;

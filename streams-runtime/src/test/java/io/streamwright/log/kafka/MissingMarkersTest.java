@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import com.google.common.collect.Streams;
+import io.streamwright.harness.broker.KafkaBroker;
 import io.streamwright.log.GroupCommitSupport;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogRecord;

@@ -1,5 +1,7 @@
 package io.streamwright.log.kafka;
 
+import io.streamwright.harness.FreePorts;
+import io.streamwright.harness.broker.KafkaBroker;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -2,6 +2,8 @@ package io.streamwright.log.kafka;
 
 import static org.awaitility.Awaitility.await;
 
+import io.streamwright.harness.FreePorts;
+import io.streamwright.harness.broker.KafkaBroker;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;

@@ -2,10 +2,10 @@ package io.streamwright.runtime.topics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.streamwright.harness.broker.KafkaBroker;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
-import io.streamwright.log.kafka.KafkaBroker;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.streamwright.log.kafka.KafkaBroker;
+import io.streamwright.harness.broker.KafkaBroker;
 import io.streamwright.testing.LongRuns;
 import java.io.File;
 import java.io.IOException;

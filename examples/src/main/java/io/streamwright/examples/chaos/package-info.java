@@ -1,8 +1,0 @@
-/**
- * Repeatedly kills the ledger example and audits its results. The main thread controls the child processes, and one
- * thread per child reads its output.
- */
-@NullMarked
-package io.streamwright.examples.chaos;
-
-import org.jspecify.annotations.NullMarked;
