@@ -179,6 +179,45 @@
                         <id>add-module-descriptor</id>
                         <phase>package</phase>
                     </execution>
+                    <!-- Ports the Kafka Streams applications of each test package "before" to a package "after". -->
+                    <execution>
+                        <id>port-from-kafka-streams</id>
+                        <phase>generate-test-sources</phase>
+                        <goals>
+                            <goal>run</goal>
+                        </goals>
+                        <configuration>
+                            <skip>${maven.test.skip}</skip>
+                            <target>
+                                <copy todir="${project.build.directory}/generated-test-sources/ported" encoding="UTF-8">
+                                    <fileset dir="${project.build.testSourceDirectory}" includes="**/before/*.java" excludes="**/DriverCases.java"/>
+                                    <regexpmapper from="(.*)/before/(.*)" to="\1/after/\2" handledirsep="true"/>
+                                    <filterchain>
+                                        <tokenfilter>
+                                            <replacestring from=".before;" to=".after;"/>
+                                            <replacestring from="streams.KafkaStreams" to="streams.runtime.KafkaStreams"/>
+                                            <replacestring from="KafkaStreams" to="StreamsApp"/>
+                                            <replacestring from="org.apache.kafka.streams" to="io.streamwright"/>
+                                        </tokenfilter>
+                                    </filterchain>
+                                </copy>
+                            </target>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
+            <plugin>
+                <artifactId>maven-compiler-plugin</artifactId>
+                <executions>
+                    <execution>
+                        <id>default-testCompile</id>
+                        <configuration>
+                            <compileSourceRoots>
+                                <root>${project.build.testSourceDirectory}</root>
+                                <root>${project.build.directory}/generated-test-sources/ported</root>
+                            </compileSourceRoots>
+                        </configuration>
+                    </execution>
                 </executions>
             </plugin>
             <plugin>

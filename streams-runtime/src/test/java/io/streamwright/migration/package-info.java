@@ -1,6 +1,6 @@
 /**
- * Applications that are moved from Kafka Streams to this library and back, on a broker and with their state: {@code before} and
- * {@code after} differ in imports alone.
+ * Applications that are moved from Kafka Streams to this library and back, on a broker and with their state. The build
+ * generates package {@code after} from {@code before}, by changing only the imports.
  */
 @NullMarked
 package io.streamwright.migration;

@@ -6,8 +6,6 @@ import io.streamwright.Topology;
 import io.streamwright.testing.LongRuns;
 import io.streamwright.testing.TestRecord;
 import io.streamwright.testing.TopologyTestDriver;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -29,7 +27,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Kafka Streams applications run here with only their imports changed, and write the same records. */
 @Tag("slow")
 final class PortedApplicationsTest {
-    private static final Path HERE = Path.of("src/test/java/io/streamwright/porting");
     private static final int RECORDS = 400;
     private static final long SEED = LongRuns.seed(7);
 
@@ -144,32 +141,6 @@ final class PortedApplicationsTest {
             }
             return records;
         }
-    }
-
-    @ParameterizedTest(name = "{0}")
-    @MethodSource("applications")
-    void portedApplication_differsInImportsAndTheNameOfTheClassAlone(Application application) throws IOException {
-        // given
-        String before = Files.readString(HERE.resolve("before/" + application.source + ".java"));
-        // when
-        String ported = before.replace("org.apache.kafka.streams.KafkaStreams", "io.streamwright.runtime.StreamsApp")
-                .replace("org.apache.kafka.streams", "io.streamwright")
-                .replace("KafkaStreams", "StreamsApp")
-                .replace("porting.before", "porting.after");
-        // then
-        assertThat(before.lines().count()).isGreaterThan(100);
-        assertThat(sorted(Files.readString(HERE.resolve("after/" + application.source + ".java"))))
-                .isEqualTo(sorted(ported));
-    }
-
-    /** Ignores import order and line breaks, which depend on the lengths of names. */
-    private static String sorted(String source) {
-        int body = source.indexOf("/**");
-        return source.lines()
-                        .filter(line -> line.startsWith("import "))
-                        .sorted()
-                        .toList()
-                + source.substring(body).replaceAll("\\s+", "");
     }
 
     @ParameterizedTest(name = "{0}")
