@@ -97,6 +97,13 @@
         <errorprone.off>-Xep:ArrayRecordComponent:OFF -Xep:CanIgnoreReturnValueSuggester:OFF -Xep:InlineMeSuggester:OFF -Xep:DoNotCallSuggester:OFF</errorprone.off>
         <palantir-java-format.version>2.103.0</palantir-java-format.version>
 
+        <!-- Surefire runs the quick tests, in "mvn test". Failsafe runs those with one of these tags, in "mvn verify". -->
+        <integration.tags>slow | process | broker</integration.tags>
+        <groups>!(${integration.tags})</groups>
+        <skipTests>false</skipTests>
+        <skipQuickTests>${skipTests}</skipQuickTests>
+        <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
+        <surefire.printSummary>false</surefire.printSummary>
         <!-- Tests are too short to repay the optimizing compiler. Without it, the default code cache is too small for a fork. -->
         <surefire.argLine>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=160m</surefire.argLine>
     </properties>
@@ -343,6 +350,28 @@
                     <configuration>
                         <argLine>${surefire.argLine}</argLine>
                         <trimStackTrace>false</trimStackTrace>
+                        <systemPropertyVariables>
+                            <jqwik.database>${project.build.directory}/jqwik-database-${surefire.forkNumber}</jqwik.database>
+                        </systemPropertyVariables>
+                        <skipTests>${skipQuickTests}</skipTests>
+                    </configuration>
+                </plugin>
+                <!-- Tags select its tests, not class names, so that one class can have tests in both tiers. -->
+                <plugin>
+                    <artifactId>maven-failsafe-plugin</artifactId>
+                    <version>3.5.6</version>
+                    <configuration>
+                        <argLine>${surefire.argLine}</argLine>
+                        <trimStackTrace>false</trimStackTrace>
+                        <systemPropertyVariables>
+                            <jqwik.database>${project.build.directory}/jqwik-database-${surefire.forkNumber}</jqwik.database>
+                        </systemPropertyVariables>
+                        <includes>
+                            <include>**/*Test.java</include>
+                        </includes>
+                        <groups>${integration.tags}</groups>
+                        <classesDirectory>${project.build.outputDirectory}</classesDirectory>
+                        <useModulePath>false</useModulePath>
                     </configuration>
                 </plugin>
                 <plugin>
@@ -384,6 +413,17 @@
         </pluginManagement>
         <plugins>
             <plugin>
+                <artifactId>maven-failsafe-plugin</artifactId>
+                <executions>
+                    <execution>
+                        <goals>
+                            <goal>integration-test</goal>
+                            <goal>verify</goal>
+                        </goals>
+                    </execution>
+                </executions>
+            </plugin>
+            <plugin>
                 <artifactId>maven-enforcer-plugin</artifactId>
                 <executions>
                     <execution>
@@ -417,8 +457,22 @@
                 <module>streams-runtime/benchmarks</module>
             </modules>
         </profile>
-        <!-- The inner loop, with -Dquick: no Error Prone, no fatal warnings, no formatter. It has a directory of its own,
-             so that a full build never takes a class that was compiled without the checks. -->
+        <!-- A test that -Dtest names runs once, whichever tier it is in, and prints to the console. -->
+        <profile>
+            <id>named-tests</id>
+            <activation>
+                <property>
+                    <name>test</name>
+                </property>
+            </activation>
+            <properties>
+                <groups>any() | none()</groups>
+                <skipITs>true</skipITs>
+                <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
+                <surefire.printSummary>true</surefire.printSummary>
+            </properties>
+        </profile>
+        <!-- The scripts build with -Dquick, in a directory that other Maven runs leave alone. -->
         <profile>
             <id>quick</id>
             <activation>
@@ -503,15 +557,12 @@
                 </dependency>
             </dependencies>
         </profile>
-        <!-- All checks, in every other build. -->
+        <!-- Fatal warnings, Error Prone, NullAway and the format check, on JDK 17. It has a directory of its own, so that it
+             never takes a class that was compiled without the checks. -->
         <profile>
             <id>checked</id>
-            <activation>
-                <property>
-                    <name>!quick</name>
-                </property>
-            </activation>
             <build>
+                <directory>${project.basedir}/target/checked</directory>
                 <plugins>
                     <plugin>
                         <artifactId>maven-compiler-plugin</artifactId>

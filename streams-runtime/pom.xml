@@ -14,8 +14,9 @@
     <name>Streamwright: runtime</name>
 
     <properties>
-        <!-- Test classes at a time, each in a process: many wait for brokers, which leaves a core to others. -->
-        <forkCount>3</forkCount>
+        <!-- Test classes at a time, each in a process. Many integration tests wait for brokers, which leaves a core to others. -->
+        <forkCount>2</forkCount>
+        <integration.forkCount>3</integration.forkCount>
         <module.name>io.streamwright.runtime</module.name>
     </properties>
 
@@ -221,11 +222,9 @@
                 </executions>
             </plugin>
             <plugin>
-                <artifactId>maven-surefire-plugin</artifactId>
+                <artifactId>maven-failsafe-plugin</artifactId>
                 <configuration>
-                    <systemPropertyVariables>
-                        <jqwik.database>${project.build.directory}/jqwik-database-${surefire.forkNumber}</jqwik.database>
-                    </systemPropertyVariables>
+                    <forkCount>${integration.forkCount}</forkCount>
                 </configuration>
             </plugin>
         </plugins>

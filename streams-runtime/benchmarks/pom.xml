@@ -154,6 +154,13 @@
                     </execution>
                 </executions>
             </plugin>
+            <!-- "mvn test" leaves this module out, so -DskipQuickTests does not apply to it. -->
+            <plugin>
+                <artifactId>maven-surefire-plugin</artifactId>
+                <configuration>
+                    <skipTests>${skipTests}</skipTests>
+                </configuration>
+            </plugin>
         </plugins>
     </build>
 </project>

@@ -79,6 +79,19 @@
                             </target>
                         </configuration>
                     </execution>
+                    <execution>
+                        <id>name-failed-tests-at-exit</id>
+                        <phase>process-test-classes</phase>
+                        <goals>
+                            <goal>run</goal>
+                        </goals>
+                        <configuration>
+                            <target>
+                                <taskdef name="name-failed-tests" classname="io.streamwright.harness.FailedTests" classpath="${project.build.outputDirectory}"/>
+                                <name-failed-tests/>
+                            </target>
+                        </configuration>
+                    </execution>
                 </executions>
             </plugin>
         </plugins>

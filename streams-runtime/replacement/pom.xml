@@ -28,11 +28,20 @@
 
     <properties>
         <asm.version>9.9.1</asm.version>
+        <!-- These modules' tests need the finished jars, so Surefire runs them all in the integration-test phase. -->
+        <groups>any() | none()</groups>
+        <skipITs>true</skipITs>
     </properties>
 
     <build>
         <pluginManagement>
             <plugins>
+                <plugin>
+                    <artifactId>maven-surefire-plugin</artifactId>
+                    <configuration>
+                        <skipTests>${skipTests}</skipTests>
+                    </configuration>
+                </plugin>
                 <!-- Without this, a second build would relocate the result of the first. -->
                 <plugin>
                     <artifactId>maven-jar-plugin</artifactId>

@@ -1,6 +1,6 @@
 package io.streamwright.architecture;
 
-import static java.util.stream.Collectors.toList;
+import static java.util.stream.Collectors.toCollection;
 
 import com.sun.source.tree.ClassTree;
 import com.sun.source.tree.CompilationUnitTree;
@@ -22,9 +22,6 @@ import javax.tools.ToolProvider;
 
 /** The Java sources of all modules, read by the JDK's own parser. */
 final class SourceTree {
-    /** A module stands at most this deep: {@code streams-runtime/benchmarks/src/main/java}. */
-    private static final int MAX_DEPTH_OF_SOURCE_ROOTS = 6;
-
     private static final List<SourceFile> FILES = parse(root());
 
     private SourceTree() {}
@@ -75,13 +72,22 @@ final class SourceTree {
         }
     }
 
-    private static List<Path> paths(Path root) throws IOException {
-        try (Stream<Path> directories = Files.find(
-                root,
-                MAX_DEPTH_OF_SOURCE_ROOTS,
-                (path, attributes) -> path.endsWith("src/main/java") || path.endsWith("src/test/java"))) {
-            return directories.flatMap(SourceTree::javaFiles).sorted().collect(toList());
+    /** Follows the modules, and so stays out of build directories, whose files come and go meanwhile. */
+    private static List<Path> paths(Path module) throws IOException {
+        List<Path> paths = Stream.of("src/main/java", "src/test/java")
+                .map(module::resolve)
+                .filter(Files::isDirectory)
+                .flatMap(SourceTree::javaFiles)
+                .sorted()
+                .collect(toCollection(ArrayList::new));
+        try (Stream<Path> children = Files.list(module)) {
+            for (Path child : children.sorted().toList()) {
+                if (Files.exists(child.resolve("pom.xml"))) {
+                    paths.addAll(paths(child));
+                }
+            }
         }
+        return paths;
     }
 
     private static Stream<Path> javaFiles(Path sourceRoot) {

@@ -1,23 +1,16 @@
 package io.streamwright.testing;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * Selects the cases of a long parameterized test that a normal build runs. The choice depends on the commit, so that all
- * cases get their turn. {@code -Dshare=N} repeats a choice, and the {@linkplain LongRuns long run} has all cases.
+ * Selects the cases and seeds of a long test that a normal build runs, by {@code -Dshare=N}. CI derives that number from the
+ * commit for the integration tests, so that all cases get their turn. The {@linkplain LongRuns long run} has all cases.
  */
 public final class QuickShare {
-    private static final int SEED =
-            Optional.ofNullable(Integer.getInteger("share")).orElseGet(() -> seedOf(Path.of(".")));
+    private static final long SHARE = Long.getLong("share", 0);
 
     private QuickShare() {}
 
@@ -26,40 +19,14 @@ public final class QuickShare {
         if (LongRuns.isLong()) {
             return cases;
         }
-        System.out.printf("running one of %d shares of the cases; -Dshare=%d repeats it%n", shares, SEED);
         List<T> all = cases.toList();
         return IntStream.range(0, all.size())
-                .filter(index -> Math.floorMod((long) index + SEED, shares) == share)
+                .filter(index -> Math.floorMod(index + SHARE, shares) == share)
                 .mapToObj(all::get);
     }
 
-    /** Returns the first seven digits of a module's commit. Without git or a repository, the size of its sources stands in. */
-    static int seedOf(Path module) {
-        return commitOf(module)
-                .map(commit -> Integer.parseInt(commit, 0, 7, 16))
-                .orElseGet(() -> sizeOf(module.resolve("src")));
-    }
-
-    private static Optional<String> commitOf(Path module) {
-        try {
-            Process git = new ProcessBuilder("git", "rev-parse", "HEAD")
-                    .directory(module.toFile())
-                    .redirectError(ProcessBuilder.Redirect.DISCARD)
-                    .start();
-            String commit = new String(git.getInputStream().readAllBytes(), UTF_8);
-            return git.onExit().join().exitValue() == 0 ? Optional.of(commit) : Optional.empty();
-        } catch (IOException notInstalled) {
-            return Optional.empty();
-        }
-    }
-
-    private static int sizeOf(Path sources) {
-        try (Stream<Path> files = Files.walk(sources)) {
-            return Math.toIntExact(files.filter(Files::isRegularFile)
-                    .mapToLong(file -> file.toFile().length())
-                    .sum());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+    /** As {@link LongRuns#seeds}, but from the share's number on. */
+    public static LongStream seeds(int quick, int full) {
+        return LongRuns.seedsOr(LongStream.range(SHARE, SHARE + LongRuns.choose(quick, full)));
     }
 }

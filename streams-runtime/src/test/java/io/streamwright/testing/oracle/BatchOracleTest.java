@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Splitter;
 import io.streamwright.runtime.InMemoryTempDir;
-import io.streamwright.testing.LongRuns;
+import io.streamwright.testing.QuickShare;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,22 +16,31 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Generated topologies keep the engine's promises under generated faults. docs/contributing.md has the options. */
-@Tag("slow")
 final class BatchOracleTest {
     private static final long SEED_WITH_MANY_FAULTS = 29;
 
     /** Shrinking a failure takes as long as a hundred seeds. */
     private static final AtomicInteger FAILURES_TO_SHRINK = new AtomicInteger(Integer.getInteger("oracle.shrink", 1));
 
+    @ParameterizedTest(name = "seed={0}{1}")
+    @CsvSource({"0, ''", "1, ''", "2, ''", "3, ''", "0, ',RESCALE'"})
+    void fixedSeed_endsWithTheBatchResults(
+            long seed, String moreFeatures, @TempDir(factory = InMemoryTempDir.class) Path directory)
+            throws IOException {
+        check(seed, moreFeatures, directory);
+    }
+
     static LongStream seeds() {
-        return LongRuns.seeds(25, 2_000);
+        return QuickShare.seeds(25, 2_000);
     }
 
     @ParameterizedTest(name = "seed={0}")
+    @Tag("slow")
     @MethodSource("seeds")
     void generatedTopology_endsWithTheBatchResults(long seed, @TempDir(factory = InMemoryTempDir.class) Path directory)
             throws IOException {
@@ -39,10 +48,11 @@ final class BatchOracleTest {
     }
 
     static LongStream seedsOfRescales() {
-        return LongRuns.seeds(16, 1_000);
+        return QuickShare.seeds(16, 1_000);
     }
 
     @ParameterizedTest(name = "seed={0}")
+    @Tag("slow")
     @MethodSource("seedsOfRescales")
     void rescaledTopology_endsWithTheBatchResults(long seed, @TempDir(factory = InMemoryTempDir.class) Path directory)
             throws IOException {
@@ -69,6 +79,7 @@ final class BatchOracleTest {
     }
 
     @ParameterizedTest(name = "seed={0}")
+    @Tag("slow")
     @ValueSource(longs = {113, 326, 682})
     void seedThatFoundAnError_passes(long seed, @TempDir(factory = InMemoryTempDir.class) Path directory)
             throws IOException {
@@ -77,6 +88,7 @@ final class BatchOracleTest {
     }
 
     @Test
+    @Tag("slow")
     void sameSeed_repeatsItsEventsAndOutput(@TempDir(factory = InMemoryTempDir.class) Path directory) {
         assertThat(historyOf(directory)).isEqualTo(historyOf(directory));
     }
