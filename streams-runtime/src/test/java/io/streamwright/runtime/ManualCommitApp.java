@@ -9,7 +9,7 @@ import io.streamwright.log.CommitResult;
 import io.streamwright.log.GroupCommitSupport;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.TransactionalWriter;
-import io.streamwright.loop.Clock;
+import io.streamwright.loop.ManualClock;
 import io.streamwright.task.Task;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -17,20 +17,18 @@ import java.util.Deque;
 import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * An application on the test's thread with a manual clock, whose commits stay in flight until the test sends them to
  * the log. Each task has a transactional id of its own. A fault armed in the meantime therefore hits a commit that is known to be overlapped.
  */
-final class ManualCommitApp implements AutoCloseable, Clock {
+final class ManualCommitApp implements AutoCloseable {
     private static final int MAX_ITERATIONS = 100_000;
 
+    private final ManualClock clock = new ManualClock();
     private final Deque<Runnable> commits = new ArrayDeque<>();
     private final SteppedApp app;
-
-    private long nowMs;
 
     /** Starts the application, without running the worker. */
     ManualCommitApp(Topology topology, Properties settings, LogClient log) {
@@ -48,7 +46,7 @@ final class ManualCommitApp implements AutoCloseable, Clock {
                 Path.of(
                         settings.getProperty(StreamsConfig.STATE_DIR_CONFIG),
                         settings.getProperty(StreamsConfig.APPLICATION_ID_CONFIG)),
-                this);
+                clock);
         app.start(idleMs);
     }
 
@@ -111,8 +109,12 @@ final class ManualCommitApp implements AutoCloseable, Clock {
         return commits.size();
     }
 
+    long nowMs() {
+        return clock.nowMs();
+    }
+
     void advance(long ms) {
-        nowMs += ms;
+        clock.advanceMs(ms);
     }
 
     /** Runs until the worker would wait. */
@@ -151,16 +153,6 @@ final class ManualCommitApp implements AutoCloseable, Clock {
             advance(10);
         }
         throw new AssertionError("the tasks do not finish");
-    }
-
-    @Override
-    public long nowMs() {
-        return nowMs;
-    }
-
-    @Override
-    public long nanoTime() {
-        return TimeUnit.MILLISECONDS.toNanos(nowMs);
     }
 
     @Override

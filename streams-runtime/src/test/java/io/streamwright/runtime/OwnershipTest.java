@@ -13,6 +13,7 @@ import io.streamwright.log.embedded.EmbeddedLog;
 import io.streamwright.log.embedded.EmbeddedLogSettings;
 import io.streamwright.log.embedded.storage.MemoryLogStorage;
 import io.streamwright.loop.Clock;
+import io.streamwright.loop.ManualClock;
 import io.streamwright.testing.FaultyLog;
 import io.streamwright.testing.LogCall;
 import java.lang.reflect.InvocationTargetException;
@@ -24,7 +25,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupAuthorizationException;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -37,10 +37,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A worker reports a problem only if its instance still owned the task. The test plays the group's coordinator. */
-final class OwnershipTest implements Clock {
+final class OwnershipTest {
     @TempDir
     Path directory;
 
+    private final ManualClock clock = new ManualClock();
     private final EmbeddedLog embedded =
             EmbeddedLog.byHand(new MemoryLogStorage("ownership"), EmbeddedLogSettings.DEFAULT, Clock.system());
     private final FaultyLog faults = new FaultyLog();
@@ -51,7 +52,6 @@ final class OwnershipTest implements Clock {
     private Runnable coordinator = () -> {};
     private boolean holdsCalls;
     private int memberSince;
-    private long nowMs;
 
     @BeforeEach
     void createTopics() {
@@ -134,7 +134,7 @@ final class OwnershipTest implements Clock {
     void requestThatTimesOutDuringAPause_isRepeated() {
         start();
         coordinator = () -> {
-            nowMs += 10 * Ownership.PATIENCE_MS;
+            clock.advanceMs(10 * Ownership.PATIENCE_MS);
             coordinator = OwnershipTest::expelled;
             unreachable();
         };
@@ -188,7 +188,7 @@ final class OwnershipTest implements Clock {
                 new StreamsConfig(harness.settings(settings)),
                 inGroup(log),
                 directory.resolve("stepped"),
-                this);
+                clock);
         app.start();
         harness.write("in", "key", "first");
         runFor(0);
@@ -232,11 +232,11 @@ final class OwnershipTest implements Clock {
     }
 
     private void runFor(long durationMs) {
-        for (long endMs = nowMs + durationMs; ; nowMs += 250) {
+        for (long endMs = clock.nowMs() + durationMs; ; clock.advanceMs(250)) {
             for (int round = 0; app.step(); round++) {
                 assertThat(round).as("rounds without a wait").isLessThan(1_000);
             }
-            if (nowMs >= endMs) {
+            if (clock.nowMs() >= endMs) {
                 return;
             }
         }
@@ -271,16 +271,6 @@ final class OwnershipTest implements Clock {
         } catch (InvocationTargetException e) {
             throw e.getCause();
         }
-    }
-
-    @Override
-    public long nowMs() {
-        return nowMs;
-    }
-
-    @Override
-    public long nanoTime() {
-        return TimeUnit.MILLISECONDS.toNanos(nowMs);
     }
 
     private final class OnThisThread implements LogProvider {

@@ -2,12 +2,10 @@ package io.streamwright.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.streamwright.loop.Clock;
+import io.streamwright.loop.ManualClock;
 import io.streamwright.runtime.status.RestoreReports;
 import io.streamwright.testing.Warnings;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -53,29 +51,15 @@ final class StatusLogTest extends StandstillFixture {
         assertThat(lines).anyMatch(line -> line.endsWith("tasks=1 waiting.for={PAUSED=1}"));
     }
 
-    private static Clock clockAt(AtomicLong nowMs) {
-        return new Clock() {
-            @Override
-            public long nowMs() {
-                return nowMs.get();
-            }
-
-            @Override
-            public long nanoTime() {
-                return TimeUnit.MILLISECONDS.toNanos(nowMs.get());
-            }
-        };
-    }
-
     @Test
     void longRestore_logsItsProgressWithAnEstimate_everyTenSeconds() {
-        var nowMs = new AtomicLong();
-        var reports = new RestoreReports(clockAt(nowMs));
+        var clock = new ManualClock();
+        var reports = new RestoreReports(clock);
 
         List<String> lines = Warnings.infoOf("io.streamwright.runtime.RestoreReports", text -> {
             reports.started(STORE, changelog, 5_000, 105_000);
             for (int second = 1; second <= 25; second++) {
-                nowMs.set(second * 1_000L);
+                clock.setMs(second * 1_000L);
                 reports.restored(STORE, changelog, 5_000 + second * 1_000L, 1_000);
             }
         });

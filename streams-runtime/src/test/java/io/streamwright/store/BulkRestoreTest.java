@@ -3,6 +3,7 @@ package io.streamwright.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Iterators;
+import io.streamwright.loop.ManualClock;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.StoreLocation;
 import io.streamwright.store.changelog.RestoreProgress;
@@ -25,7 +26,7 @@ final class BulkRestoreTest {
     private Path directory;
 
     private final FakeLog log = new FakeLog().recordsPerPoll(5_000);
-    private final ManualClock clock = new ManualClock();
+    private final ManualClock clock = new ManualClock(System.currentTimeMillis()); // files have real dates
     private TaskSetup setup;
 
     @BeforeEach

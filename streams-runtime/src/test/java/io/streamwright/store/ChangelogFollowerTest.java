@@ -3,6 +3,7 @@ package io.streamwright.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.streamwright.loop.ManualClock;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.StoreLocation;
 import io.streamwright.state.Stores;
@@ -45,7 +46,7 @@ final class ChangelogFollowerTest {
 
     private final FakeLog log = new FakeLog();
     private final FakeLog.Partition changelog = log.partition(CHANGELOG);
-    private final ManualClock clock = new ManualClock();
+    private final ManualClock clock = new ManualClock(System.currentTimeMillis()); // files have real dates
     private TaskSetup setup;
     private int applied;
 

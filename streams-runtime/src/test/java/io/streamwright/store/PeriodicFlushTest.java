@@ -3,7 +3,7 @@ package io.streamwright.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.streamwright.loop.Clock;
+import io.streamwright.loop.ManualClock;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.StoreLocation;
 import io.streamwright.store.committed.Checkpoint;
@@ -23,13 +23,13 @@ final class PeriodicFlushTest {
     @TempDir
     private Path directory;
 
-    private long nowMs = 1_000_000_000;
+    private final ManualClock clock = new ManualClock(1_000_000_000);
 
     @Test
     void storeWithoutAChangelog_isFlushedByALaterCommit() {
         try (TaskStores stores = open(false)) {
             commitAChange(stores);
-            nowMs += TEN_MINUTES_MS;
+            clock.advanceMs(TEN_MINUTES_MS);
 
             commitAChange(stores);
 
@@ -41,14 +41,14 @@ final class PeriodicFlushTest {
     void noFurtherCommit_storeIsFlushedWhileIdle() {
         try (TaskStores stores = open(false)) {
             commitAChange(stores);
-            nowMs += TEN_MINUTES_MS - 1;
+            clock.advanceMs(TEN_MINUTES_MS - 1);
             assertThat(stores.flushIfDue()).isFalse();
 
-            nowMs++;
+            clock.advanceMs(1);
             assertThat(stores.flushIfDue()).isTrue();
             awaitFlush();
 
-            nowMs += TEN_MINUTES_MS;
+            clock.advanceMs(TEN_MINUTES_MS);
             assertThat(stores.flushIfDue()).as("nothing has changed").isFalse();
         }
     }
@@ -56,14 +56,14 @@ final class PeriodicFlushTest {
     @Test
     void savedCheckpointIsOld_itsRenewalIsFlushedAtOnce() {
         try (TaskStores stores = open(true)) {
-            stores.checkpoint(STORE, new Checkpoint(Uuid.ONE_UUID, nowMs, 0));
+            stores.checkpoint(STORE, new Checkpoint(Uuid.ONE_UUID, clock.nowMs(), 0));
             commitAChange(stores);
         }
-        nowMs += TEN_MINUTES_MS;
+        clock.advanceMs(TEN_MINUTES_MS);
 
         try (TaskStores stores = open(true)) {
             long before = files();
-            stores.checkpoint(STORE, new Checkpoint(Uuid.ONE_UUID, nowMs, stores.position(STORE) + 1));
+            stores.checkpoint(STORE, new Checkpoint(Uuid.ONE_UUID, clock.nowMs(), stores.position(STORE) + 1));
 
             await().atMost(Duration.ofSeconds(10)).until(() -> files() != before);
         }
@@ -71,17 +71,7 @@ final class PeriodicFlushTest {
 
     private TaskStores open(boolean logged) {
         var setup = new TaskSetup(directory);
-        setup.clock = new Clock() {
-            @Override
-            public long nowMs() {
-                return nowMs;
-            }
-
-            @Override
-            public long nanoTime() {
-                return nowMs * 1_000_000;
-            }
-        };
+        setup.clock = clock;
         var store = TaskSetup.strings(StoreLocation.PERSISTENT, STORE);
         return logged
                 ? setup.logged(store).open()

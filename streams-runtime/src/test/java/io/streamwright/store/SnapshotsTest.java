@@ -8,6 +8,7 @@ import com.google.common.collect.Maps;
 import io.streamwright.kstream.SessionWindow;
 import io.streamwright.kstream.Windowed;
 import io.streamwright.log.simulated.Proxies;
+import io.streamwright.loop.ManualClock;
 import io.streamwright.processor.api.Record;
 import io.streamwright.state.BufferStoreSpec;
 import io.streamwright.state.BuiltInKeyValueStore;
@@ -85,7 +86,7 @@ final class SnapshotsTest {
 
     private final FakeLog log = new FakeLog();
     private final FakeLog.Partition changelog = log.partition(CHANGELOG);
-    private final ManualClock clock = new ManualClock();
+    private final ManualClock clock = new ManualClock(System.currentTimeMillis()); // files have real dates
     private final Queue<Runnable> transfers = new ArrayDeque<>();
     private StoreBuilder<?> builder = TaskSetup.strings(StoreLocation.PERSISTENT, STORE);
     private String applicationId = "app";

@@ -8,8 +8,8 @@ import io.streamwright.errors.TransactionErrorHandler;
 import io.streamwright.log.GroupCommitSupport;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.WriterLoad;
-import io.streamwright.loop.Clock;
 import io.streamwright.loop.Jitter;
+import io.streamwright.loop.ManualClock;
 import io.streamwright.processor.StateStoreContext;
 import io.streamwright.processor.TaskId;
 import io.streamwright.store.Restorer;
@@ -27,7 +27,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaException;
@@ -37,7 +36,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A transaction with its own committer on a scripted log, with a task that records its callbacks. */
-abstract class TransactionFixture implements Clock {
+abstract class TransactionFixture {
     static final long AFTER_BACKOFF = 5_000;
     static final long TASK_TIMEOUT_MS = 60_000;
     static final long RESPONSE_TIMEOUT_MS = 30_000;
@@ -47,8 +46,8 @@ abstract class TransactionFixture implements Clock {
     final List<TransactionEvent> events = new ArrayList<>();
     final Participant participant = new Participant();
 
+    private final ManualClock clock = new ManualClock();
     private final SteppedLoops loops = new SteppedLoops();
-    private long nowMs;
 
     @TempDir
     Path directory;
@@ -70,7 +69,7 @@ abstract class TransactionFixture implements Clock {
         var settings =
                 new CommitterSettings("app", Duration.ofSeconds(10), Duration.ofSeconds(1), 1 << 20, directory, errors);
         var committers =
-                new OwnCommitters(new CommitterResources(GroupCommitSupport.of(log), log, log, settings, this), loops);
+                new OwnCommitters(new CommitterResources(GroupCommitSupport.of(log), log, log, settings, clock), loops);
         TaskWriter writer = committers.writerFor(new TaskId(0, 0), WriterLoad.UNKNOWN);
         transaction = new TaskTransaction(
                 new TransactionResources(
@@ -83,16 +82,6 @@ abstract class TransactionFixture implements Clock {
                 stores,
                 participant,
                 events::add);
-    }
-
-    @Override
-    public long nowMs() {
-        return nowMs;
-    }
-
-    @Override
-    public long nanoTime() {
-        return TimeUnit.MILLISECONDS.toNanos(nowMs);
     }
 
     void commitWithoutResponse() {
@@ -125,7 +114,7 @@ abstract class TransactionFixture implements Clock {
 
     /** Runs the committer until it waits. */
     void send() {
-        while (loops.step(nowMs)) {
+        while (loops.step(clock.nowMs())) {
             assertThat(log.calls).hasSizeLessThan(100);
         }
     }
@@ -140,7 +129,7 @@ abstract class TransactionFixture implements Clock {
 
     /** Runs the committer and delivers its responses, until there are no more. */
     void deliver(long atMs) {
-        nowMs = atMs;
+        clock.setMs(atMs);
         for (send(); !events.isEmpty(); send()) {
             events.remove(0).deliver(atMs);
         }

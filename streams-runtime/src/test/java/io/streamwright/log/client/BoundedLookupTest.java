@@ -3,19 +3,18 @@ package io.streamwright.log.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.streamwright.loop.Clock;
+import io.streamwright.loop.ManualClock;
 import java.util.ArrayDeque;
 import java.util.Queue;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.junit.jupiter.api.Test;
 
 /** Sending a request takes all of the time for which callers wait, so none of them does. */
-class BoundedLookupTest implements Clock {
+class BoundedLookupTest {
+    private final ManualClock clock = new ManualClock();
     private final Queue<Runnable> inFlight = new ArrayDeque<>();
-    private final BoundedLookup<String, Integer> lookup = new BoundedLookup<>(this::send, this, this::respond);
+    private final BoundedLookup<String, Integer> lookup = new BoundedLookup<>(this::send, clock, this::respond);
 
-    private long nowMs;
     private int responses;
 
     @Test
@@ -44,7 +43,7 @@ class BoundedLookupTest implements Clock {
         assertPending("topic");
         inFlight.remove().run();
 
-        nowMs += BoundedLookup.KEEP_MS;
+        clock.advanceMs(BoundedLookup.KEEP_MS);
 
         assertPending("topic");
     }
@@ -55,7 +54,7 @@ class BoundedLookupTest implements Clock {
 
     private void send(Runnable request) {
         inFlight.add(request);
-        nowMs += BoundedLookup.WAIT_MS;
+        clock.advanceMs(BoundedLookup.WAIT_MS);
     }
 
     private int respond(String topic) {
@@ -63,15 +62,5 @@ class BoundedLookupTest implements Clock {
             throw new UnknownTopicOrPartitionException(topic);
         }
         return ++responses;
-    }
-
-    @Override
-    public long nowMs() {
-        return nowMs;
-    }
-
-    @Override
-    public long nanoTime() {
-        return TimeUnit.MILLISECONDS.toNanos(nowMs);
     }
 }

@@ -12,14 +12,12 @@ import io.streamwright.log.WriterOptions;
 import io.streamwright.log.embedded.cleaner.CleanerLimits;
 import io.streamwright.log.embedded.cleaner.LogCleaner;
 import io.streamwright.log.embedded.storage.FaultyLogStorage;
-import io.streamwright.loop.Clock;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
@@ -52,17 +50,7 @@ abstract class CleanerFixture {
                     opened.post(request);
                 },
                 new CleanerLimits(300, 2_150),
-                new Clock() {
-                    @Override
-                    public long nowMs() {
-                        return clock.nowMs();
-                    }
-
-                    @Override
-                    public long nanoTime() {
-                        return TimeUnit.MILLISECONDS.toNanos(clock.nowMs());
-                    }
-                });
+                clock.withManualDurations());
     }
 
     /** Creates the topic with settings such as {@code "a=1 b=2"}, which by default compact at every opportunity. */

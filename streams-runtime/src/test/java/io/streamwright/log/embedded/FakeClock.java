@@ -1,20 +1,25 @@
 package io.streamwright.log.embedded;
 
 import io.streamwright.loop.Clock;
+import io.streamwright.loop.ManualClock;
 import java.time.Duration;
-import java.util.concurrent.atomic.AtomicLong;
 
 /** A clock whose time of day a test moves; durations are real, as they only bound how long a test waits. */
 final class FakeClock implements Clock {
-    private final AtomicLong nowMs = new AtomicLong(1_700_000_000_000L);
+    private final ManualClock time = new ManualClock(1_700_000_000_000L);
 
     void advance(Duration duration) {
-        nowMs.addAndGet(duration.toMillis());
+        time.advance(duration);
+    }
+
+    /** Returns a view in which durations also pass only by {@link #advance}. */
+    Clock withManualDurations() {
+        return time;
     }
 
     @Override
     public long nowMs() {
-        return nowMs.get();
+        return time.nowMs();
     }
 
     @Override

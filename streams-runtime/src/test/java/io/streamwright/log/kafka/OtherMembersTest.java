@@ -3,7 +3,7 @@ package io.streamwright.log.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.streamwright.loop.Clock;
+import io.streamwright.loop.ManualClock;
 import java.time.Duration;
 import org.apache.kafka.common.errors.InconsistentGroupProtocolException;
 import org.junit.jupiter.api.Test;
@@ -13,19 +13,7 @@ final class OtherMembersTest {
     private final InconsistentGroupProtocolException refusal =
             new InconsistentGroupProtocolException("as a broker says it");
 
-    private Duration now = Duration.ofHours(1);
-
-    private final Clock clock = new Clock() {
-        @Override
-        public long nowMs() {
-            return now.toMillis();
-        }
-
-        @Override
-        public long nanoTime() {
-            return now.toNanos();
-        }
-    };
+    private final ManualClock clock = new ManualClock(Duration.ofHours(1).toMillis());
 
     private OtherMembers others(Duration session) {
         return new OtherMembers("shop", () -> "shop-StreamThread-1-consumer on host /10.0.0.7", session, clock);
@@ -35,11 +23,11 @@ final class OtherMembersTest {
     void runningMembers_endTheWaitWithTheirNames() {
         OtherMembers others = others(Duration.ofSeconds(6));
         others.met(refusal);
-        now = now.plusSeconds(60);
+        clock.advance(Duration.ofSeconds(60));
         others.met(refusal);
         assertThat(others.isWaiting()).isTrue();
         // when they are there for longer than a session of 45 s and the time that the broker needs to notice its end
-        now = now.plusMillis(1);
+        clock.advance(Duration.ofMillis(1));
         // then
         assertThatThrownBy(() -> others.met(refusal))
                 .isInstanceOf(InconsistentGroupProtocolException.class)
@@ -52,7 +40,7 @@ final class OtherMembersTest {
     void longSessions_areWaitedForLonger() {
         OtherMembers others = others(Duration.ofMinutes(5));
         others.met(refusal);
-        now = now.plusMinutes(5);
+        clock.advance(Duration.ofMinutes(5));
         others.met(refusal);
         assertThat(others.isWaiting()).isTrue();
     }
@@ -63,7 +51,7 @@ final class OtherMembersTest {
         others.met(refusal);
         others.gone();
         assertThat(others.isWaiting()).isFalse();
-        now = now.plusMinutes(5);
+        clock.advance(Duration.ofMinutes(5));
         others.met(refusal);
         assertThat(others.isWaiting()).isTrue();
     }

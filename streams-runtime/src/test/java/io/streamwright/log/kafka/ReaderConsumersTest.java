@@ -5,13 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.reflect.Reflection;
 import io.streamwright.log.ReaderOptions;
-import io.streamwright.loop.Clock;
+import io.streamwright.loop.ManualClock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.Consumer;
@@ -23,16 +22,16 @@ import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 
 /** Which of a reader's consumers is polled. The clock moves by the timeout of each empty poll. */
-final class ReaderConsumersTest implements Clock {
+final class ReaderConsumersTest {
     private static final TopicPartition FIRST = new TopicPartition("input", 0);
     private static final TopicPartition SECOND = new TopicPartition("input", 1);
     private static final int MAX_POLL_RECORDS = 3;
 
+    private final ManualClock clock = new ManualClock();
     private final List<String> polls = new ArrayList<>();
     private final NotingConsumer main = new NotingConsumer("main");
     private final NotingConsumer idle = new NotingConsumer("idle");
     private Supplier<Consumer<byte[], byte[]>> opener = () -> idle;
-    private long nowMs;
 
     @Test
     void silence_movesTheFetchesToTheIdleConsumer_alsoWithinOnePoll() {
@@ -51,7 +50,7 @@ final class ReaderConsumersTest implements Clock {
     @Test
     void timeBetweenPolls_isNoSilence() {
         KafkaReader reader = open();
-        nowMs += 10 * IDLE_FETCH_WAIT_MS;
+        clock.advanceMs(10 * IDLE_FETCH_WAIT_MS);
 
         assertThat(nextPoll(reader)).isEqualTo("main");
         assertThat(nextPoll(reader)).isEqualTo("main");
@@ -119,11 +118,11 @@ final class ReaderConsumersTest implements Clock {
         KafkaReader reader = openIdle();
         reader.wakeup();
         reader.seek(FIRST, 0);
-        long beforeMs = nowMs;
+        long beforeMs = clock.nowMs();
 
         reader.poll(Duration.ofMinutes(1));
 
-        assertThat(nowMs).isEqualTo(beforeMs);
+        assertThat(clock.nowMs()).isEqualTo(beforeMs);
     }
 
     @Test
@@ -168,25 +167,15 @@ final class ReaderConsumersTest implements Clock {
             throw new UnsupportedOperationException(method.getName());
         });
         var reader = new KafkaReader(
-                new ReaderConsumers(main, opener, this),
+                new ReaderConsumers(main, opener, clock),
                 Map.of("max.poll.records", MAX_POLL_RECORDS),
                 ReaderOptions.Purpose.INPUT,
-                new DeletedTopics(unused, new ReaderConsumersTest(), false), // a clock that stands still
+                new DeletedTopics(unused, new ManualClock(), false), // a clock that stands still
                 () -> {});
         reader.assign(Set.of(FIRST, SECOND));
         reader.seek(FIRST, 0);
         reader.seek(SECOND, 0);
         return reader;
-    }
-
-    @Override
-    public long nowMs() {
-        return nowMs;
-    }
-
-    @Override
-    public long nanoTime() {
-        return TimeUnit.MILLISECONDS.toNanos(nowMs);
     }
 
     private final class NotingConsumer extends MockConsumer<byte[], byte[]> {
@@ -210,7 +199,7 @@ final class ReaderConsumersTest implements Clock {
         public synchronized ConsumerRecords<byte[], byte[]> poll(Duration timeout) {
             polls.add(name);
             ConsumerRecords<byte[], byte[]> polled = super.poll(timeout);
-            nowMs += polled.isEmpty() ? timeout.toMillis() : 0;
+            clock.advanceMs(polled.isEmpty() ? timeout.toMillis() : 0);
             return polled;
         }
     }

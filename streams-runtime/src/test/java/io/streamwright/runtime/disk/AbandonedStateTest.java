@@ -3,7 +3,7 @@ package io.streamwright.runtime.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.lock.ProcessLock;
-import io.streamwright.loop.Clock;
+import io.streamwright.loop.ManualClock;
 import io.streamwright.processor.TaskId;
 import io.streamwright.store.TaskStores;
 import java.io.IOException;
@@ -26,7 +26,7 @@ final class AbandonedStateTest {
     @TempDir
     private Path path;
 
-    private final HandClock clock = new HandClock();
+    private final ManualClock clock = new ManualClock();
     private final List<TaskId> deleted = new ArrayList<>();
     private final TaskDirectories directories = new TaskDirectories();
     private AbandonedState state;
@@ -111,24 +111,5 @@ final class AbandonedStateTest {
         String[] names = path.toFile().list();
         assertThat(names).isNotNull();
         return Set.of(names);
-    }
-
-    /** Stands still until the test moves it. */
-    private static final class HandClock implements Clock {
-        private long nowNanos;
-
-        void advance(Duration duration) {
-            nowNanos += duration.toNanos();
-        }
-
-        @Override
-        public long nowMs() {
-            return nowNanos / 1_000_000;
-        }
-
-        @Override
-        public long nanoTime() {
-            return nowNanos;
-        }
     }
 }

@@ -3,6 +3,7 @@ package io.streamwright.runtime.query;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.log.GroupMembership;
+import io.streamwright.loop.ManualClock;
 import io.streamwright.processor.TaskId;
 import io.streamwright.store.query.KeyRead;
 import io.streamwright.store.view.TaskView;
@@ -15,12 +16,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 final class ReadLeaseTest {
-    private final TwoClocks clock = new TwoClocks();
+    private final ManualClock clock = new ManualClock();
     private final Member owner = new Member();
 
     @BeforeEach
     void serve() {
-        clock.pass(ReadLease.NEW_OWNER_WAIT_MS);
+        clock.advanceMs(ReadLease.NEW_OWNER_WAIT_MS);
         assertThat(owner.refusal(0)).isEmpty();
     }
 
@@ -29,7 +30,7 @@ final class ReadLeaseTest {
         owner.expel();
         Member successor = new Member();
         List<String> serving = new ArrayList<>();
-        for (int ms = 0; ms < 2 * ReadLease.LEASE_MS; ms++, clock.pass(1)) {
+        for (int ms = 0; ms < 2 * ReadLease.LEASE_MS; ms++, clock.advanceMs(1)) {
             serving.add((owner.refusal(0).isEmpty() ? "former" : "")
                     + (successor.refusal(0).isEmpty() ? "new" : ""));
         }
@@ -38,21 +39,21 @@ final class ReadLeaseTest {
 
     @Test
     void ownerFreezesWhileItsConfirmationArrives_doesNotServeOnWaking() {
-        clock.pass(ReadLease.LEASE_MS);
-        owner.coordinator = () -> clock.pass(5_000);
+        clock.advanceMs(ReadLease.LEASE_MS);
+        owner.coordinator = () -> clock.advanceMs(5_000);
         assertThat(owner.refusal(0)).get().asString().contains("may have moved");
     }
 
     @Test
     void machineIsSuspended_leaseEnds() {
         owner.expel();
-        clock.suspend(5_000);
+        clock.suspendMs(5_000);
         assertThat(owner.refusal(0)).get().asString().contains("expelled");
     }
 
     @Test
     void ownerRejoinsARecreatedGroupInTheSameGeneration_formerTaskDoesNotServe() {
-        clock.pass(5_000);
+        clock.advanceMs(5_000);
         owner.id = "rejoined";
         assertThat(owner.refusal(0)).isPresent();
         assertThat(owner.refusal(60_000)).isPresent();
@@ -60,7 +61,7 @@ final class ReadLeaseTest {
 
     @Test
     void ownerRejoinsDuringAConfirmation_formerTaskDoesNotServe() {
-        clock.pass(5_000);
+        clock.advanceMs(5_000);
         owner.coordinator = () -> owner.id = "rejoined";
         assertThat(owner.refusal(0)).isPresent();
     }
@@ -68,7 +69,7 @@ final class ReadLeaseTest {
     @Test
     void noConfirmationForAWhile_servesOnlyWithinTheBoundOnStaleness() {
         owner.expel();
-        clock.pass(5_000);
+        clock.advanceMs(5_000);
         assertThat(owner.refusal(6_000)).isEmpty();
         assertThat(owner.refusal(4_000)).isPresent();
     }
@@ -78,7 +79,7 @@ final class ReadLeaseTest {
         var requests = new AtomicInteger();
         owner.coordinator = requests::incrementAndGet;
         for (int ms = 0; ms < 1_000; ms++) {
-            clock.pass(1);
+            clock.advanceMs(1);
             assertThat(owner.refusal(0)).isEmpty();
         }
         assertThat(requests).hasValue(3);

@@ -2,6 +2,7 @@ package io.streamwright.runtime.query;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.streamwright.loop.ManualClock;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Uuid;
@@ -11,7 +12,7 @@ import org.junit.jupiter.api.Test;
 final class StandbyAgeTest {
     private static final Uuid TOPIC = new Uuid(1, 1);
 
-    private final TwoClocks clock = new TwoClocks();
+    private final ManualClock clock = new ManualClock();
     private long position = 100;
     private CompletableFuture<StandbyAge.End> end = endAt(TOPIC, 100);
     private final StandbyAge age = new StandbyAge(() -> position, () -> end, clock);
@@ -21,7 +22,7 @@ final class StandbyAgeTest {
     }
 
     private void passFiveSeconds() {
-        clock.pass(5_000);
+        clock.advanceMs(5_000);
         age.measure();
     }
 

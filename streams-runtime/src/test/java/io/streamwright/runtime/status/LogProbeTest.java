@@ -7,12 +7,11 @@ import io.streamwright.log.LogClient;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
-import io.streamwright.loop.Clock;
+import io.streamwright.loop.ManualClock;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.junit.jupiter.api.Test;
@@ -22,19 +21,7 @@ final class LogProbeTest {
     private static final TopicPartition UNAVAILABLE = new TopicPartition("input", 1);
     private static final Map<TopicPartition, Long> POSITIONS = Map.of(AVAILABLE, 0L, UNAVAILABLE, 0L);
 
-    private long nowMs;
-
-    private final Clock clock = new Clock() {
-        @Override
-        public long nowMs() {
-            return nowMs;
-        }
-
-        @Override
-        public long nanoTime() {
-            return TimeUnit.MILLISECONDS.toNanos(nowMs);
-        }
-    };
+    private final ManualClock clock = new ManualClock();
 
     @Test
     void endOffsets_areRequestedEverySecondOnlyWhileWatched_notBecauseTheSummaryReadsThem() {
@@ -42,7 +29,7 @@ final class LogProbeTest {
             log.topics().create(new TopicSpec("input", 1, Map.of()));
             var probe = new LogProbe(clock);
             probe.start(log, Map.of(new TopicPartition("input", 0), 0L));
-            nowMs = 1_000;
+            clock.setMs(1_000);
 
             assertThat(probe.offsets().end()).hasSize(1);
             assertThat(probe.isDue()).isFalse();
@@ -55,7 +42,7 @@ final class LogProbeTest {
     void lateResponse_isNoOutageWhileTasksCommitInputOfItsPartitions() {
         var probe = new LogProbe(clock);
         probe.start(logWith(call -> {}), POSITIONS);
-        nowMs = 10_000;
+        clock.setMs(10_000);
         assertThat(probe.outageMs()).hasValue(10_000);
 
         probe.served(Set.of(AVAILABLE));
@@ -67,7 +54,7 @@ final class LogProbeTest {
     void unavailablePartition_isAnOutageAlthoughTasksCommitInputOfOthers() {
         var probe = new LogProbe(clock);
         probe.start(logWith(Runnable::run), POSITIONS);
-        nowMs = 10_000;
+        clock.setMs(10_000);
         probe.served(Set.of(AVAILABLE));
         probe.start(logWith(call -> {}), POSITIONS);
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.primitives.Longs;
-import io.streamwright.loop.Clock;
+import io.streamwright.loop.ManualClock;
 import io.streamwright.processor.TaskId;
 import io.streamwright.store.committed.BytesIterator;
 import io.streamwright.store.committed.CommittedStore;
@@ -18,7 +18,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.utils.Bytes;
@@ -33,9 +32,9 @@ final class TieredStorageTest {
     private static final long TIGHT = 100_000;
     private static final FlushLimits LIMITS = FlushLimits.DEFAULT;
 
+    private final ManualClock clock = new ManualClock();
     private final FakeDisk disk = new FakeDisk();
     private final StateMemory memory = new StateMemory();
-    private long nowMs;
 
     @Test
     void storeThatFits_servesLookUpsAndScansWithoutTheDisk() {
@@ -94,9 +93,9 @@ final class TieredStorageTest {
                 await().until(memory::isBusyFlushing);
 
                 commit(storage, 0, LIMITS.flushAfterRecords(), 1);
-                nowMs += LIMITS.maxDeferralMs();
+                clock.advanceMs(LIMITS.maxDeferralMs());
                 commit(storage, 0, 1, 2);
-                nowMs += LIMITS.maxDeferralMs();
+                clock.advanceMs(LIMITS.maxDeferralMs());
                 commit(storage, 0, 1, 3);
 
                 awaitFlushOf(3);
@@ -114,7 +113,7 @@ final class TieredStorageTest {
             synchronized (disk) { // blocks the background write
                 commit(storage, 0, 1, 1);
                 storage.flush();
-                nowMs += 2 * LIMITS.maxDeferralMs();
+                clock.advanceMs(2 * LIMITS.maxDeferralMs());
 
                 assertThat(CompletableFuture.runAsync(() -> commit(storage, 0, LIMITS.flushAfterRecords(), 2)))
                         .succeedsWithin(Duration.ofSeconds(30));
@@ -127,7 +126,7 @@ final class TieredStorageTest {
     void dueFlush_isDeferredForALimitedTime() {
         try (TieredStorage storage = open(disk, AMPLE)) {
             commit(storage, 0, LIMITS.flushAfterRecords(), 1);
-            nowMs += LIMITS.maxDeferralMs();
+            clock.advanceMs(LIMITS.maxDeferralMs());
             commit(storage, 0, 1, 2);
             awaitFlushOf(2);
             assertThat(disk.batches).hasSize(1);
@@ -336,17 +335,7 @@ final class TieredStorageTest {
     }
 
     private TieredStorage open(FakeDisk on, long budget) {
-        return new TieredStorage(new TaskId(0, 0), on, memory, budget, LIMITS, new Clock() {
-            @Override
-            public long nowMs() {
-                return nowMs;
-            }
-
-            @Override
-            public long nanoTime() {
-                return TimeUnit.MILLISECONDS.toNanos(nowMs);
-            }
-        });
+        return new TieredStorage(new TaskId(0, 0), on, memory, budget, LIMITS, clock);
     }
 
     private void awaitFlushOf(long position) {

@@ -3,11 +3,9 @@ package io.streamwright.store.view;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.streamwright.loop.Clock;
+import io.streamwright.loop.ManualClock;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.utils.Bytes;
 import org.junit.jupiter.api.BeforeEach;
@@ -15,10 +13,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
-final class PendingWritesTest implements Clock {
-    private final AtomicLong timeMs = new AtomicLong();
+final class PendingWritesTest {
+    private final ManualClock clock = new ManualClock();
     private final AtomicInteger requests = new AtomicInteger();
-    private final PendingWrites writes = new PendingWrites(this, requests::incrementAndGet);
+    private final PendingWrites writes = new PendingWrites(clock, requests::incrementAndGet);
 
     @BeforeEach
     void write() {
@@ -56,7 +54,7 @@ final class PendingWritesTest implements Clock {
         CompletableFuture<Boolean> query = query();
         await().until(() -> requests.get() == 1);
 
-        timeMs.set(3_000);
+        clock.setMs(3_000);
         writes.committed(); // wakes the query, but decides nothing
 
         assertThat(query.get()).isFalse();
@@ -76,15 +74,5 @@ final class PendingWritesTest implements Clock {
 
     private static Bytes key(int number) {
         return Bytes.wrap(new byte[] {(byte) number});
-    }
-
-    @Override
-    public long nowMs() {
-        return timeMs.get();
-    }
-
-    @Override
-    public long nanoTime() {
-        return TimeUnit.MILLISECONDS.toNanos(nowMs());
     }
 }

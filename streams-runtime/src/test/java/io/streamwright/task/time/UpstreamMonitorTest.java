@@ -16,7 +16,7 @@ import io.streamwright.log.FetchedRecords;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.OffsetQuery;
-import io.streamwright.loop.Clock;
+import io.streamwright.loop.ManualClock;
 import io.streamwright.processor.TaskId;
 import io.streamwright.task.input.CommittedTime;
 import io.streamwright.task.input.InputQueue;
@@ -35,7 +35,6 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -50,10 +49,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two source tasks write a repartition topic. The test sets their offsets and the clock. */
-class UpstreamMonitorTest implements Clock {
+class UpstreamMonitorTest {
     private static final long IDLE_MS = 1_000;
     private static final TopicPartition SHUFFLED = new TopicPartition("app-shuffle-repartition", 0);
 
+    private final ManualClock clock = new ManualClock();
     private final Map<TopicPartition, OffsetAndMetadata> committed = new HashMap<>();
     private final Map<TopicPartition, Long> endOffsets = new HashMap<>();
     private final Map<TopicPartition, Long> startOffsets = new HashMap<>();
@@ -74,7 +74,6 @@ class UpstreamMonitorTest implements Clock {
     private int samples;
     private int startOffsetRequests;
     private Object requestedPartitions;
-    private long nowMs;
     private boolean holdsResults;
 
     @BeforeEach
@@ -107,7 +106,7 @@ class UpstreamMonitorTest implements Clock {
                 "app",
                 new TimeSettings(true, IDLE_MS, -1, -1, null, commitIntervalMs, true),
                 topics(),
-                this,
+                clock,
                 () -> rebalances++,
                 Runnable::run);
         monitor.watch(Set.of(SHUFFLED));
@@ -213,17 +212,17 @@ class UpstreamMonitorTest implements Clock {
 
     @Test
     void progressThatNoResultWaitsFor_isSampledTwiceASecond() {
-        Progress first = monitor.latest(nowMs, false);
-        nowMs += 499;
-        assertThat(monitor.latest(nowMs, false)).isSameAs(first);
-        nowMs += 1;
-        Progress second = monitor.latest(nowMs, false);
+        Progress first = monitor.latest(clock.nowMs(), false);
+        clock.advanceMs(499);
+        assertThat(monitor.latest(clock.nowMs(), false)).isSameAs(first);
+        clock.advanceMs(1);
+        Progress second = monitor.latest(clock.nowMs(), false);
         assertThat(second).isNotSameAs(first);
 
-        nowMs += 100;
+        clock.advanceMs(100);
 
-        assertThat(monitor.latest(nowMs, false)).isSameAs(second);
-        assertThat(monitor.latest(nowMs, true)).as("for another task").isNotSameAs(second);
+        assertThat(monitor.latest(clock.nowMs(), false)).isSameAs(second);
+        assertThat(monitor.latest(clock.nowMs(), true)).as("for another task").isNotSameAs(second);
     }
 
     @ParameterizedTest
@@ -232,8 +231,8 @@ class UpstreamMonitorTest implements Clock {
         monitor(suppresses);
         EventTime time = downstreamTime(new TaskTime());
 
-        for (; nowMs < 1_000; nowMs += EventTime.POLL_INTERVAL_MS) {
-            time.poll(nowMs, punctuates);
+        for (; clock.nowMs() < 1_000; clock.advanceMs(EventTime.POLL_INTERVAL_MS)) {
+            time.poll(clock.nowMs(), punctuates);
         }
 
         assertThat(samples).isEqualTo(perSecond);
@@ -249,7 +248,7 @@ class UpstreamMonitorTest implements Clock {
         var next = new LogRecord(0, 300, null, null, LogRecord.NO_HEADERS);
         queue.add(new FetchedRecords(SHUFFLED, Collections.nCopies(queuedBehind, next), queuedBehind), Long.MAX_VALUE);
         if (isSampled) {
-            time.poll(nowMs, false);
+            time.poll(clock.nowMs(), false);
         }
 
         time.onRecord(900);
@@ -263,11 +262,11 @@ class UpstreamMonitorTest implements Clock {
         commitIntervalMs = intervalMs;
         monitor(true);
         EventTime time = downstreamTime(new TaskTime());
-        time.poll(nowMs, false);
+        time.poll(clock.nowMs(), false);
 
         endOffsets.put(source(1), 1L);
-        nowMs += 10_000;
-        time.poll(nowMs, false);
+        clock.advanceMs(10_000);
+        time.poll(clock.nowMs(), false);
 
         assertThat(time.status(node -> node).laggingWriter().isPresent()).isEqualTo(isNamed);
     }
@@ -293,14 +292,15 @@ class UpstreamMonitorTest implements Clock {
         watermarkAfter(0);
 
         sourcePartitions = 3;
-        nowMs += IDLE_MS;
+        clock.advanceMs(IDLE_MS);
         commit(0, 2, 5_000);
         commit(1, 2, 5_000);
 
         assertThat(watermarkAfter(IDLE_MS)).isEqualTo(900);
         assertThat(watermarkAfter(IDLE_MS)).isEqualTo(900);
         assertThat(rebalances).isEqualTo(1);
-        assertThat(monitor.refresh()).isGreaterThan(monitor.latest(nowMs, true).version());
+        assertThat(monitor.refresh())
+                .isGreaterThan(monitor.latest(clock.nowMs(), true).version());
 
         layOutSources(3);
         commit(2, 1, 2_000);
@@ -325,7 +325,7 @@ class UpstreamMonitorTest implements Clock {
         watermarkAfter(0);
         failure = isRetriable ? new TimeoutException("no broker") : new GroupAuthorizationException("denied");
         assertThat(watermarkAfter(10 * IDLE_MS)).isEqualTo(300);
-        assertThat(monitor.latest(nowMs, true).failure()).contains("group app: " + failure);
+        assertThat(monitor.latest(clock.nowMs(), true).failure()).contains("group app: " + failure);
 
         failure = null;
 
@@ -353,7 +353,7 @@ class UpstreamMonitorTest implements Clock {
         commit(1, 1, 300);
         watermarkAfter(0);
 
-        nowMs += 60 * IDLE_MS;
+        clock.advanceMs(60 * IDLE_MS);
 
         assertThat(watermarkAfter(0)).isEqualTo(300);
     }
@@ -377,7 +377,7 @@ class UpstreamMonitorTest implements Clock {
 
         assertThat(watermarkAfter(10 * IDLE_MS)).isEqualTo(300);
         assertThat(requestsForUnavailable).isEqualTo(1);
-        assertThat(monitor.latest(nowMs, true).topic(SHUFFLED.topic()).failure())
+        assertThat(monitor.latest(clock.nowMs(), true).topic(SHUFFLED.topic()).failure())
                 .contains("topic in: no response for in-1");
     }
 
@@ -385,7 +385,7 @@ class UpstreamMonitorTest implements Clock {
     void busyWriter_completesAReading_whenItHasCommittedItsEndOffsets() {
         endOffsets.put(source(0), 5L);
         watermarkAfter(0);
-        Reading first = monitor.latest(nowMs, true).reading();
+        Reading first = monitor.latest(clock.nowMs(), true).reading();
         commit(0, 4, 900);
         endOffsets.put(source(0), 9L);
         watermarkAfter(100);
@@ -416,7 +416,7 @@ class UpstreamMonitorTest implements Clock {
         samplesDuring(1_000);
 
         commit(0, 1, 900);
-        time.transactionOpened(nowMs);
+        time.transactionOpened(clock.nowMs());
 
         assertThat(samplesDuring(1_000)).isEqualTo(10);
     }
@@ -475,8 +475,10 @@ class UpstreamMonitorTest implements Clock {
 
     private int samplesDuring(long durationMs) {
         int before = samples;
-        for (long endMs = nowMs + durationMs; nowMs < endMs; nowMs += EventTime.POLL_INTERVAL_MS) {
-            monitor.latest(nowMs, true);
+        for (long endMs = clock.nowMs() + durationMs;
+                clock.nowMs() < endMs;
+                clock.advanceMs(EventTime.POLL_INTERVAL_MS)) {
+            monitor.latest(clock.nowMs(), true);
         }
         return samples - before;
     }
@@ -488,9 +490,10 @@ class UpstreamMonitorTest implements Clock {
         var clocks = new OperatorClocks(subTopology);
         var time = new EventTime(reader.id(), reader.inputs(), List.of(queue), taskTime, clocks, monitor);
         time.rewind(new SavedTimes(), () -> {
-            OperatorClock clock = Iterables.getLast(clocks.nodes()).open("store", -1, -1, timeMs -> timeMs, () -> {});
+            OperatorClock operatorClock =
+                    Iterables.getLast(clocks.nodes()).open("store", -1, -1, timeMs -> timeMs, () -> {});
             if (holdsResults) {
-                clock.holdsResultsUntil(newestMs -> newestMs + 1);
+                operatorClock.holdsResultsUntil(newestMs -> newestMs + 1);
             }
         });
         return time;
@@ -500,9 +503,9 @@ class UpstreamMonitorTest implements Clock {
     private long watermarkAfter(long elapsedMs) {
         long leftMs = elapsedMs;
         do {
-            nowMs += Math.min(leftMs, UpstreamMonitor.INTERVAL_MS);
+            clock.advanceMs(Math.min(leftMs, UpstreamMonitor.INTERVAL_MS));
             leftMs -= UpstreamMonitor.INTERVAL_MS;
-            Progress sample = monitor.latest(nowMs, true);
+            Progress sample = monitor.latest(clock.nowMs(), true);
             watermark.update(sample);
             watermark.follow(sample, Watermark.UNKNOWN);
             watermark.apply();
@@ -542,7 +545,7 @@ class UpstreamMonitorTest implements Clock {
             return switch (method.getName()) {
                 case "lastCommittedOffsets" -> {
                     samples++;
-                    nowMs += requestMs;
+                    clock.advanceMs(requestMs);
                     requestedPartitions = arguments[1];
                     yield committed;
                 }
@@ -566,15 +569,5 @@ class UpstreamMonitorTest implements Clock {
                         ? new CompletableFuture<>()
                         : CompletableFuture.completedFuture(
                                 (isStart ? startOffsets : endOffsets).getOrDefault(partition, 0L)));
-    }
-
-    @Override
-    public long nowMs() {
-        return nowMs;
-    }
-
-    @Override
-    public long nanoTime() {
-        return TimeUnit.MILLISECONDS.toNanos(nowMs);
     }
 }
