@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.streamwright.KeyValue;
-import io.streamwright.dsl.fake.FakeContext;
 import io.streamwright.dsl.operator.stateless.FilterRecords;
 import io.streamwright.dsl.operator.stateless.FlatMapRecordValues;
 import io.streamwright.dsl.operator.stateless.FlatMapRecords;
@@ -32,9 +31,12 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 final class StreamOperatorsTest {
-    private final FakeContext<Object, Object> context = new FakeContext<>();
+    @RegisterExtension
+    final InsideTask task = new InsideTask().withChildren("none", "one", "two", "rest");
+
     private final Record<String, String> record = withHeader(new Record<>("k", "v", 7));
 
     private static Record<String, String> withHeader(Record<String, String> record) {
@@ -49,7 +51,7 @@ final class StreamOperatorsTest {
         // when
         map.process(record);
         // then
-        assertThat(context.takeForwarded()).isEqualTo(List.of(new Record<>("v", 1, 7, record.headers())));
+        assertThat(task.takeForwarded()).isEqualTo(List.of(new Record<>("v", 1, 7, record.headers())));
     }
 
     @Test
@@ -72,7 +74,7 @@ final class StreamOperatorsTest {
         // when
         flatMap.process(record);
         // then
-        assertThat(context.takeForwarded())
+        assertThat(task.takeForwarded())
                 .isEqualTo(List.of(
                         new Record<>("1", "v", 7, record.headers()), new Record<>("2", "k", 7, record.headers())));
     }
@@ -114,7 +116,7 @@ final class StreamOperatorsTest {
         // when
         split.process(record);
         // then
-        assertThat(context.children()).containsExactly("one");
+        assertThat(task.reachedChildren()).containsExactly("one");
     }
 
     @Test
@@ -128,7 +130,7 @@ final class StreamOperatorsTest {
         withDefault.process(record);
         without.process(record);
         // then
-        assertThat(context.children()).containsExactly("rest");
+        assertThat(task.reachedChildren()).containsExactly("rest");
     }
 
     @Test
@@ -141,7 +143,7 @@ final class StreamOperatorsTest {
         peek.process(FixedKeyRecord.of(record));
         // then
         assertThat(seen).containsExactly("kv");
-        assertThat(context.takeForwarded()).isEqualTo(List.of(record));
+        assertThat(task.takeForwarded()).isEqualTo(List.of(record));
     }
 
     @Test
@@ -154,7 +156,7 @@ final class StreamOperatorsTest {
         end.process(record);
         // then
         assertThat(seen).containsExactly("kv");
-        assertThat(context.takeForwarded()).isEmpty();
+        assertThat(task.takeForwarded()).isEmpty();
     }
 
     @Test
@@ -165,7 +167,7 @@ final class StreamOperatorsTest {
         keyed.process(FixedKeyRecord.of(new Record<>(null, "v", 1)));
         keyed.process(FixedKeyRecord.of(record));
         // then
-        assertThat(context.takeForwarded()).isEqualTo(List.of(record));
+        assertThat(task.takeForwarded()).isEqualTo(List.of(record));
     }
 
     @Test
@@ -199,7 +201,7 @@ final class StreamOperatorsTest {
         @SuppressWarnings("unchecked") // the context of a test takes anything
         FixedKeyProcessor<K, V, Object> processor = (FixedKeyProcessor<K, V, Object>) supplier.get();
         @SuppressWarnings("unchecked") // as above
-        FixedKeyProcessorContext<K, Object> any = (FixedKeyProcessorContext<K, Object>) (Object) context;
+        FixedKeyProcessorContext<K, Object> any = (FixedKeyProcessorContext<K, Object>) (Object) task.context();
         processor.init(any);
         return processor;
     }
@@ -207,7 +209,7 @@ final class StreamOperatorsTest {
     private <K, V> Processor<K, V, Object, Object> started(ProcessorSupplier<K, V, ?, ?> supplier) {
         @SuppressWarnings("unchecked") // the context of a test takes anything
         Processor<K, V, Object, Object> processor = (Processor<K, V, Object, Object>) supplier.get();
-        processor.init(context);
+        processor.init(task.context());
         return processor;
     }
 }

@@ -3,30 +3,43 @@ package io.streamwright.dsl.operator;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.streamwright.dsl.fake.FakeContext;
-import io.streamwright.dsl.fake.FakeTableStore;
+import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.Record;
 import io.streamwright.state.ValueAndTimestamp;
+import io.streamwright.topology.OperatorNotes;
 import io.streamwright.topology.StoredRow;
+import io.streamwright.topology.TableStore;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.serialization.Serdes;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** One update for each key leaves with the commit. */
 final class PendingUpdatesTest {
-    private final FakeContext<String, Change<String>> context = new FakeContext<>();
-    private final PendingUpdates<String, String> updates = new PendingUpdates<>(context, true);
-    private final FakeTableStore<String, String> store = new FakeTableStore<>("rows", Serdes.String(), Serdes.String());
+    @RegisterExtension
+    final InsideTask task = new InsideTask().withStore("rows", Serdes.String()).withStore("arrays", Serdes.ByteArray());
+
+    private PendingUpdates<String, String> updates;
+    private TableStore<String, String> store;
+
+    @BeforeEach
+    void createCache() {
+        updates = new PendingUpdates<>(task.context(), true);
+        store = task.context().getStateStore("rows");
+    }
 
     private void add(PendingUpdates<String, String> pending, Record<String, Change<String>> update) {
         add(pending, store, update);
     }
 
     private static <K> void add(
-            PendingUpdates<K, String> pending, FakeTableStore<K, String> rows, Record<K, Change<String>> update) {
+            PendingUpdates<K, String> pending, TableStore<K, String> rows, Record<K, Change<String>> update) {
         StoredRow<K, String> before = rows.write(update.key(), update.value().oldValue(), 1, null);
         pending.add(update, RowUpdate.write(rows, update.key(), update.value().newValue(), update.timestamp(), before));
     }
@@ -44,7 +57,7 @@ final class PendingUpdatesTest {
         // when
         updates.emit();
         // then
-        assertThat(context.takeForwarded()).isEqualTo(List.of(update("k", "d", "a", 3)));
+        assertThat(task.takeForwarded()).isEqualTo(List.of(update("k", "d", "a", 3)));
     }
 
     @Test
@@ -56,7 +69,7 @@ final class PendingUpdatesTest {
         // when
         updates.emit();
         // then
-        assertThat(context.takeForwarded())
+        assertThat(task.takeForwarded())
                 .isEqualTo(List.of(update("second", "2", null, 2), update("first", "3", null, 3)));
     }
 
@@ -68,7 +81,7 @@ final class PendingUpdatesTest {
         // when
         updates.emit();
         // then
-        assertThat(context.takeForwarded()).isEmpty();
+        assertThat(task.takeForwarded()).isEmpty();
     }
 
     @Test
@@ -81,7 +94,7 @@ final class PendingUpdatesTest {
         assertThat(known("third")).isNull();
         // when
         List<String> known = new ArrayList<>();
-        context.forwardingTo((record, child) -> known.add(known("first") + "," + known("second")));
+        task.onForward(record -> known.add(known("first") + "," + known("second")));
         updates.emit();
         // then
         assertThat(known).containsExactly("c,null", "c,1");
@@ -99,7 +112,7 @@ final class PendingUpdatesTest {
         // when
         updates.emit();
         // then
-        assertThat(context.takeForwarded()).isEqualTo(List.of(update("k", "a", "a", 2)));
+        assertThat(task.takeForwarded()).isEqualTo(List.of(update("k", "a", "a", 2)));
     }
 
     @Test
@@ -107,12 +120,12 @@ final class PendingUpdatesTest {
         // given
         add(updates, update("k", "a", null, 1));
         updates.emit();
-        context.takeForwarded();
+        task.takeForwarded();
         // when
         add(updates, update("k", "b", "a", 2));
         updates.emit();
         // then
-        assertThat(context.takeForwarded()).isEqualTo(List.of(update("k", "b", "a", 2)));
+        assertThat(task.takeForwarded()).isEqualTo(List.of(update("k", "b", "a", 2)));
     }
 
     @Test
@@ -120,7 +133,7 @@ final class PendingUpdatesTest {
         // given a topology that feeds back once
         add(updates, update("k", "a", null, 1));
         boolean[] fedBack = {false};
-        context.forwardingTo((record, child) -> {
+        task.onForward(record -> {
             if (!fedBack[0]) {
                 fedBack[0] = true;
                 add(updates, update("late", "x", null, 2));
@@ -129,55 +142,65 @@ final class PendingUpdatesTest {
         // when
         updates.emit();
         // then
-        assertThat(context.takeForwarded()).isEqualTo(List.of(update("k", "a", null, 1)));
+        assertThat(task.takeForwarded()).isEqualTo(List.of(update("k", "a", null, 1)));
         updates.emit();
-        assertThat(context.takeForwarded()).isEqualTo(List.of(update("late", "x", null, 2)));
+        assertThat(task.takeForwarded()).isEqualTo(List.of(update("late", "x", null, 2)));
     }
 
     @Test
     void keyThatIsUpdatedAgainDuringTheEmission_continuesFromTheForwardedValue() {
         add(updates, update("k", "b", "a", 1));
-        context.forwardingTo((record, child) -> {
+        task.onForward(record -> {
             if (record.timestamp() == 1) {
                 add(updates, update("k", "c", "b", 2));
             }
         });
 
         updates.emit();
-        assertThat(context.takeForwarded()).containsExactly(update("k", "b", "a", 1));
+        assertThat(task.takeForwarded()).containsExactly(update("k", "b", "a", 1));
         assertThat(known("k")).isEqualTo("b");
         add(updates, update("k", "d", "c", 3));
         updates.emit();
 
-        assertThat(context.takeForwarded()).containsExactly(update("k", "d", "b", 3));
+        assertThat(task.takeForwarded()).containsExactly(update("k", "d", "b", 3));
     }
 
     @Test
     void failureDownstream_leavesTheOtherUpdatesCached() {
+        updates = new PendingUpdates<>(contextFailingFor("failing"), true);
         add(updates, update("failing", "a", null, 1));
         add(updates, update("other", "b", null, 2));
-        context.forwardingTo((record, child) -> {
-            if (record.key().equals("failing")) {
-                throw new IllegalStateException("downstream");
-            }
-        });
 
         assertThatThrownBy(updates::emit).hasMessage("downstream");
-        context.takeForwarded();
+        task.takeForwarded();
         updates.emit();
 
-        assertThat(context.takeForwarded()).containsExactly(update("other", "b", null, 2));
+        assertThat(task.takeForwarded()).containsExactly(update("other", "b", null, 2));
+    }
+
+    /** Throws before the task sees the record, because a task refuses further records after a child has failed. */
+    @SuppressWarnings("unchecked") // the proxy has the types of its delegate
+    private ProcessorContext<String, Change<String>> contextFailingFor(String key) {
+        InvocationHandler failing = (proxy, method, arguments) -> {
+            if (method.getName().equals("forward") && key.equals(((Record<?, ?>) arguments[0]).key())) {
+                throw new IllegalStateException("downstream");
+            }
+            return method.invoke(task.context(), arguments);
+        };
+        Class<?>[] types = {ProcessorContext.class, OperatorNotes.class};
+        return (ProcessorContext<String, Change<String>>)
+                Proxy.newProxyInstance(getClass().getClassLoader(), types, failing);
     }
 
     @Test
     void oldValuesThatNobodyAskedFor_areLeftOut() {
         // given
-        PendingUpdates<String, String> withoutOldValues = new PendingUpdates<>(context, false);
+        PendingUpdates<String, String> withoutOldValues = new PendingUpdates<>(task.context(), false);
         add(withoutOldValues, update("k", null, "a", 1));
         // when
         withoutOldValues.emit();
         // then
-        assertThat(context.takeForwarded()).isEqualTo(List.of(update("k", null, null, 1)));
+        assertThat(task.takeForwarded()).isEqualTo(List.of(update("k", null, null, 1)));
     }
 
     @Test
@@ -190,25 +213,24 @@ final class PendingUpdatesTest {
         // when
         updates.emit();
         // then
-        assertThat(context.takeForwarded().get(0).headers().lastHeader("trace").value())
+        assertThat(task.takeForwarded().get(0).headers().lastHeader("trace").value())
                 .containsExactly(7);
     }
 
     @Test
     void arraysAsKeys_areToldApartByContent() {
         // given
-        FakeContext<byte[], Change<String>> arrays = new FakeContext<>();
-        PendingUpdates<byte[], String> byArray = new PendingUpdates<>(arrays, true);
-        FakeTableStore<byte[], String> arrayStore = new FakeTableStore<>("rows", Serdes.ByteArray(), Serdes.String());
+        PendingUpdates<byte[], String> byArray = new PendingUpdates<>(task.context(), true);
+        TableStore<byte[], String> arrayStore = task.context().getStateStore("arrays");
         add(byArray, arrayStore, new Record<>(bytes("k"), new Change<>("a", null), 1));
         add(byArray, arrayStore, new Record<>(bytes("other"), new Change<>("x", null), 2));
         add(byArray, arrayStore, new Record<>(bytes("k"), new Change<>("b", "a"), 3));
         // when
         byArray.emit();
         // then
-        assertThat(arrays.takeForwarded())
-                .extracting(record -> new String(record.key(), StandardCharsets.UTF_8) + "="
-                        + record.value().newValue())
+        assertThat(task.takeForwarded())
+                .extracting(record -> new String((byte[]) record.key(), StandardCharsets.UTF_8) + "="
+                        + ((Change<?>) record.value()).newValue())
                 .containsExactly("other=x", "k=b");
     }
 

@@ -4,20 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.streamwright.KeyValue;
-import io.streamwright.dsl.fake.FakeContext;
-import io.streamwright.dsl.fake.FakeTableStore;
 import io.streamwright.dsl.operator.regroup.RegroupTable;
 import io.streamwright.errors.StreamsException;
 import io.streamwright.processor.api.EmitOnCommit;
 import io.streamwright.processor.api.Processor;
 import io.streamwright.processor.api.ProcessorSupplier;
 import io.streamwright.processor.api.Record;
+import io.streamwright.state.TimestampedKeyValueStore;
 import io.streamwright.state.ValueAndTimestamp;
-import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.serialization.Serdes;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 final class TableOperatorsTest {
     private static final TableRole NOT_KEPT = new TableRole(Optional.empty(), false, false);
@@ -26,8 +26,15 @@ final class TableOperatorsTest {
     private static final TableRole CACHED = new TableRole(Optional.of("rows"), true, false);
     private static final TableRole CACHED_SENDING_OLD = new TableRole(Optional.of("rows"), true, true);
 
-    private final FakeTableStore<String, String> rows = new FakeTableStore<>("rows", Serdes.String(), Serdes.String());
-    private final FakeContext<Object, Object> context = new FakeContext<>().store(rows);
+    @RegisterExtension
+    final InsideTask task = new InsideTask().withStore("rows", Serdes.String());
+
+    private TimestampedKeyValueStore<String, String> rows;
+
+    @BeforeEach
+    void findStore() {
+        rows = task.context().getStateStore("rows");
+    }
 
     @Test
     void sourceTableThatIsNotKept_forwardsEveryUpdateWithoutOldValue() {
@@ -69,9 +76,9 @@ final class TableOperatorsTest {
     }
 
     @Test
+    @InsideTask.WithoutCache
     void cachingWithoutCacheBytes_forwardsAtOnce() {
         // given
-        context.config("statestore.cache.max.bytes", "0");
         Processor<String, String, Object, Object> table = started(SourceTable.of(CACHED));
         // when
         feed(table, "k", "a", 1);
@@ -84,7 +91,6 @@ final class TableOperatorsTest {
     @Test
     void recordWithoutKey_isNoUpdate() {
         // given
-        context.origin("topic", 3, 42);
         Processor<String, String, Object, Object> table = started(SourceTable.of(KEPT));
         // when
         feed(table, null, "a", 1);
@@ -265,7 +271,7 @@ final class TableOperatorsTest {
     private <K, V> Processor<K, V, Object, Object> started(ProcessorSupplier<K, V, ?, ?> supplier) {
         @SuppressWarnings("unchecked") // the context of a test takes anything
         Processor<K, V, Object, Object> processor = (Processor<K, V, Object, Object>) supplier.get();
-        processor.init(context);
+        processor.init(task.context());
         return processor;
     }
 
@@ -288,8 +294,7 @@ final class TableOperatorsTest {
 
     /** Returns the updates forwarded since the last call as {@code key:new<old@timestamp}. */
     private String forwarded() {
-        List<Record<?, ?>> records = List.copyOf(context.takeForwarded());
-        return records.stream()
+        return task.takeForwarded().stream()
                 .map(record -> {
                     Change<?> change = (Change<?>) record.value();
                     return record.key() + ":" + change.newValue() + "<" + change.oldValue() + "@" + record.timestamp();
