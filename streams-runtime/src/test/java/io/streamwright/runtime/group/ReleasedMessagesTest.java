@@ -1,0 +1,89 @@
+package io.streamwright.runtime.group;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.streamwright.assign.GroupFormat;
+import io.streamwright.assign.Instance;
+import io.streamwright.assign.MemberAssignment;
+import io.streamwright.assign.MemberState;
+import io.streamwright.processor.TaskId;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * Pins the messages that instances of release d1334c59 exchange, which a rolling upgrade needs in both directions. A
+ * later format must still read these bytes, and may write them only with a higher version and appended fields.
+ */
+final class ReleasedMessagesTest {
+    @ParameterizedTest
+    @CsvSource({
+        "ABLE, 000441424c45",
+        "STALLED, 00075354414c4c4544",
+        "WITHDRAWN, 000957495448445241574e",
+        "SIGNED_OFF, 000a5349474e45445f4f4646"
+    })
+    void heartbeat_hasTheReleasedBytes(Heartbeat.Status status, String statusHex) {
+        var heartbeat = new Heartbeat("a", "m", 2, 3, status, Set.of(5, 4));
+        byte[] released =
+                bytes("01 000161 00016d 0000000000000002 0000000000000003", statusHex, "00000002 00000004 00000005");
+
+        assertThat(Heartbeat.parse(ByteBuffer.wrap(released))).contains(heartbeat);
+        assertThat(heartbeat.toBytes()).isEqualTo(released);
+    }
+
+    @Test
+    void subscription_hasTheReleasedBytes() {
+        var instance = new Instance(new UUID(1, 2), 3, "a:1", "rack", Map.of("zone", "z"), "hash", "a:2");
+        var state = new MemberState(instance, 7, tasks(1), Map.of(new TaskId(0, 2), 9L), "stop");
+        byte[] released = bytes(
+                "0004 00000000000000010000000000000002", // version, process
+                "00000007 00000003 00000001 0003305f31", // generation, workers, tasks
+                "0003613a31 00047261636b 00000001 00047a6f6e65 00017a", // host, rack, tags
+                "00000001 0003305f32 0000000000000009", // positions
+                "000473746f70 000468617368 0003613a32"); // stop, topology hash, query host
+
+        assertThat(GroupFormat.readState(released)).isEqualTo(state);
+        assertThat(GroupFormat.write(state)).isEqualTo(released);
+    }
+
+    @Test
+    void assignment_hasTheReleasedBytes() {
+        var assignment = new MemberAssignment(
+                tasks(1),
+                tasks(2),
+                Map.of("a:1", tasks(3)),
+                Map.of("b:1", tasks(4)),
+                Duration.ofMillis(9),
+                "stop",
+                Set.of("in"),
+                "no",
+                Map.of("a:2", tasks(5)),
+                Map.of("b:2", tasks(6)));
+        byte[] released = bytes(
+                "0004 00000001 0003305f31 00000001 0003305f32", // version, active and standby tasks
+                "00000001 0003613a31 00000001 0003305f33", // active tasks by host
+                "00000001 0003623a31 00000001 0003305f34", // standby tasks by host
+                "0000000000000009 000473746f70", // next rebalance, stop
+                "00000001 0002696e 00026e6f 000468617368", // matching topics, refusal, topology hash
+                "00000001 0003613a32 00000001 0003305f35", // active tasks by query host
+                "00000001 0003623a32 00000001 0003305f36"); // standby tasks by query host
+
+        assertThat(GroupFormat.readPart(released, "hash")).contains(assignment);
+        assertThat(GroupFormat.write(assignment, "hash")).isEqualTo(released);
+    }
+
+    private static Set<TaskId> tasks(int partition) {
+        return Set.of(new TaskId(0, partition));
+    }
+
+    private static byte[] bytes(String... hex) {
+        return HexFormat.of().parseHex(String.join("", hex).replace(" ", ""));
+    }
+}
