@@ -16,7 +16,11 @@ import io.streamwright.log.TopicReader;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TopicWriter;
 import io.streamwright.log.embedded.Ledger;
+import io.streamwright.processor.StateRestoreListener;
 import io.streamwright.runtime.StreamsApp;
+import io.streamwright.savepoint.RestoreOptions;
+import io.streamwright.savepoint.Savepoint;
+import io.streamwright.savepoint.Savepoints;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,7 +30,9 @@ import java.util.Objects;
 import java.util.Properties;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.serialization.Serdes;
 import org.junit.jupiter.api.BeforeAll;
@@ -38,37 +44,43 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Checks that this build continues from an embedded log and state directory written by a released build. Each archive
- * holds both after the first half of the input: one from a process that closed, one from a process that was halted.
+ * Checks that this build continues from an embedded log and the state directory, savepoint or snapshots that a released
+ * build wrote. Each archive holds them after the first half of the input.
  */
 @Tag("slow")
 class ReleasedStateTest {
     private static final int STORED_RECORDS = 6_000;
     private static final int ALL_RECORDS = 12_000;
+    private static final int RECORDS_IN_SNAPSHOTS = 600;
     private static final long FIRST_TIMESTAMP = 1_700_000_000_000L;
 
     private static Map<String, List<String>> expected;
 
     @BeforeAll
     static void processAllInputWithThisBuild(@TempDir Path directory) throws InterruptedException {
-        String address = "memory:released-reference";
+        expected = outputsOfThisBuild(directory, 2, STORED_RECORDS, ALL_RECORDS);
+    }
+
+    private static Map<String, List<String>> outputsOfThisBuild(
+            Path directory, int partitions, int storedRecords, int allRecords) throws InterruptedException {
+        String address = "memory:released-reference-" + allRecords;
         try (LogClient log = Logs.open(address, Map.of())) {
             for (String topic : Iterables.concat(INPUTS, TABLE_OUTPUTS, STREAM_OUTPUTS)) {
-                log.topics().create(new TopicSpec(topic, 2, Map.of()));
+                log.topics().create(new TopicSpec(topic, partitions, Map.of()));
             }
-            writeInput(address, 0, STORED_RECORDS);
+            writeInput(address, 0, storedRecords);
             process(
                     address,
                     Map.of(
                             StreamsConfig.STATE_DIR_CONFIG,
                             directory.resolve("first").toString()));
-            writeInput(address, STORED_RECORDS, ALL_RECORDS);
+            writeInput(address, storedRecords, allRecords);
             process(
                     address,
                     Map.of(
                             StreamsConfig.STATE_DIR_CONFIG,
                             directory.resolve("second").toString()));
-            expected = outputs(address);
+            return outputs(address);
         }
     }
 
@@ -85,12 +97,12 @@ class ReleasedStateTest {
             process(address, Map.of());
 
             assertThat(unconfirmedPolicies(log)).hasSizeLessThan(unconfirmed).contains("compact,delete");
-            assertExpectedOutputs(address);
+            assertOutputs(address, expected);
         }
     }
 
     @ParameterizedTest
-    @CsvSource({"e77903f3, closed", "e77903f3, killed", "bdb322fd, killed"})
+    @CsvSource({"e77903f3, closed", "e77903f3, killed", "bdb322fd, killed", "d1334c59, killed"})
     void directoryOfLaterRelease_continuesWithTheSameOutputs(String release, String name, @TempDir Path directory)
             throws Exception {
         Release.unzip("state-" + release + "-" + name + ".zip", directory);
@@ -99,7 +111,50 @@ class ReleasedStateTest {
         writeInput(address, STORED_RECORDS, ALL_RECORDS);
         process(address, Map.of());
 
-        assertExpectedOutputs(address);
+        assertOutputs(address, expected);
+    }
+
+    @Test
+    void savepoint_replacesLostChangelogsAndContinuesWithTheSameOutputs(@TempDir Path directory) throws Exception {
+        Release.unzip("state-d1334c59-saved.zip", directory);
+        String address = "embedded:" + directory.resolve("saved/log");
+        try (LogClient log = Logs.open(address, Map.of())) {
+            log.topics().names().stream()
+                    .filter(topic -> topic.endsWith("-changelog"))
+                    .forEach(log.topics()::delete);
+        }
+
+        Savepoints.of(Map.of("application.id", "released", "bootstrap.servers", address))
+                .restore(
+                        Savepoint.open(directory.resolve("saved/savepoint")),
+                        RestoreOptions.defaults().overwriting());
+        writeInput(address, STORED_RECORDS, ALL_RECORDS);
+        process(address, Map.of());
+
+        assertOutputs(address, expected);
+    }
+
+    @Test
+    void snapshots_fillAnEmptyDiskWithoutChangelogRecords(@TempDir Path directory) throws Exception {
+        Release.unzip("state-d1334c59-snapshots.zip", directory);
+        String address = "embedded:" + directory.resolve("snapshots/log");
+        String bucket = directory.resolve("snapshots/bucket").toString();
+        writeInput(address, RECORDS_IN_SNAPSHOTS, 2 * RECORDS_IN_SNAPSHOTS);
+
+        try (StreamsApp app = application(address, Map.of("state.snapshot.location", bucket))) {
+            var restored = new RestoredRecords();
+            app.setGlobalStateRestoreListener(restored);
+            catchUp(app);
+
+            assertThat(restored.byStore).as("changelog records restored").isEmpty();
+            assertThat(app.metrics().values().stream()
+                            .filter(metric -> metric.metricName().name().equals("snapshot-load-total"))
+                            .mapToLong(metric -> ((Number) metric.metricValue()).longValue())
+                            .sum())
+                    .as("stores loaded from snapshots")
+                    .isEqualTo(21);
+        }
+        assertOutputs(address, outputsOfThisBuild(directory, 1, RECORDS_IN_SNAPSHOTS, 2 * RECORDS_IN_SNAPSHOTS));
     }
 
     @Test
@@ -129,10 +184,10 @@ class ReleasedStateTest {
         assertThat(Ledger.verify(directory)).isEqualTo(65);
     }
 
-    private static void assertExpectedOutputs(String address) {
+    private static void assertOutputs(String address, Map<String, List<String>> reference) {
         outputs(address)
                 .forEach((topic, output) ->
-                        assertThat(output).as(topic).isNotEmpty().isEqualTo(expected.get(topic)));
+                        assertThat(output).as(topic).isNotEmpty().isEqualTo(reference.get(topic)));
     }
 
     private static List<String> unconfirmedPolicies(LogClient log) {
@@ -159,7 +214,14 @@ class ReleasedStateTest {
         writers.forEach(TopicWriter::close);
     }
 
+    /** Runs the topology until it has caught up. */
     private static void process(String address, Map<String, String> settings) throws InterruptedException {
+        try (StreamsApp app = application(address, settings)) {
+            catchUp(app);
+        }
+    }
+
+    private static StreamsApp application(String address, Map<String, String> settings) {
         Properties config = new Properties();
         config.putAll(settings);
         config.setProperty(StreamsConfig.APPLICATION_ID_CONFIG, "released");
@@ -167,12 +229,14 @@ class ReleasedStateTest {
         config.setProperty("statestore.cache.max.bytes", "0");
         config.setProperty("default.key.serde", Serdes.StringSerde.class.getName());
         config.setProperty("default.value.serde", Serdes.StringSerde.class.getName());
-        try (var app = new StreamsApp(ReleasedTopology.build(config), config)) {
-            app.start();
-            assertThat(app.awaitCaughtUp(Duration.ofMinutes(2)))
-                    .as(() -> "caught up: " + app.state() + " " + app.failure())
-                    .isTrue();
-        }
+        return new StreamsApp(ReleasedTopology.build(config), config);
+    }
+
+    private static void catchUp(StreamsApp app) throws InterruptedException {
+        app.start();
+        assertThat(app.awaitCaughtUp(Duration.ofMinutes(2)))
+                .as(() -> "caught up: " + app.state() + " " + app.failure())
+                .isTrue();
     }
 
     /** Returns, by topic, the last value of each key of a table and all records of a stream. */
@@ -197,6 +261,24 @@ class ReleasedStateTest {
     private static List<ConsumerRecord<String, String>> read(String address, String topic) {
         try (var reader = TopicReader.open(address, topic, STRING.deserializer(), STRING.deserializer())) {
             return ImmutableList.copyOf(reader.readAll());
+        }
+    }
+
+    private static final class RestoredRecords implements StateRestoreListener {
+        private final Map<String, Long> byStore = new ConcurrentHashMap<>();
+
+        @Override
+        public void onRestoreStart(TopicPartition partition, String storeName, long startOffset, long endOffset) {}
+
+        @Override
+        public void onBatchRestored(
+                TopicPartition partition, String storeName, long batchEndOffset, long numRestored) {}
+
+        @Override
+        public void onRestoreEnd(TopicPartition partition, String storeName, long totalRestored) {
+            if (totalRestored > 0) {
+                byStore.merge(storeName, totalRestored, Long::sum);
+            }
         }
     }
 }

@@ -53,7 +53,7 @@ class ReleasedTimeTest {
     private static final Serde<Long> LONG = Serdes.Long();
 
     @ParameterizedTest
-    @ValueSource(strings = {"e77903f3", "bdb322fd"})
+    @ValueSource(strings = {"e77903f3", "bdb322fd", "d1334c59"})
     void openWindows_closeWithTheResultsOfABatch(String release, @TempDir Path directory) throws Exception {
         Release.unzip("state-" + release + "-time.zip", directory);
         String address = "embedded:" + directory.resolve("time");

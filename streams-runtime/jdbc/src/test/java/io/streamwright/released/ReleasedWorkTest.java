@@ -42,6 +42,8 @@ import org.apache.kafka.common.serialization.Serdes;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Checks that this build continues from the pending calls, timers, delayed records, combined counts and sink position
@@ -61,9 +63,10 @@ class ReleasedWorkTest {
     private static final Serde<Long> LONG = Serdes.Long();
     private static final TimerStore<String, String> TIMERS = new TimerStore<>("reminders", STRING, STRING);
 
-    @Test
-    void pendingWorkOfBdb322fd_endsWithTheResultsOfABatch(@TempDir Path directory) throws Exception {
-        Release.unzip("state-bdb322fd-work.zip", directory);
+    @ParameterizedTest
+    @ValueSource(strings = {"bdb322fd", "d1334c59"})
+    void pendingWork_endsWithTheResultsOfABatch(String release, @TempDir Path directory) throws Exception {
+        Release.unzip("state-" + release + "-work.zip", directory);
         String address = "embedded:" + directory.resolve("work/log");
         String url = "jdbc:sqlite:" + directory.resolve("work/shop.db");
         try (var orders = TopicWriter.open(address, "orders", STRING.serializer(), STRING.serializer())) {
