@@ -13,8 +13,7 @@ import org.junit.jupiter.api.Test;
 /** Generates the tables of {@code docs/settings.md} from the definitions. */
 final class SettingsReferenceTest {
     private static final Path PAGE = Path.of("../docs/settings.md");
-    private static final String COMMAND =
-            "mvn test -Dquick -pl streams-api -Dtest=SettingsReferenceTest -Ddocs.update=true";
+    private static final String COMMAND = "mvn test -pl streams-api -Dtest=SettingsReferenceTest -Ddocs.update=true";
     private static final String MARKER = "<!-- The rest is generated: " + COMMAND + " -->\n";
     private static final Map<String, String> HEAP_DEPENDENT_DEFAULTS = Map.of(
             StreamsConfig.STATE_MEMORY_MAX_BYTES_CONFIG, "a quarter of the heap",

@@ -29,7 +29,6 @@ import java.util.SplittableRandom;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -38,7 +37,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Checks that this build continues from the open windows and watermarks that a released build stored behind two
  * repartitions. The archive is of a process that was halted in the middle of a window.
  */
-@Tag("slow")
 class ReleasedTimeTest {
     private static final int STORED_ORDERS = 3_010;
     private static final int COMPARED_ORDERS = 6_000;

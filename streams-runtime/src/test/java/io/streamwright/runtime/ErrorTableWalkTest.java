@@ -23,13 +23,14 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.common.errors.FencedInstanceIdException;
 import org.apache.kafka.common.errors.TransactionAbortableException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -38,7 +39,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Injects each exception of the KIP-1050 table, at each log call that can throw it, into one of two tasks on a worker.
  * Checks the category, the engine's recovery, the output and the store, and that the other task is not interrupted.
  */
-@Tag("slow")
 class ErrorTableWalkTest {
     private static final TaskId STRUCK = new TaskId(0, 0);
     private static final TaskId OTHER = new TaskId(1, 0);
@@ -69,45 +69,47 @@ class ErrorTableWalkTest {
         harness.close();
     }
 
-    static Stream<ErrorTableCase> whileWriting() {
-        return selected(ErrorTableCases.whileWriting());
+    static Stream<ErrorTableCase> whileWriting(TestInfo test) {
+        return selected(test, ErrorTableCases.whileWriting());
     }
 
-    static Stream<ErrorTableCase> whileAborting() {
-        return selected(ErrorTableCases.whileAborting());
+    static Stream<ErrorTableCase> whileAborting(TestInfo test) {
+        return selected(test, ErrorTableCases.whileAborting());
     }
 
-    static Stream<ErrorTableCase> whileACommitIsOverlapped() {
-        return Stream.concat(whileWriting(), whileAborting());
+    static Stream<ErrorTableCase> whileACommitIsOverlapped(TestInfo test) {
+        return Stream.concat(whileWriting(test), whileAborting(test));
     }
 
-    static Stream<ErrorTableCase> whileOpening() {
-        return selected(ErrorTableCases.whileOpening());
+    static Stream<ErrorTableCase> whileOpening(TestInfo test) {
+        return selected(test, ErrorTableCases.whileOpening());
     }
 
-    /** Takes the first exception of each category at each call, and a share of the others. */
-    private static Stream<ErrorTableCase> selected(Stream<ErrorTableCase> cases) {
-        List<ErrorTableCase> all = cases.toList();
-        List<ErrorTableCase> share = QuickShare.of(all.stream(), 0, 16).toList();
+    /** Takes the first exception of each category at each call, or for the slow subclass a share of the others. */
+    private static Stream<ErrorTableCase> selected(TestInfo test, Stream<ErrorTableCase> cases) {
         Set<List<?>> seen = new HashSet<>();
-        return all.stream()
-                .filter(one -> seen.add(List.of(one.category(), one.call(), one.tookEffect())) || share.contains(one));
+        Map<Boolean, List<ErrorTableCase>> isFirst = cases.collect(
+                Collectors.partitioningBy(one -> seen.add(List.of(one.category(), one.call(), one.tookEffect()))));
+        assertThat(seen).isNotEmpty();
+        return test.getTags().contains("slow")
+                ? QuickShare.of(isFirst.get(false).stream(), 0, 16)
+                : isFirst.get(true).stream();
     }
 
-    @ParameterizedTest(name = "{0}")
+    @ParameterizedTest(name = "{0}", allowZeroInvocations = true)
     @MethodSource
     void whileWriting(ErrorTableCase one) throws Exception {
         strikeWithinAnApplication(one);
     }
 
-    @ParameterizedTest(name = "{0}")
+    @ParameterizedTest(name = "{0}", allowZeroInvocations = true)
     @MethodSource
     void whileAborting(ErrorTableCase one) throws Exception {
         strikeWithinAnApplication(one);
     }
 
     /** The error hits a commit with a second transaction behind it, or that transaction when it reaches the log. */
-    @ParameterizedTest(name = "{0}")
+    @ParameterizedTest(name = "{0}", allowZeroInvocations = true)
     @MethodSource
     void whileACommitIsOverlapped(ErrorTableCase one) {
         Properties evicting = harness.settings(FAST);
@@ -165,7 +167,7 @@ class ErrorTableWalkTest {
         goOnOrStop(app, one, fault);
     }
 
-    @ParameterizedTest(name = "{0}")
+    @ParameterizedTest(name = "{0}", allowZeroInvocations = true)
     @MethodSource
     void whileOpening(ErrorTableCase one) throws Exception {
         // given a task whose store has to be restored

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Hand-over with real workers and committers, on both logs. */
+@Tag("slow")
 final class HandOverBetweenThreadsTest {
     private static final int KEYS = 500;
     private static final String HAS_HANDED_OVER = "has handed records over";

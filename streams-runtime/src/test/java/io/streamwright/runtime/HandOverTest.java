@@ -34,6 +34,7 @@ import java.util.stream.LongStream;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -212,6 +213,7 @@ final class HandOverTest {
 
     @ParameterizedTest(name = "seed={0}")
     @MethodSource("seeds")
+    @Tag("slow")
     void steadyInputUnderFaults_arrivesOnceAndInOrder(long seed) {
         var random = new SplittableRandom(seed);
         startAndWarmUp(seed, random.nextInt(1, 4));

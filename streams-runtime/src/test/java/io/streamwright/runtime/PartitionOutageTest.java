@@ -16,12 +16,14 @@ import java.util.Properties;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Two independent counts on a simulated cluster, of which one loses a partition. */
+@Tag("slow")
 final class PartitionOutageTest {
     private static final long TASK_TIMEOUT_MS = 10_000;
     private static final long INTERVAL_MS = 5_000;

@@ -25,12 +25,14 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.Serdes;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Joins and wall-clock timers wait for the earlier records in upstream tasks, calls and caches, but not for later ones. */
+@Tag("slow")
 final class RecordsOnTheirWayTest {
     private static final TimerStore<String, Long> TIMERS = new TimerStore<>("timers", Serdes.String(), Serdes.Long());
     private static final long ANSWER = 0;

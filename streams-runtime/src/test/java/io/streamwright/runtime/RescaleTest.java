@@ -68,6 +68,7 @@ import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.utils.Bytes;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -267,6 +268,7 @@ final class RescaleTest {
     }
 
     @Test
+    @Tag("slow")
     void rescaleEndsBeforeAnyOfItsChanges_applicationRefusesToStartUntilItIsRepeated() throws InterruptedException {
         for (int changes = 0; ; changes++) {
             var database = new InMemorySink<String, String>();

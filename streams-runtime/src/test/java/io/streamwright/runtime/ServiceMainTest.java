@@ -19,6 +19,7 @@ import java.util.concurrent.Executors;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** A process whose {@code main} method is {@link StreamsApp#runUntilShutdown}. */
 @Timeout(120)
+@Tag("process")
 final class ServiceMainTest {
     @TempDir
     Path home;

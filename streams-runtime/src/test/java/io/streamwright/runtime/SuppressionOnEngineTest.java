@@ -19,9 +19,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A suppression buffer is a persistent store: it has local state and standbys, and holds back no source. */
+@Tag("slow")
 final class SuppressionOnEngineTest extends SharedGroupFixture {
     private final AtomicLong restored = new AtomicLong();
 

@@ -46,6 +46,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Whatever a user callback throws, the application keeps working or reports it, and {@code close()} returns. */
+@Tag("slow")
 final class ThrowingCallbacksTest {
     private static final String MESSAGE = "thrown by the callback";
 

@@ -75,6 +75,7 @@ import org.rocksdb.WriteBufferManager;
 
 /** Applications that Kafka Streams runs, and that a strict application refuses. */
 @KafkaNames.Replacement
+@Tag("slow")
 final class UnderKafkaNamesTest {
     private final StreamsBuilder builder = new StreamsBuilder();
 

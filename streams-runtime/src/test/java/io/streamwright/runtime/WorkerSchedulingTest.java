@@ -10,10 +10,12 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** How a worker shares its time, input buffer and commits among tasks. Processing advances a manual clock. */
+@Tag("slow")
 class WorkerSchedulingTest {
     private static final long SLOW_RECORD_MS = 140;
 

@@ -36,13 +36,10 @@ import org.apache.kafka.streams.TopologyTestDriver;
 import org.apache.kafka.streams.processor.api.ContextualProcessor;
 import org.apache.kafka.streams.processor.api.Processor;
 import org.apache.kafka.streams.processor.api.Record;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A versioned store returns the same results and writes the same changelog as that of Kafka Streams. */
-@Tag("slow")
-@net.jqwik.api.Tag("slow")
 final class VersionedKafkaComparisonTest {
     private static final String STORE = "store";
     private static final Duration RETENTION = Duration.ofMillis(30);

@@ -40,6 +40,7 @@ import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.common.utils.Bytes;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -47,6 +48,7 @@ import org.rocksdb.Options;
 
 /** What user code throws reaches the user with the same types of causes as on Kafka Streams. */
 @KafkaNames.BothLibraries
+@Tag("slow")
 final class ExceptionChainTest {
     private final StreamsBuilder builder = new StreamsBuilder();
     private final Properties settings = new Properties();

@@ -191,8 +191,8 @@ final class QueryFailoverTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "upgrade.from", matches = ".+", disabledReason = "needs the last release")
-    void groupHasAnInstanceOfTheLastRelease_onlyItsKeysFail() throws Exception {
+    @EnabledIfSystemProperty(named = "upgrade.from", matches = ".+", disabledReason = "needs an earlier release")
+    void groupHasAnInstanceWithoutRoutedQueries_onlyItsKeysFail() throws Exception {
         startCluster(1, 2);
         String classPath = System.getProperty("upgrade.from")
                 + File.pathSeparator

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Backups and kills, while commits, compaction and retention run. */
+@Tag("slow")
 final class LedgerUnderLoadTest {
     @TempDir
     private Path root;

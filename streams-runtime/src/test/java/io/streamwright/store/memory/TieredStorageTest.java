@@ -21,11 +21,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.utils.Bytes;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** When the memory tier reads and writes the disk, and what happens if that fails. */
+@Tag("slow")
 final class TieredStorageTest {
     private static final String STORE = "store";
     private static final long AMPLE = 1 << 26;

@@ -38,12 +38,14 @@ import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.common.utils.Bytes;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A count in hopping windows, which adds the records of a transaction slice by slice. */
+@Tag("slow")
 final class HoppingCountTest {
     private static final Duration SIZE = Duration.ofMillis(10);
     private static final TimeWindows WINDOWS =

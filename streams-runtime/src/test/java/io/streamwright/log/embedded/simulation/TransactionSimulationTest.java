@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,7 +22,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  *
  * <p>{@code -Dseed=N} replays one seed and leaves its trace in a file.
  */
-@Tag("slow")
 class TransactionSimulationTest {
     /** Seeds that once found something, in the protocol or in the simulator. */
     private static final long[] ONCE_FAILED = {84, 104, 127, 345, 463, 1369, 1697, 1818, 2667, 2753, 238556055745L};

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Test;
  * <p>A request times out quickly, so only some seeds expire the state in time. They are found by running with the rule
  * broken.
  */
+@Tag("slow")
 class LateListingTest {
     private static final long SEEDS = 500;
     private static final long TIMED_OUT_MS = 6_000;
