@@ -103,7 +103,8 @@
         <skipTests>false</skipTests>
         <skipQuickTests>${skipTests}</skipQuickTests>
         <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
-        <surefire.printSummary>false</surefire.printSummary>
+        <quick.totalsOnly>true</quick.totalsOnly>
+        <jqwik.options/>
         <!-- Tests are too short to repay the optimizing compiler. Without it, the default code cache is too small for a fork. -->
         <surefire.argLine>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=160m</surefire.argLine>
     </properties>
@@ -348,12 +349,15 @@
                     <artifactId>maven-surefire-plugin</artifactId>
                     <version>3.5.6</version>
                     <configuration>
-                        <argLine>${surefire.argLine}</argLine>
+                        <argLine>${surefire.argLine} ${jqwik.options}</argLine>
                         <trimStackTrace>false</trimStackTrace>
                         <systemPropertyVariables>
                             <jqwik.database>${project.build.directory}/jqwik-database-${surefire.forkNumber}</jqwik.database>
                         </systemPropertyVariables>
                         <skipTests>${skipQuickTests}</skipTests>
+                        <statelessTestsetInfoReporter>
+                            <disable>${quick.totalsOnly}</disable>
+                        </statelessTestsetInfoReporter>
                     </configuration>
                 </plugin>
                 <!-- Tags select its tests, not class names, so that one class can have tests in both tiers. -->
@@ -361,7 +365,7 @@
                     <artifactId>maven-failsafe-plugin</artifactId>
                     <version>3.5.6</version>
                     <configuration>
-                        <argLine>${surefire.argLine}</argLine>
+                        <argLine>${surefire.argLine} ${jqwik.options}</argLine>
                         <trimStackTrace>false</trimStackTrace>
                         <systemPropertyVariables>
                             <jqwik.database>${project.build.directory}/jqwik-database-${surefire.forkNumber}</jqwik.database>
@@ -469,7 +473,7 @@
                 <groups>any() | none()</groups>
                 <skipITs>true</skipITs>
                 <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
-                <surefire.printSummary>true</surefire.printSummary>
+                <quick.totalsOnly>false</quick.totalsOnly>
             </properties>
         </profile>
         <!-- The scripts build with -Dquick, in a directory that other Maven runs leave alone. -->

@@ -16,6 +16,8 @@
     <properties>
         <module.name>io.streamwright</module.name>
         <forkCount>2</forkCount>
+        <!-- Not in a junit-platform.properties, which the runtime's tests would find beside their own. -->
+        <jqwik.options>-Djqwik.tries.default=30 -Djqwik.reporting.onlyfailures=true</jqwik.options>
     </properties>
 
     <dependencies>

@@ -27,6 +27,7 @@ final class EnvironmentTest {
     Path directory;
 
     @Test
+    @Tag("slow")
     void oldestDependenciesInAFatJar_runOnTheEmbeddedLog() throws Exception {
         run(new IsolatedLoader(), ClassLoader.getSystemClassLoader(), "embedded:" + directory.resolve("log"));
     }

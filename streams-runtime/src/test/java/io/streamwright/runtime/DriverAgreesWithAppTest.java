@@ -21,12 +21,14 @@ import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The test driver gives the same results as an application that gets its records in the same order. */
+@Tag("slow")
 final class DriverAgreesWithAppTest {
     private static final List<ProducerRecord<String, String>> INPUT = List.of(
             new ProducerRecord<>("left", null, 10L, "k", "a10"),

@@ -12,9 +12,11 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.errors.ConcurrentTransactionsException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The group gives tasks to another instance while their transactions are in the middle: all is counted once (KIP-447, KIP-429). */
+@Tag("slow")
 final class TasksTakenAwayTest extends SharedGroupFixture {
 
     /**

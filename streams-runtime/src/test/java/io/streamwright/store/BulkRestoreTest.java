@@ -15,10 +15,12 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Restores of stores that are far behind. */
+@Tag("slow")
 final class BulkRestoreTest {
     private static final int ROWS = 60_000;
 

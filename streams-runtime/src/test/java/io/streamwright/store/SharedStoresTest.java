@@ -22,6 +22,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.serialization.Serdes;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -85,6 +86,7 @@ final class SharedStoresTest {
 
     @ParameterizedTest
     @EnumSource(Kind.class)
+    @Tag("slow")
     void readers_seeEachWriteAsAWhole_andNoneGoBack(Kind kind) throws Exception {
         ExecutorService threads = Executors.newFixedThreadPool(READERS);
         try (TaskStores stores = open(kind)) {

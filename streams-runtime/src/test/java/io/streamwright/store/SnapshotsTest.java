@@ -64,6 +64,7 @@ import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.utils.Bytes;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -264,6 +265,7 @@ final class SnapshotsTest {
         ".manifest, missing",
         ".manifest, swapped"
     })
+    @Tag("slow")
     void damagedSnapshot_givesWayToTheOneBefore(String suffix, String damage) throws IOException {
         snapshotOf("a", "b");
         snapshotOf("c");

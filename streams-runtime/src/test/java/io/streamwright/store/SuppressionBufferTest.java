@@ -35,6 +35,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.common.utils.Bytes;
 import org.apache.kafka.streams.kstream.Suppressed;
 import org.apache.kafka.streams.test.TestRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -313,6 +314,7 @@ final class SuppressionBufferTest {
     /** The buffer grows beyond the cached part of its index and beyond its memory, then shrinks. */
     @ParameterizedTest
     @ValueSource(ints = {50_000, 1 << 24})
+    @Tag("slow")
     void randomUpdatesCommitsAndAborts_bufferAndItsReplicaAgreeWithAModel(int memoryMaxBytes) {
         Random random = new Random(memoryMaxBytes);
         List<LogRecord> changelog = new ArrayList<>();

@@ -34,6 +34,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.utils.Bytes;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -324,6 +325,7 @@ final class TaskViewTest {
     /** Reading native memory that was given back would end the process, and with it this test. */
     @ParameterizedTest
     @EnumSource(Backend.class)
+    @Tag("slow")
     void closingWhileOthersRead_endsTheirIterators_andNothingElse(Backend backend) throws Exception {
         for (int round = 0; round < 20; round++) {
             TaskStores stores = open(backend);

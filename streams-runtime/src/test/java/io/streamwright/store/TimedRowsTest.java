@@ -16,9 +16,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import org.apache.kafka.common.utils.Bytes;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The cost of finding rows by time. */
+@Tag("slow")
 final class TimedRowsTest {
     private static final String STORE = "rows";
     private static final int ROWS = 100_000;

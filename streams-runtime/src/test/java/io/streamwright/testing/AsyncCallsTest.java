@@ -43,6 +43,7 @@ import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -409,6 +410,7 @@ class AsyncCallsTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+    @Tag("slow")
     void abortsCrashesAndFailures_leaveOneResultForEachRecord_inKeyOrder(long seed) {
         var random = new Random(seed);
         start(OPTIONS.withConcurrency(4).withMaxPending(30).withTimeout(Duration.ofSeconds(3)));

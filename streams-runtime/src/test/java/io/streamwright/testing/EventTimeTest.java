@@ -36,6 +36,7 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.common.utils.Bytes;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -277,6 +278,7 @@ class EventTimeTest {
     /** The operators emit a record after others with later timestamps. */
     @ParameterizedTest
     @ValueSource(strings = {"leftJoin", "timeLimit", "hoppingFinal", "hoppingSuppressed"})
+    @Tag("slow")
     void resultsThatAnOperatorHoldsBack_areNotLateBehindARepartition(String operator) {
         var builder = new StreamsBuilder();
         KStream<String, String> in = builder.stream("in");

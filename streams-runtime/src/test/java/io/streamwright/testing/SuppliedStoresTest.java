@@ -30,10 +30,12 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Operators give the same results on user-supplied stores as on built-in ones, through aborts and crashes. */
+@Tag("slow")
 final class SuppliedStoresTest {
 
     private static final Duration SIZE = Duration.ofMillis(20);

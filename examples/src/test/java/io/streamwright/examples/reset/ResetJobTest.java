@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -99,6 +100,7 @@ final class ResetJobTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"--bootstrap-server", "--data"})
+    @Tag("slow")
     void exampleJob_losesItsLocalStateToo(String option) throws IOException {
         String log = runWordCount();
         Path data = home.resolve("data/word-count");

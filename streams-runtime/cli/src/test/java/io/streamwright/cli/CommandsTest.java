@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -84,6 +85,7 @@ final class CommandsTest {
 
     @ParameterizedTest
     @MethodSource("validInputs")
+    @Tag("slow")
     void producedInput_isConsumed(String options, String input, String expected) {
         Result produced = run("produce t " + options, input);
 
@@ -110,6 +112,7 @@ final class CommandsTest {
 
     @ParameterizedTest
     @MethodSource("invalidFiles")
+    @Tag("slow")
     void invalidFile_isReportedWithItsLine_andNothingIsWritten(String name, String content, String message)
             throws IOException {
         Result result = run(
@@ -194,6 +197,7 @@ final class CommandsTest {
         "202601010000, date",
         "20260101000000, date"
     })
+    @Tag("slow")
     void timestampThatIsNotEvidentlyInMilliseconds_needsItsUnit(String time, String unit) {
         String command = "produce t --format csv --timestamp at";
 

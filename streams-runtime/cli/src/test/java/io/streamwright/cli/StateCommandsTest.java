@@ -28,6 +28,7 @@ import java.util.function.LongFunction;
 import java.util.function.ToLongFunction;
 import org.apache.kafka.common.serialization.Serdes;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -69,6 +70,7 @@ final class StateCommandsTest {
     }
 
     @Test
+    @Tag("slow")
     void fieldIsRenamedAndDeadLetterReplayed_totalIsKept() throws InterruptedException {
         assertThat(succeed("savepoint transform ./a totals --rename cents=totalCents -o ./b"))
                 .contains("totals: 2");
@@ -93,6 +95,7 @@ final class StateCommandsTest {
     }
 
     @Test
+    @Tag("slow")
     void applicationIsRescaled_totalsContinueInTheReopenedLog() throws InterruptedException {
         assertThat(execute("rescale SHOP", 2)).contains("--partitions");
         assertThat(succeed("rescale --partitions 5 --directory ./saved --dry-run SHOP"))
@@ -133,6 +136,7 @@ final class StateCommandsTest {
     }
 
     @Test
+    @Tag("slow")
     void invalidArguments_areExplainedAndWriteNothing() {
         String[] before = directory.toFile().list();
 

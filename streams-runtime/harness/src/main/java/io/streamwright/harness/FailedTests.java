@@ -1,17 +1,19 @@
 package io.streamwright.harness;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import javax.xml.stream.XMLInputFactory;
+import javax.xml.stream.XMLStreamConstants;
+import javax.xml.stream.XMLStreamException;
+import javax.xml.stream.XMLStreamReader;
 
 /**
  * Names the failed tests when Maven exits. Surefire names them before the output of other modules and the reactor's
@@ -20,9 +22,8 @@ import java.util.stream.Stream;
  * <p>Runs as an Ant task in Maven's JVM. It uses only the JDK, because its class loader is closed before the exit.
  */
 public final class FailedTests {
-    private static final Pattern REPORT = Pattern.compile(".*(surefire|failsafe)-reports.[^/]*(?<!-output)\\.txt");
-    private static final Pattern FAILURE =
-            Pattern.compile("(?m)^(.+) -- Time elapsed: .* <<< (?:FAILURE|ERROR)!\\R(.{0,200})");
+    private static final Pattern REPORT = Pattern.compile(".*(surefire|failsafe)-reports.TEST-.*\\.xml");
+    private static final int MAX_MESSAGE_CHARS = 200;
     private static final int MAX_REPORT_DEPTH = 7;
     private static final int MAX_SHOWN = 6;
 
@@ -42,11 +43,7 @@ public final class FailedTests {
                 (file, attributes) -> attributes.lastModifiedTime().toMillis() >= startMs
                         && REPORT.matcher(file.toString()).matches())) {
             for (Path report : reports.sorted().toList()) {
-                Matcher failure = FAILURE.matcher(new String(Files.readAllBytes(report), UTF_8));
-                while (failure.find()) {
-                    failures.add("%s\n    %s\n    %s\n"
-                            .formatted(failure.group(1), failure.group(2), root.relativize(report)));
-                }
+                failures.addAll(failuresIn(report, root));
             }
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read the test reports under " + root, e);
@@ -56,5 +53,30 @@ public final class FailedTests {
                 ? ""
                 : "\nFailed tests (" + shown + " of " + failures.size() + "):\n"
                         + String.join("", failures.subList(0, shown));
+    }
+
+    private static List<String> failuresIn(Path report, Path root) throws IOException {
+        List<String> failures = new ArrayList<>();
+        try (InputStream in = Files.newInputStream(report)) {
+            XMLStreamReader xml = XMLInputFactory.newDefaultFactory().createXMLStreamReader(in);
+            String test = "";
+            while (xml.hasNext()) {
+                String element = xml.next() == XMLStreamConstants.START_ELEMENT ? xml.getLocalName() : "";
+                if (element.equals("testcase")) {
+                    test = xml.getAttributeValue(null, "classname") + "." + xml.getAttributeValue(null, "name");
+                } else if (element.equals("failure") || element.equals("error")) {
+                    String message =
+                            xml.getElementText().split("\\R\tat ", 2)[0].replaceAll("\\s+", " ");
+                    failures.add(String.join(
+                            "\n    ",
+                            test,
+                            message.substring(0, Math.min(message.length(), MAX_MESSAGE_CHARS)),
+                            root.relativize(report) + "\n"));
+                }
+            }
+        } catch (XMLStreamException e) {
+            throw new IOException("cannot parse " + report, e);
+        }
+        return failures;
     }
 }

@@ -12,12 +12,16 @@ final class FailedTestsTest {
     @Test
     void failureInAReport_isNamedUnlessAnEarlierBuildWroteIt(@TempDir Path root) throws IOException {
         Path report = Files.createDirectories(root.resolve("a/target/failsafe-reports"))
-                .resolve("p.SumTest.txt");
+                .resolve("TEST-p.SumTest.xml");
         Files.writeString(report, """
-                Tests run: 2, Failures: 1, Errors: 0, Skipped: 0, Time elapsed: 1 s <<< FAILURE! -- in p.SumTest
-                p.SumTest.adds(long, Path)[2] -- Time elapsed: 0.1 s <<< FAILURE!
-                java.lang.AssertionError: 3 is not 4
-                    at p.SumTest.adds(SumTest.java:9)
+                <testsuite name="p.SumTest">
+                  <testcase name="adds(long, Path)[1]" classname="p.SumTest"/>
+                  <testcase name="adds(long, Path)[2]" classname="p.SumTest">
+                    <failure><![CDATA[java.lang.AssertionError:
+                3 is not 4
+                \tat p.SumTest.adds(SumTest.java:9)]]></failure>
+                  </testcase>
+                </testsuite>
                 """);
         long writtenMs = Files.getLastModifiedTime(report).toMillis();
 
@@ -26,7 +30,7 @@ final class FailedTestsTest {
                 Failed tests (1 of 1):
                 p.SumTest.adds(long, Path)[2]
                     java.lang.AssertionError: 3 is not 4
-                    a/target/failsafe-reports/p.SumTest.txt
+                    a/target/failsafe-reports/TEST-p.SumTest.xml
                 """);
         assertThat(FailedTests.describe(root, writtenMs + 1)).isEmpty();
     }

@@ -21,10 +21,12 @@ import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Sinks of one task that write to one database. Lines have other keys than the orders that they refer to. */
+@Tag("slow")
 final class RelatedSinksTest {
     private static final String COUNTS = "SELECT (SELECT count(*) FROM orders) || ' ' || (SELECT count(*) FROM lines)";
 

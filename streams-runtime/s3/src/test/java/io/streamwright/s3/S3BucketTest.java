@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.config.ConfigException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -72,6 +73,7 @@ final class S3BucketTest {
     }
 
     @Test
+    @Tag("slow")
     void serverThatNeverResponds_holdsUpNeitherCommitsNorClosing() throws Exception {
         var requested = new CountDownLatch(1);
         server.createContext("/", exchange -> requested.countDown());

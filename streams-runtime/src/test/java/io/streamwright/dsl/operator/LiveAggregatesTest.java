@@ -42,6 +42,7 @@ import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.common.utils.Bytes;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -68,6 +69,7 @@ final class LiveAggregatesTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void mutableAggregates_giveTheSameUpdatesAndChangelogAsWithoutTheSetting(Shape shape) {
         assertThat(results(shape, true)).hasSizeGreaterThan(20).isEqualTo(results(shape, false));
     }

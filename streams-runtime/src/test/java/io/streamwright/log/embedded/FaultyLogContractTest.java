@@ -6,8 +6,10 @@ import io.streamwright.log.embedded.storage.MemoryLogStorage;
 import io.streamwright.testing.FaultyLog;
 import io.streamwright.testing.LogCall;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 
 /** The contract through a log that could fail and does not: every call is looked at by a fault that only watches. */
+@Tag("slow")
 final class FaultyLogContractTest extends LogContractTest {
     private final FakeClock clock = new FakeClock();
     private final MemoryLogStorage storage = new MemoryLogStorage("contract");

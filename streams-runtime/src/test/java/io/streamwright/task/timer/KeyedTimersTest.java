@@ -36,6 +36,7 @@ import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -139,6 +140,7 @@ class KeyedTimersTest {
 
     @ParameterizedTest(name = "seed={0}")
     @MethodSource("seeds")
+    @Tag("slow")
     void moreTimersThanTheHeapHolds_fireAsInAModel_throughAbortsAndRestarts(long seed) {
         var random = new Random(seed);
         start(this::commands);

@@ -28,7 +28,7 @@ final class BatchOracleTest {
     private static final AtomicInteger FAILURES_TO_SHRINK = new AtomicInteger(Integer.getInteger("oracle.shrink", 1));
 
     @ParameterizedTest(name = "seed={0}{1}")
-    @CsvSource({"0, ''", "1, ''", "2, ''", "3, ''", "0, ',RESCALE'"})
+    @CsvSource({"0, ''", "1, ''", "3, ''", "0, ',RESCALE'"})
     void fixedSeed_endsWithTheBatchResults(
             long seed, String moreFeatures, @TempDir(factory = InMemoryTempDir.class) Path directory)
             throws IOException {

@@ -32,12 +32,14 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringDeserializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** User code may change or reuse its objects; results are those of code that copies them. */
+@Tag("slow")
 final class MutableObjectsTest {
     private static final Serde<StringBuilder> TEXT = Serdes.serdeFrom(
             (topic, text) -> text == null ? null : text.toString().getBytes(StandardCharsets.UTF_8),
