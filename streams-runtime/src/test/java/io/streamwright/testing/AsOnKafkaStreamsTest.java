@@ -233,6 +233,7 @@ final class AsOnKafkaStreamsTest {
     @Test
     void driverIsUsedByOneThreadAfterAnother_works() {
         builder.table("in", Materialized.as("rows")).toStream().repartition().to("out");
+        settings.putIfAbsent("state.dir", KafkaNames.STATE_DIR);
         try (var driver = new TopologyTestDriver(builder.build(), settings)) {
             input(driver).pipeInput("a", "1");
             CompletableFuture.runAsync(() -> {
@@ -400,6 +401,7 @@ final class AsOnKafkaStreamsTest {
     }
 
     private List<TestRecord<String, String>> run() {
+        settings.putIfAbsent("state.dir", KafkaNames.STATE_DIR);
         try (var driver = new TopologyTestDriver(builder.build(), settings)) {
             input(driver).pipeInput("k", "v", 7);
             return output(driver).readRecordsToList();

@@ -109,6 +109,7 @@ final class ExceptionChainTest {
         settings.put("failure", failure);
         plant(place, failure);
         Throwable thrown = catchThrowable(() -> {
+            settings.putIfAbsent("state.dir", KafkaNames.STATE_DIR);
             try (var driver = new TopologyTestDriver(builder.build(), settings)) {
                 driver.createInputTopic("in", new StringSerializer(), new StringSerializer())
                         .pipeKeyValueList(List.of(KeyValue.pair("k", "1"), KeyValue.pair("k", "2")));

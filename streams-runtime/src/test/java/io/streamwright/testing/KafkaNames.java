@@ -29,6 +29,9 @@ import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
  * the JDK, such as a {@code @TempDir Path}.
  */
 public final class KafkaNames implements InvocationInterceptor {
+    /** For tests without a directory of their own. Another user of the machine may own the default of Kafka Streams. */
+    public static final String STATE_DIR = "target/kafka-streams";
+
     private static final ClassLoader REPLACEMENT = replacement();
 
     /** Runs a test as on the replacement jars. */

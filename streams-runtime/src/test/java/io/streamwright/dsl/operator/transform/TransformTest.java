@@ -322,6 +322,7 @@ final class TransformTest {
         theirs.<String, String>stream("stream")
                 .leftJoin(table, (left, right) -> left + right)
                 .to("out");
+        settings.put("state.dir", directory.toString());
         // when, then
         assertThatThrownBy(() -> new org.apache.kafka.streams.TopologyTestDriver(theirs.build(), settings).close())
                 .rootCause()
