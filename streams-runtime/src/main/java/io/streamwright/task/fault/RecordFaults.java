@@ -78,7 +78,7 @@ public final class RecordFaults implements TransactionalState {
     private final RecordHandlers handlers;
     private final Output output;
 
-    private final Clock clock;
+    private final DeadLetterOutput deadLetterOutput;
     private final Map<DropSite, Long> dropsBySite = new HashMap<>();
     private FaultCounts counts = FaultCounts.NONE;
     private int failuresInARow;
@@ -93,7 +93,11 @@ public final class RecordFaults implements TransactionalState {
      * @param output receives dead letters, and the output records that are retried
      */
     public RecordFaults(RecordHandlers handlers, Output output, Clock clock) {
-        this.clock = clock;
+        this(handlers, output, new DeadLetterOutput(output, clock));
+    }
+
+    public RecordFaults(RecordHandlers handlers, Output output, DeadLetterOutput deadLetterOutput) {
+        this.deadLetterOutput = deadLetterOutput;
 
         this.handlers = handlers;
         this.output = output;
@@ -134,6 +138,7 @@ public final class RecordFaults implements TransactionalState {
      */
     public void unreadable(
             FaultContext at, ConsumerRecord<byte[], byte[]> record, String what, String remedy, Exception error) {
+        classify(at, error);
         checkSerde(FaultKind.DESERIALIZATION, at, error);
         DeserializationExceptionHandler handler = handlers.deserialization();
         DeserializationExceptionHandler.Response response =
@@ -147,6 +152,16 @@ public final class RecordFaults implements TransactionalState {
                         what + " (" + error + "). " + remedy,
                         error,
                         response.deadLetterQueueRecords());
+        }
+    }
+
+    /** Fails the transaction, and not the record, if the application has given the error a category. */
+    private void classify(FaultContext at, Exception error) {
+        Optional<RuntimeException> categorized = Causes.of(error, RuntimeException.class)
+                .filter(cause -> ownCategory(at, cause).isPresent())
+                .findFirst();
+        if (categorized.isPresent()) {
+            throw LogCallFailedException.fromUserCode(categorized.get());
         }
     }
 
@@ -166,6 +181,7 @@ public final class RecordFaults implements TransactionalState {
      * @throws RecordFault if the task must fail
      */
     public void undated(FaultContext at, Record<?, ?> record, Exception error) {
+        classify(at, error);
         checkSerde(FaultKind.PROCESSING, at, error);
         try {
             askProcessingHandler(
@@ -196,12 +212,7 @@ public final class RecordFaults implements TransactionalState {
         if (call != null) {
             throw call;
         }
-        Optional<RuntimeException> categorized = Causes.of(error, RuntimeException.class)
-                .filter(cause -> ownCategory(at, cause).isPresent())
-                .findFirst();
-        if (categorized.isPresent()) {
-            throw LogCallFailedException.fromUserCode(categorized.get());
-        }
+        classify(at, error);
         if (Causes.of(error).anyMatch(ProcessorStateException.class::isInstance)) {
             throw fail(FaultKind.PROCESSING, at, "its store is broken (" + error + ")", error, List.of());
         }
@@ -280,6 +291,7 @@ public final class RecordFaults implements TransactionalState {
             Exception error,
             SerializationExceptionOrigin origin,
             @Nullable Record<?, ?> forwarded) {
+        classify(at, error);
         checkSerde(FaultKind.PRODUCTION, at, error);
         String reason = what + " (" + error + ")";
         ProductionExceptionHandler handler = handlers.production();
@@ -310,7 +322,13 @@ public final class RecordFaults implements TransactionalState {
     public void refused(FaultContext at, @Nullable Object key, OutputRecord record, KafkaException firstRefusal) {
         KafkaException refusal = firstRefusal;
         for (int attempt = 1; refusal != null && shouldRetry(at, key, record, refusal, attempt); attempt++) {
-            refusal = sendAt(record, record.timestamp());
+            refusal = output.send(
+                    record.topic(),
+                    record.partition(),
+                    record.timestamp(),
+                    record.key(),
+                    record.value(),
+                    record.headers());
         }
     }
 
@@ -446,27 +464,14 @@ public final class RecordFaults implements TransactionalState {
         return fault;
     }
 
-    /** Names the node in a dead letter of the built-in format. Any other is written as its handler made it. */
-    private static ProducerRecord<byte[], byte[]> withOperator(
-            ProducerRecord<byte[], byte[]> deadLetter, FaultContext at) {
-        if (deadLetter.headers().lastHeader("__streams.errors.exception") == null) {
-            return deadLetter;
-        }
-        var copy = new ProducerRecord<>(
-                deadLetter.topic(),
-                deadLetter.partition(),
-                deadLetter.timestamp(),
-                deadLetter.key(),
-                deadLetter.value(),
-                deadLetter.headers());
-        copy.headers()
-                .add("__streamwright.errors.operator", at.processorNodeId().getBytes(UTF_8));
-        return copy;
-    }
-
     private void drop(
             FaultKind kind, FaultContext at, Exception error, List<ProducerRecord<byte[], byte[]>> deadLetters) {
-        deadLetters.forEach(deadLetter -> write(kind, at, error, withOperator(deadLetter, at)));
+        deadLetters.forEach(deadLetter -> write(
+                kind,
+                at,
+                error,
+                deadLetterOutput.describe(
+                        deadLetter, at, new DeadLetterFacts(false, kind != FaultKind.DESERIALIZATION, null))));
         counts = counts.plusDropped(kind);
         dropsBySite.merge(new DropSite(at.processorNodeId(), kind.name().toLowerCase(Locale.ROOT)), 1L, Long::sum);
         announce(kind, at, error, 1, deadLetters.isEmpty() ? Fate.SKIPPED : Fate.DEAD_LETTERED);
@@ -504,7 +509,7 @@ public final class RecordFaults implements TransactionalState {
      */
     private void write(FaultKind kind, FaultContext at, Exception error, ProducerRecord<byte[], byte[]> deadLetter) {
         requireOffsets(error);
-        KafkaException refusal = sendDeadLetter(deadLetter, at.timestamp());
+        KafkaException refusal = deadLetterOutput.send(deadLetter, at.timestamp());
         if (refusal != null) {
             RecordFault fault = fail(
                     kind,
@@ -526,31 +531,12 @@ public final class RecordFaults implements TransactionalState {
      */
     public void write(List<ProducerRecord<byte[], byte[]>> deadLetters) {
         for (ProducerRecord<byte[], byte[]> deadLetter : deadLetters) {
-            KafkaException refusal = sendDeadLetter(deadLetter, 0);
+            KafkaException refusal = deadLetterOutput.send(deadLetter, 0);
             if (refusal != null) {
                 throw new StreamsException(
                         "a dead letter for topic " + deadLetter.topic() + " is refused: " + refusal, refusal);
             }
         }
-    }
-
-    private @Nullable KafkaException sendDeadLetter(ProducerRecord<byte[], byte[]> deadLetter, long defaultTimestamp) {
-        Long timestamp = deadLetter.timestamp();
-        var record = new OutputRecord(
-                deadLetter.topic(),
-                deadLetter.partition(),
-                timestamp == null ? Math.max(0, defaultTimestamp) : timestamp,
-                deadLetter.key(),
-                deadLetter.value(),
-                deadLetter.headers().toArray());
-        KafkaException refusal = sendAt(record, record.timestamp());
-        // A dead letter inherits its record's timestamp, which may be the very reason for it.
-        return refusal instanceof InvalidTimestampException ? sendAt(record, clock.nowMs()) : refusal;
-    }
-
-    private @Nullable KafkaException sendAt(OutputRecord record, long timestamp) {
-        return output.send(
-                record.topic(), record.partition(), timestamp, record.key(), record.value(), record.headers());
     }
 
     private RecordFault fail(
