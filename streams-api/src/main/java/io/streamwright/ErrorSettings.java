@@ -73,6 +73,13 @@ final class ErrorSettings {
                     MEDIUM,
                     Rule.topicName(),
                     "The topic to which the built-in handlers write failed records."),
+            new Setting(
+                    StreamsConfig.ERRORS_SKIP_SCOPE_CONFIG,
+                    STRING,
+                    Presence.defaultsTo(StreamsConfig.ERRORS_SKIP_SCOPE_STEP),
+                    MEDIUM,
+                    Rule.oneOfAnyCase(StreamsConfig.ERRORS_SKIP_SCOPE_STEP, StreamsConfig.ERRORS_SKIP_SCOPE_RECORD),
+                    "Whether a handler that resumes skips only the failing step, or undoes all that the record has done in its task."),
             Setting.flag(
                     PROCESSING_EXCEPTION_HANDLER_GLOBAL_ENABLED,
                     false,

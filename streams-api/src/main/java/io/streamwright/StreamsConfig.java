@@ -172,6 +172,18 @@ public class StreamsConfig extends AbstractConfig {
     public static final String ERRORS_DEAD_LETTER_QUEUE_TOPIC_NAME_CONFIG = "errors.dead.letter.queue.topic.name";
 
     /**
+     * How much is skipped when an exception handler resumes: {@link #ERRORS_SKIP_SCOPE_STEP}, the default, or {@link
+     * #ERRORS_SKIP_SCOPE_RECORD}.
+     */
+    public static final String ERRORS_SKIP_SCOPE_CONFIG = "errors.skip.scope";
+
+    /** Value of {@link #ERRORS_SKIP_SCOPE_CONFIG} that skips only the failing step, as Kafka Streams does. */
+    public static final String ERRORS_SKIP_SCOPE_STEP = "step";
+
+    /** Value of {@link #ERRORS_SKIP_SCOPE_CONFIG} with which a skipped record leaves only its dead letter. */
+    public static final String ERRORS_SKIP_SCOPE_RECORD = "record";
+
+    /**
      * The {@code host:port} advertised to other instances for queries. Streamwright does not listen on it. Default
      * empty.
      */
@@ -1145,6 +1157,11 @@ public class StreamsConfig extends AbstractConfig {
     @Deprecated
     public ProductionExceptionHandler defaultProductionExceptionHandler() {
         return productionExceptionHandler();
+    }
+
+    /** Returns whether {@link #ERRORS_SKIP_SCOPE_CONFIG} is {@link #ERRORS_SKIP_SCOPE_RECORD}. */
+    public boolean skipsWholeRecords() {
+        return ERRORS_SKIP_SCOPE_RECORD.equalsIgnoreCase(getString(ERRORS_SKIP_SCOPE_CONFIG));
     }
 
     /** Returns the dead letter topic of the built-in handlers, or null if none is set. */

@@ -100,6 +100,7 @@ final class StreamsConfigTest {
                 "deployment.accepted.changes",
                 "dsl.aggregates.as.objects",
                 "dsl.combine.counts",
+                "errors.skip.scope",
                 "sink.retention.ms",
                 "watermarks.enabled",
                 "watermark.idle.ms",
