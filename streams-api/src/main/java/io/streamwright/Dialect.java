@@ -62,6 +62,11 @@ public class Dialect {
         return false;
     }
 
+    /** Returns whether exception handlers see the last input record of a cached or suppressed update, and not the update. */
+    public boolean showsInputOfHeldUpdates() {
+        return false;
+    }
+
     /** Returns the artifact id of the inspector that fits this copy. */
     public String inspectorArtifact() {
         return "streams-inspector";
@@ -163,6 +168,11 @@ public class Dialect {
 
         @Override
         public boolean queriesAwaitWrites() {
+            return true;
+        }
+
+        @Override
+        public boolean showsInputOfHeldUpdates() {
             return true;
         }
 

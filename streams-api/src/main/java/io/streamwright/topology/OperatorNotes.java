@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongUnaryOperator;
+import java.util.function.Supplier;
 
 /**
  * The internal processor context through which DSL operators report dropped records and track time.
@@ -40,6 +41,19 @@ public interface OperatorNotes extends ProcessingContext, OriginContext, CacheAc
      *     otherwise 0
      */
     long dropped(DropReason reason, String detail);
+
+    /**
+     * Emits a result that this operator has held back, such as a closed window, as a unit of work of its own. If it fails, the
+     * record that the task is processing is neither skipped nor named, and this method returns unless the task must rewind.
+     *
+     * @param result called only around failures
+     * @param work reads and forwards the result. It is not run for a skipped one, so the operator must have removed the
+     *     result before
+     */
+    void emit(Supplier<HeldResult> result, Runnable work);
+
+    /** Notes that the current record may change an object on the heap, which only a rewind would undo. */
+    void noteEffect();
 
     /**
      * Runs {@code work} with a buffered record as the current record, so that a drop is attributed to it.

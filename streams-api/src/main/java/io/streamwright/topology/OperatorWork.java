@@ -86,6 +86,7 @@ public interface OperatorWork {
      * @param record the record for the processing exception handler; null if there is none
      * @param failure if not null, goes to the processing exception handler whatever its category, in place of the action
      * @param derivation null if the step continues no earlier work
+     * @param held what exception handlers and dead letters see if there is no input; may be null
      */
     record Step(
             Object id,
@@ -94,7 +95,8 @@ public interface OperatorWork {
             @Nullable Record<?, ?> record,
             Runnable action,
             @Nullable Exception failure,
-            @Nullable Derivation derivation) {
+            @Nullable Derivation derivation,
+            @Nullable Supplier<HeldResult> held) {
         public Step(
                 Object id,
                 long timestamp,
@@ -102,7 +104,7 @@ public interface OperatorWork {
                 @Nullable Record<?, ?> record,
                 Runnable action,
                 @Nullable Exception failure) {
-            this(id, timestamp, input, record, action, failure, null);
+            this(id, timestamp, input, record, action, failure, null, null);
         }
     }
 

@@ -17,4 +17,11 @@ public record RawInput(
         long timestamp,
         byte @Nullable [] key,
         byte @Nullable [] value,
-        Header[] headers) {}
+        Header[] headers) {
+    /** The timestamp of a derived result that stands in for its input, with that position but its own bytes. It is stored. */
+    public static final long DERIVED = Long.MIN_VALUE;
+
+    public boolean isDerived() {
+        return partition == null || timestamp == DERIVED;
+    }
+}

@@ -22,7 +22,8 @@ public interface RecordBuffer<K extends @Nullable Object, V> extends StateStore,
      * @param origin the input record's metadata; empty if the record does not derive from one
      * @param place its key in the store
      */
-    record Waited<K extends @Nullable Object, V>(Record<K, V> record, Optional<RecordMetadata> origin, Bytes place) {}
+    record Waited<K extends @Nullable Object, V>(
+            Unread<Record<K, V>> record, long timestamp, Optional<RecordMetadata> origin, Bytes place) {}
 
     /**
      * Buffers a record, and advances stream time to its timestamp if that is later.

@@ -2,6 +2,7 @@ package io.streamwright.topology;
 
 import io.streamwright.state.ValueAndTimestamp;
 import io.streamwright.state.VersionedKeyValueStore;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +21,17 @@ public interface StoredRow<K, V> {
 
     /** Returns a well-distributed hash of {@link #id}. */
     int idHash();
+
+    /** Returns the serialized key without any window. */
+    byte[] serializedKey();
+
+    /** Returns the serialized value without its timestamp and headers; null if there is none. */
+    byte @Nullable [] serializedValue();
+
+    /** Returns the timestamp of a row that exists. */
+    default long timestamp() {
+        return Objects.requireNonNull(read()).timestamp();
+    }
 
     /** Deserializes the key. */
     K key();

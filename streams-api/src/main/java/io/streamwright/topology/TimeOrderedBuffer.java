@@ -65,7 +65,7 @@ public interface TimeOrderedBuffer<K extends @Nullable Object, V> extends StateS
      *
      * @throws java.util.NoSuchElementException if the buffer is empty
      */
-    Update<K, V> takeFirst();
+    Unread<Update<K, V>> takeFirst();
 
     /** Returns the number of buffered updates. */
     int records();

@@ -1,12 +1,17 @@
 package io.streamwright.topology;
 
+import io.streamwright.KeyValue;
 import io.streamwright.kstream.Windowed;
+import io.streamwright.state.KeyValueIterator;
 
-/** The order in which a window or session store returns the rows of all keys in a time range. */
+/** The scan in which a window or session store returns the rows of all keys in a time range. */
 public interface WindowScanOrder<K> {
     /**
      * Returns whether the store's iterator over all keys in a time range would return {@code one} before {@code other}.
      * Neither has to be in the store.
      */
     boolean scansBefore(Windowed<K> one, Windowed<K> other);
+
+    /** Advances an iterator of this store, and returns the row that it has passed. */
+    <S> Unread<KeyValue<Windowed<K>, S>> takeNext(KeyValueIterator<Windowed<K>, S> scan);
 }

@@ -131,6 +131,7 @@ record RuntimeSettings(
                                 config.productionExceptionHandler(),
                                 config.errorClassifier(),
                                 errors),
+                        config.skipsWholeRecords(),
                         TimeSettings.of(config)));
     }
 

@@ -102,6 +102,21 @@ record Row<K, V>(StoreSerdes<K, V> serdes, Bytes keyBytes, byte @Nullable [] sto
     }
 
     @Override
+    public byte[] serializedKey() {
+        return id();
+    }
+
+    @Override
+    public byte @Nullable [] serializedValue() {
+        return stored == null ? null : serdes.layout().value(stored);
+    }
+
+    @Override
+    public long timestamp() {
+        return serdes.layout().timestamp(stored, -1);
+    }
+
+    @Override
     public K key() {
         return serdes.readKey(keyBytes, stored, headersOfDeletion);
     }
@@ -146,6 +161,16 @@ record Row<K, V>(StoreSerdes<K, V> serdes, Bytes keyBytes, byte @Nullable [] sto
         @Override
         public boolean hasValueOf(StoredRow<Windowed<K>, V> other) {
             return other instanceof InWindow<K, V> that && row.hasValueOf(that.row);
+        }
+
+        @Override
+        public byte[] serializedKey() {
+            return row.serializedKey();
+        }
+
+        @Override
+        public byte @Nullable [] serializedValue() {
+            return row.serializedValue();
         }
 
         @Override

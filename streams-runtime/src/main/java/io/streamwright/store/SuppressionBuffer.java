@@ -1,5 +1,7 @@
 package io.streamwright.store;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import io.streamwright.log.LogRecord;
 import io.streamwright.metrics.MetricGroup;
 import io.streamwright.metrics.Sampler;
@@ -15,7 +17,10 @@ import io.streamwright.store.committed.StoreUpdate;
 import io.streamwright.store.committed.ValueLayout;
 import io.streamwright.store.view.StoreBytes;
 import io.streamwright.store.view.StoreIterator;
+import io.streamwright.topology.HeldResult;
+import io.streamwright.topology.SerializedOrigin;
 import io.streamwright.topology.TimeOrderedBuffer;
+import io.streamwright.topology.Unread;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -41,11 +46,21 @@ final class SuppressionBuffer<K, V> extends TypedStore<K, V>
         implements TimeOrderedBuffer<K, V>, TransactionalStore.Follower {
     private static final byte[] NOTHING = {};
     private static final int MAX_CACHED_ENTRIES = 1_024;
+    private static final int MAX_ORIGIN_BYTES = 1 << 20;
+    private static final int ORIGIN_OVERHEAD_BYTES = 256;
 
     private final BufferStoreSpec<K, V> spec;
     private final Sampler changes = new Sampler();
     private final Samples counts = new Samples();
     private final Samples sizes = new Samples();
+
+    /** The input records of the latest updates, if the task supplies them. The store has only their positions. */
+    private final Cache<Bytes, SerializedOrigin> origins = CacheBuilder.newBuilder()
+            .concurrencyLevel(1)
+            .maximumWeight(MAX_ORIGIN_BYTES)
+            .weigher((Bytes key, SerializedOrigin origin) -> ORIGIN_OVERHEAD_BYTES
+                    + Objects.requireNonNullElse(origin.input().value(), NOTHING).length)
+            .build();
 
     /** Whether this instance learns of every change to the store. A view for queries does not, and so caches nothing. */
     private boolean caches;
@@ -170,6 +185,9 @@ final class SuppressionBuffer<K, V> extends TypedStore<K, V>
         }
         save(summary().replacing(key, before, added));
         binding.bytes().put(stored, added.toBytes()); // last, because the latest write logs stream time
+        if (update.origin().orElse(null) instanceof SerializedOrigin origin) {
+            origins.put(stored, origin);
+        }
         if (changes.next()) {
             sampleSize();
         }
@@ -215,7 +233,7 @@ final class SuppressionBuffer<K, V> extends TypedStore<K, V>
     }
 
     @Override
-    public Update<K, V> takeFirst() {
+    public Unread<Update<K, V>> takeFirst() {
         Binding<K, V> binding = binding();
         Bytes entry = order().first();
         if (entry == null) {
@@ -228,13 +246,16 @@ final class SuppressionBuffer<K, V> extends TypedStore<K, V>
             throw new IllegalStateException(
                     "store " + name() + " has no update of key " + Bytes.wrap(key) + ", which is in its index");
         }
-        Update<K, V> update = new Update<>(
-                binding.serdes().readKey(Bytes.wrap(key)),
-                value(binding, first.now()),
-                value(binding, first.prior()),
-                first.cause().timestamp(),
-                new RecordHeaders(first.cause().headers()),
-                origin(first.cause()));
+        Optional<RecordMetadata> origin = takeOrigin(stored, first.cause());
+        Unread<Update<K, V>> update = new Unread<>(
+                () -> new HeldResult(key, key, first.now(), first.cause().timestamp(), origin),
+                () -> new Update<>(
+                        binding.serdes().readKey(Bytes.wrap(key)),
+                        value(binding, first.now()),
+                        value(binding, first.prior()),
+                        first.cause().timestamp(),
+                        new RecordHeaders(first.cause().headers()),
+                        origin));
         index(entry, null);
         save(summary().replacing(key, first, null));
         binding.bytes().put(stored, null); // last, as in put
@@ -245,7 +266,12 @@ final class SuppressionBuffer<K, V> extends TypedStore<K, V>
         return bytes == null ? null : binding.serdes().readValue(bytes);
     }
 
-    private static Optional<RecordMetadata> origin(BufferedUpdate.Cause cause) {
+    private Optional<RecordMetadata> takeOrigin(Bytes stored, BufferedUpdate.Cause cause) {
+        SerializedOrigin kept = origins.asMap().remove(stored);
+        // It may belong to an update that was rolled back or replaced.
+        if (kept != null && kept.offset() == cause.offset() && kept.topic().equals(cause.topic())) {
+            return Optional.of(kept);
+        }
         return cause.topic().isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Origin(cause.topic(), cause.partition(), cause.offset()));

@@ -310,6 +310,11 @@ public final class TaskStores implements AutoCloseable {
         emptied.bytes().afterRestore();
     }
 
+    /** Returns whether a store is the user's own, so that its writes cannot be seen. */
+    public boolean isCustom(String name) {
+        return customs.containsKey(name);
+    }
+
     /** Returns whether a custom store may hold writes that {@link #rollback} cannot undo. */
     public boolean needsRebuild() {
         return !customs.isEmpty() && customs.values().stream().anyMatch(CustomStore::needsRebuild);

@@ -166,6 +166,7 @@ public class TransactionalStore implements StoreBytes {
         }
         boolean undoesInsert = value == null && open.scansVisit(key) && valueBeforeOpen(key) == null;
         open.put(key, value, current.timestamp(), headersOfDeletion);
+        current.noteEffect();
         if (view != null) {
             view.written(name, key);
         }

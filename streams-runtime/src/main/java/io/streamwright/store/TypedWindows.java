@@ -5,9 +5,11 @@ import io.streamwright.KeyValue;
 import io.streamwright.kstream.Window;
 import io.streamwright.kstream.Windowed;
 import io.streamwright.log.LogRecord;
+import io.streamwright.state.KeyValueIterator;
 import io.streamwright.state.StoreSpec;
 import io.streamwright.state.ValueAndTimestamp;
 import io.streamwright.store.committed.KeyRange;
+import io.streamwright.store.committed.ValueLayout;
 import io.streamwright.store.view.StoreBytes;
 import io.streamwright.store.view.StoreIterator;
 import io.streamwright.store.window.Emitted;
@@ -16,9 +18,11 @@ import io.streamwright.store.window.WindowLayout;
 import io.streamwright.store.window.WindowsSpec;
 import io.streamwright.topology.ExpiringStore;
 import io.streamwright.topology.FormerProgress;
+import io.streamwright.topology.HeldResult;
 import io.streamwright.topology.StoredRow;
 import io.streamwright.topology.StreamTimeKeeper;
 import io.streamwright.topology.TableStore;
+import io.streamwright.topology.Unread;
 import io.streamwright.topology.WindowScanOrder;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -158,6 +162,18 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V>
     @Override
     public boolean scansBefore(Windowed<K> one, Windowed<K> other) {
         return scanned(one).compareTo(scanned(other)) < 0;
+    }
+
+    @Override
+    public <S> Unread<KeyValue<Windowed<K>, S>> takeNext(KeyValueIterator<Windowed<K>, S> scan) {
+        return ((WindowEntries<Windowed<K>, S>) scan).nextUnread((key, stored) -> {
+            ValueLayout values = binding().serdes().layout();
+            return new HeldResult(
+                    key.get(),
+                    layout().keyOf(key),
+                    values.value(stored),
+                    values.timestamp(stored, layout().timeOf(key)));
+        });
     }
 
     private Bytes scanned(Windowed<K> key) {

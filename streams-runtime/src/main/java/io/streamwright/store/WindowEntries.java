@@ -5,6 +5,8 @@ import io.streamwright.errors.InvalidStateStoreException;
 import io.streamwright.state.KeyValueIterator;
 import io.streamwright.state.WindowStoreIterator;
 import io.streamwright.store.view.StoreIterator;
+import io.streamwright.topology.HeldResult;
+import io.streamwright.topology.Unread;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.function.BiFunction;
@@ -88,6 +90,18 @@ class WindowEntries<K, S> implements KeyValueIterator<K, S> {
         current.advance();
         findNext();
         return KeyValue.pair(keys.apply(key, value), values.apply(value));
+    }
+
+    /** As {@link #next}, without deserializing. {@code describe} gets the stored key and value. */
+    @SuppressWarnings("NullAway") // as in next
+    Unread<KeyValue<K, S>> nextUnread(BiFunction<Bytes, byte[], HeldResult> describe) {
+        StoreIterator current = current();
+        Bytes key = current.key();
+        byte[] value = current.value();
+        current.advance();
+        findNext();
+        return new Unread<>(
+                () -> describe.apply(key, value), () -> KeyValue.pair(keys.apply(key, value), values.apply(value)));
     }
 
     @Override

@@ -18,6 +18,7 @@ import io.streamwright.store.committed.KeyBytes;
 import io.streamwright.store.view.Catchup;
 import io.streamwright.task.fault.PoisonSearch;
 import io.streamwright.task.fault.RecordFaults;
+import io.streamwright.task.fault.Verdicts;
 import io.streamwright.task.graph.BackgroundWork;
 import io.streamwright.task.graph.GraphNode;
 import io.streamwright.task.graph.OperatorWait;
@@ -25,6 +26,8 @@ import io.streamwright.task.graph.ProcessorGraph;
 import io.streamwright.task.graph.StoreFeed;
 import io.streamwright.task.graph.TaskContext;
 import io.streamwright.task.graph.TaskTrace;
+import io.streamwright.task.graph.WorkUnits;
+import io.streamwright.task.graph.WorkUnits.EarlierEffects;
 import io.streamwright.task.input.CatchUp;
 import io.streamwright.task.input.CommittedTime;
 import io.streamwright.task.input.InputQueue;
@@ -83,6 +86,8 @@ final class RecordPipeline implements TransactionParticipant {
      */
     private static final int FAST_CLOCK_STRIDE = 8;
 
+    private static final long MAX_TIMERS_MS = 1_000;
+
     private final TaskContext context;
     private final RecordFaults faults;
     private final ProcessorGraph graph;
@@ -96,6 +101,9 @@ final class RecordPipeline implements TransactionParticipant {
     private final UnaryOperator<String> labels;
     private final IntSupplier maxMetadataLength;
     private final EmissionBudget emissions;
+    private final WorkUnits units;
+    private final SkipRewinds skips;
+    private final FiredTimers firedTimers;
     private final PoisonSearch search;
     private final TransactionSize size;
     private final CacheLimit cacheLimit;
@@ -112,6 +120,7 @@ final class RecordPipeline implements TransactionParticipant {
     private long enforcedRecords;
     private long recordsAtSeal;
     private boolean commitsStart;
+    private boolean isInRecord;
     private boolean hasInitWrites;
 
     RecordPipeline(
@@ -134,10 +143,14 @@ final class RecordPipeline implements TransactionParticipant {
         this.handed = rollback.register(new HandedInput(inputs, writer));
         faults.postponeWhile(handed::isUncommitted);
         this.sink = context.connectSink(inputs);
-        this.search = rollback.register(new PoisonSearch(context.environment().taskId()));
+        this.search = context.search();
         this.size = rollback.register(new TransactionSize());
+        this.units = new WorkUnits(context, faults);
+        this.skips = rollback.register(new SkipRewinds(context.verdicts(), size));
+        this.firedTimers = rollback.register(new FiredTimers());
+        faults.skipWholeRecords(settings.skipsWholeRecords());
         this.cacheLimit = new CacheLimit(settings.transactionTimeoutMs(), settings.commitIntervalMs());
-        this.limits = new TransactionLimits(context, settings, faults, search, size, cacheLimit, writer);
+        this.limits = new TransactionLimits(context, settings, faults, skips, size, cacheLimit, writer);
         this.restoringFeeds = restoringFeeds(definition, settings);
         this.time = new EventTime(
                 context.environment().taskId(),
@@ -360,10 +373,17 @@ final class RecordPipeline implements TransactionParticipant {
                 }
                 checkedQueues = nonEmptyQueues;
                 InputQueue queue = tables.next();
-                if (queue == null) {
+                if (queue == null || skips.hasLeftOut()) {
                     return false;
                 }
+                if (faults.skipsWholeRecords()) {
+                    time.mark(queue);
+                }
                 if (!work.isEmpty() && makesTimerDue(queue)) {
+                    firedTimers.byNextOf(queue);
+                    if (faults.skipsWholeRecords() && !fireTimers()) {
+                        return false;
+                    }
                     continue;
                 }
                 if (prefetches && !queue.hasLookedAhead()) {
@@ -395,12 +415,13 @@ final class RecordPipeline implements TransactionParticipant {
     /** Forwards the result of a call or fires a timer, and returns whether there was one. */
     private boolean runStep() {
         emissions.renew();
-        if (!work.step(context, faults, search)) {
+        if (!work.step(context, faults)) {
             return false;
         }
         size.taken();
         faults.check();
         search.stepEnded();
+        skips.unitFinished();
         clearInterrupt();
         return true;
     }
@@ -413,6 +434,20 @@ final class RecordPipeline implements TransactionParticipant {
         }
         time.approach(queue);
         return work.untilDueMs() == 0;
+    }
+
+    /**
+     * Fires the timers before a record beyond the task's turn, so that they are still uncommitted if the record is skipped.
+     * Returns false if a commit cannot wait.
+     */
+    private boolean fireTimers() {
+        long deadlineMs = context.environment().monotonicMs() + MAX_TIMERS_MS;
+        while (runStep()) {
+            if (limits.isFull() || limits.endsBatch() || context.environment().monotonicMs() >= deadlineMs) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private void prefetch(List<byte[]> keys) {
@@ -432,32 +467,44 @@ final class RecordPipeline implements TransactionParticipant {
                     Math.max(0, context.time().streamTime() - next.record().timestamp()));
         }
         emissions.renew();
-        search.taken();
+        search.taken(queue.partition(), next.raw().offset());
+        isInRecord = true;
         size.taken();
         TaskTrace trace = context.cursor().trace();
         if (trace == null) {
-            deliver(queue, next.record());
+            deliver(queue, next.raw().offset(), next.record());
         } else {
             trace.process(
                     queue.partition(),
                     next.raw(),
                     next.record().key(),
-                    () -> deliver(queue, trace.withContext(next.record())));
+                    () -> deliver(queue, next.raw().offset(), trace.withContext(next.record())));
         }
-        faults.check();
         clearInterrupt();
         if (!context.clocks().isPaused()) {
             punctuateStreamTime();
         }
+        isInRecord = false;
+        skips.unitFinished();
     }
 
-    private void deliver(InputQueue queue, Record<@Nullable Object, @Nullable Object> record) {
-        Exception verdict = search.takeVerdict();
-        if (verdict == null) {
-            queue.source().process(record);
-        } else {
-            queue.source().condemn(record, verdict);
+    private void deliver(InputQueue queue, long offset, Record<@Nullable Object, @Nullable Object> record) {
+        EarlierEffects earlier = work.isEmpty() ? EarlierEffects.NONE : firedTimers.of(queue, offset);
+        if (!units.run(
+                () -> Verdicts.idOf(queue.partition(), offset),
+                earlier,
+                () -> queue.source().process(record))) {
+            time.resetToMark(queue);
+            context.cursor().moveTo(null);
         }
+    }
+
+    /** Prepares the rewind that undoes a skipped record. */
+    void rewindingToSkip() {
+        skips.rewinding(isInRecord);
+        queues.all()
+                .forEach(queue -> queue.keepProcessed(
+                        limits.maxKeptInputBytes() / queues.all().size()));
     }
 
     private void punctuateStreamTime() {
@@ -604,6 +651,7 @@ final class RecordPipeline implements TransactionParticipant {
     @Override
     public void sealed(Map<TopicPartition, Long> offsets) {
         context.rollback().sealed();
+        queues.all().forEach(InputQueue::sealed);
 
         context.transactionBeginsAt(offsets);
         recordsAtSeal = records;
@@ -644,13 +692,14 @@ final class RecordPipeline implements TransactionParticipant {
     public void rewind(Map<TopicPartition, OffsetAndMetadata> committed) {
         restoringFeeds.forEach(StoreFeed::close); // restoration has finished
         context.rollback().rewound();
+        isInRecord = false;
         Map<TopicPartition, Long> offsets = new HashMap<>();
         SavedTimes saved = new SavedTimes();
         for (InputQueue queue : queues.all()) {
             OffsetAndMetadata position = committed.get(queue.partition());
             long offset = position == null ? startOffset(queue.partition()) : position.offset();
             CommittedTime metadata = position == null ? CommittedTime.NONE : CommittedTime.decode(position.metadata());
-            inputs.seek(queue, offset, metadata.partitionTime());
+            inputs.rewind(queue, offset, metadata.partitionTime());
             queue.setHandedRecords(metadata.saved().get(SavedTimes.HANDED_RECORDS, 0));
             offsets.put(queue.partition(), offset);
             time.table().unpack(metadata.saved());

@@ -18,6 +18,7 @@ import io.streamwright.task.TaskStatus.Stage;
 import io.streamwright.task.fault.RecordFault;
 import io.streamwright.task.fault.RecordFaults;
 import io.streamwright.task.fault.RecordHandlers;
+import io.streamwright.task.fault.RecordSkippedException;
 import io.streamwright.task.graph.OperatorWait;
 import io.streamwright.task.graph.ProcessorGraph;
 import io.streamwright.task.graph.TaskContext;
@@ -429,7 +430,13 @@ public final class Task {
     private void recover(Throwable error, String where, long nowMs) {
         LogCallFailedException call = LogCallFailedException.in(error);
         try {
-            if (Causes.of(error).anyMatch(HandOverFailedException.class::isInstance)) {
+            if (error instanceof RecordSkippedException) {
+                try {
+                    pipeline.rewindingToSkip();
+                } finally {
+                    transaction.abort(error, nowMs);
+                }
+            } else if (Causes.of(error).anyMatch(HandOverFailedException.class::isInstance)) {
                 transaction.handOverFailed(error, nowMs);
             } else if (call != null) {
                 transaction.failed(call, nowMs);

@@ -14,6 +14,7 @@ import io.streamwright.task.time.TimeSettings;
  * @param maxBufferedRecords the number of queued records at which a partition is paused
  * @param stateMemoryMaxBytes the process's budget for committed state on the heap
  * @param defaultExtractor used by sources without their own timestamp extractor
+ * @param skipsWholeRecords whether {@code errors.skip.scope} is {@code record}
  * @param time the event-time settings
  */
 public record TaskSettings(
@@ -26,6 +27,7 @@ public record TaskSettings(
         long stateMemoryMaxBytes,
         TimestampExtractor defaultExtractor,
         RecordHandlers handlers,
+        boolean skipsWholeRecords,
         TimeSettings time) {
 
     /** Returns these settings with the limit on uncommitted store writes divided by the number of {@code tasks}. */
@@ -40,6 +42,7 @@ public record TaskSettings(
                 stateMemoryMaxBytes,
                 defaultExtractor,
                 handlers,
+                skipsWholeRecords,
                 time);
     }
 
@@ -53,6 +56,7 @@ public record TaskSettings(
                 stateMemoryMaxBytes,
                 defaultExtractor,
                 newHandlers,
+                skipsWholeRecords,
                 time);
     }
 }

@@ -26,10 +26,13 @@ final class TransactionLimits {
      */
     private static final int SMALL_EMISSION = 64;
 
+    private static final long MAX_KEPT_INPUT_BYTES = 16 << 20;
+
     private final TaskContext context;
     private final TaskSettings settings;
     private final RecordFaults faults;
     private final PoisonSearch search;
+    private final SkipRewinds skips;
     private final TransactionSize size;
     private final CacheLimit cacheLimit;
     private final TaskWriter writer;
@@ -38,21 +41,22 @@ final class TransactionLimits {
             TaskContext context,
             TaskSettings settings,
             RecordFaults faults,
-            PoisonSearch search,
+            SkipRewinds skips,
             TransactionSize size,
             CacheLimit cacheLimit,
             TaskWriter writer) {
         this.context = context;
         this.settings = settings;
         this.faults = faults;
-        this.search = search;
+        this.search = context.search();
+        this.skips = skips;
         this.size = size;
         this.cacheLimit = cacheLimit;
         this.writer = writer;
     }
 
     private boolean isFullAfterRecord() {
-        return writer.isFull() || context.isCommitRequested() || search.isFull() || size.isFull();
+        return writer.isFull() || context.isCommitRequested() || search.isFull() || skips.mustCommit() || size.isFull();
     }
 
     /** Returns whether the transaction must commit before it takes another record. */
@@ -82,6 +86,12 @@ final class TransactionLimits {
         return isFullAfterRecord() || context.clocks().isPaused();
     }
 
+    /** Returns how much processed input the task may keep for a rewind. */
+    long maxKeptInputBytes() {
+        long maxBytes = settings.uncommittedMaxBytes();
+        return maxBytes < 0 ? MAX_KEPT_INPUT_BYTES : Math.min(MAX_KEPT_INPUT_BYTES, maxBytes);
+    }
+
     /** Returns whether the caches must be flushed before the next record. */
     boolean isCacheFull() {
         return context.cachedUpdates() >= cacheLimit.maxUpdates();
@@ -89,6 +99,6 @@ final class TransactionLimits {
 
     /** Returns whether operators that have emitted this many results must leave the rest to the next transaction. */
     boolean pausesEmission(int results) {
-        return size.isFull() || (results >= SMALL_EMISSION && (writer.isFull() || isCacheFull()));
+        return size.isFull() || skips.hasLeftOut() || (results >= SMALL_EMISSION && (writer.isFull() || isCacheFull()));
     }
 }

@@ -44,6 +44,11 @@ final class TransactionSize implements TransactionalState {
         timedOutSinceCommit = false;
     }
 
+    /** Makes the repetition of the open transaction take half as many records. */
+    void halve() {
+        maxRecords = Math.max(1, Math.min(maxRecords, openRecords) / 2);
+    }
+
     /** Handles the timeout of the committing transaction, and returns whether its retry will take fewer records. */
     boolean shrink() {
         if (sealedRecords == 0) {

@@ -80,7 +80,7 @@ final class SuppressionBufferTest {
         List<String> drained = new ArrayList<>();
         while (buffer.records() > 0) {
             long timeMs = buffer.firstTimeMs();
-            Update<String, String> update = buffer.takeFirst();
+            Update<String, String> update = buffer.takeFirst().read();
             drained.add(timeMs + " " + update.key() + "=" + update.newValue() + " was " + update.oldValue() + "@"
                     + update.timestamp());
         }
@@ -127,11 +127,11 @@ final class SuppressionBufferTest {
             TimeOrderedBuffer<String, String> buffer = buffer(stores);
             buffer.put(5, update("a", null, "1", 5));
             buffer.put(6, new Update<>("b", "2", null, 6, new RecordHeaders(), Optional.empty()));
-            Update<String, String> first = buffer.takeFirst();
+            Update<String, String> first = buffer.takeFirst().read();
             assertThat(first.headers()).isEqualTo(update("a", null, "1", 5).headers());
             RecordMetadata origin = first.origin().orElseThrow();
             assertThat(origin.topic() + origin.partition() + origin.offset()).isEqualTo("in35");
-            assertThat(buffer.takeFirst().origin()).isEmpty();
+            assertThat(buffer.takeFirst().read().origin()).isEmpty();
         }
     }
 
@@ -145,12 +145,12 @@ final class SuppressionBufferTest {
             TaskSetup.commit(stores);
             long bytes = buffer.bytes();
             // given a transaction that is being committed, and another behind it
-            buffer.takeFirst();
+            buffer.takeFirst().read();
             put(buffer, "b", "changed", 4);
             put(buffer, "d", "4", 5);
             TaskSetup.write(stores);
             stores.seal();
-            buffer.takeFirst();
+            buffer.takeFirst().read();
             put(buffer, "a", "again", 6);
             put(buffer, "d", "changed", 7);
             assertThat(buffer.records()).isEqualTo(3);
@@ -184,7 +184,7 @@ final class SuppressionBufferTest {
                     throw new AssertionError("an abort restores nothing");
                 }
             });
-            buffer.takeFirst();
+            buffer.takeFirst().read();
             buffer.put(1, update("new", null, "v", 1));
             // when
             stores.rollback();
@@ -242,15 +242,15 @@ final class SuppressionBufferTest {
             put(buffer, "a", "1", 1);
             put(buffer, "b", "2", 2);
             commit(stores, changelog);
-            buffer.takeFirst();
+            buffer.takeFirst().read();
             buffer.put(9, update("b", "2", "changed", 9));
             put(buffer, "c", "gone", 30);
             put(buffer, "d", "4", 4);
             commit(stores, changelog);
             // c leaves with the latest time
-            buffer.takeFirst();
-            buffer.takeFirst();
-            buffer.takeFirst();
+            buffer.takeFirst().read();
+            buffer.takeFirst().read();
+            buffer.takeFirst().read();
             buffer.put(9, update("b", "2", "changed", 9));
             buffer.put(4, update("d", null, "4", 4));
             commit(stores, changelog);
@@ -394,7 +394,7 @@ final class SuppressionBufferTest {
 
         private void take(TimeOrderedBuffer<String, String> buffer) {
             long timeMs = buffer.firstTimeMs();
-            Update<String, String> first = buffer.takeFirst();
+            Update<String, String> first = buffer.takeFirst().read();
             assertThat(new Held(timeMs, first.key(), first.newValue())).isEqualTo(byTime.pollFirst());
             byKey.remove(first.key());
         }
@@ -427,7 +427,8 @@ final class SuppressionBufferTest {
             // then
             TimeOrderedBuffer<String, String> buffer = buffer(stores);
             assertThat(buffer.streamTimeMs()).isEqualTo(43);
-            assertThat(buffer.takeFirst().headers().lastHeader("h").value()).isEqualTo(new byte[] {41});
+            assertThat(buffer.takeFirst().read().headers().lastHeader("h").value())
+                    .isEqualTo(new byte[] {41});
             assertThat(drain(buffer)).containsExactly("42 b=null was 1@43");
         }
     }

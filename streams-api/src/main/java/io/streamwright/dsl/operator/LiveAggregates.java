@@ -65,6 +65,9 @@ final class LiveAggregates<K, V> implements TableStore<K, V> {
             return stored;
         }
         if (last instanceof Live<K, V> live && (!live.isWritten || live.stored.hasValueOf(stored))) {
+            if (defersWrites) {
+                pending.noteEffect(); // an aggregator may change the object, and then throw
+            }
             return live;
         }
         ValueAndTimestamp<V> read = stored.read();
@@ -144,6 +147,16 @@ final class LiveAggregates<K, V> implements TableStore<K, V> {
         @Override
         public int idHash() {
             return stored.idHash();
+        }
+
+        @Override
+        public byte[] serializedKey() {
+            return stored.serializedKey();
+        }
+
+        @Override
+        public byte @Nullable [] serializedValue() {
+            return stored.serializedValue();
         }
 
         @Override

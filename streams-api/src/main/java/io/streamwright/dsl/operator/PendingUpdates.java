@@ -5,14 +5,14 @@ import io.streamwright.kstream.Windowed;
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.Record;
 import io.streamwright.processor.api.RecordMetadata;
+import io.streamwright.topology.HeldResult;
 import io.streamwright.topology.OperatorNotes;
 import io.streamwright.topology.Prefetch;
 import io.streamwright.topology.StoredRow;
 import io.streamwright.topology.WriteOrderTable;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.header.Headers;
 import org.jspecify.annotations.Nullable;
@@ -76,6 +76,10 @@ final class PendingUpdates<K, V> {
         pending.origin = context.recordMetadata().orElse(null);
     }
 
+    void noteEffect() {
+        context.noteEffect();
+    }
+
     private void count() {
         unforwarded++;
         context.countCachedUpdate();
@@ -101,9 +105,6 @@ final class PendingUpdates<K, V> {
 
     /**
      * Forwards all cached updates downstream. Updates that are added during this call stay cached until the next one.
-     *
-     * @throws RuntimeException if a row cannot be deserialized. The other rows are forwarded first, because a handler
-     *     may let the transaction commit
      */
     void emit() {
         if (unforwarded == 0) {
@@ -113,19 +114,14 @@ final class PendingUpdates<K, V> {
         if (write != null) {
             byKey.forEach(pending -> pending.after = write.apply(pending.after));
         }
-        List<RuntimeException> unreadable = new ArrayList<>();
         try {
-            byKey.forEach(pending -> forward(pending, unreadable));
+            byKey.forEach(this::forward);
         } finally {
             dropForwarded();
         }
-        if (!unreadable.isEmpty()) {
-            unreadable.stream().distinct().skip(1).forEach(unreadable.get(0)::addSuppressed);
-            throw unreadable.get(0);
-        }
     }
 
-    private void forward(Pending<K, V> pending, List<RuntimeException> unreadable) {
+    private void forward(Pending<K, V> pending) {
 
         // Marked first: a join that receives the update must look up the new row.
         pending.forwarded = true;
@@ -133,15 +129,12 @@ final class PendingUpdates<K, V> {
         if (!pending.after.exists() && !pending.before.exists()) {
             return;
         }
-        Record<K, Change<V>> update;
-        try {
+        context.emit(pending, () -> {
             Change<V> change = new Change<>(pending.after.value(), sendsOldValues ? pending.before.value() : null);
-            update = new Record<>(pending.readKey(), change, pending.timestamp, pending.headers);
-        } catch (RuntimeException e) {
-            unreadable.add(e);
-            return;
-        }
-        context.forward(update, Optional.ofNullable(pending.origin));
+            context.forward(
+                    new Record<>(pending.readKey(), change, pending.timestamp, pending.headers),
+                    Optional.ofNullable(pending.origin));
+        });
     }
 
     private void dropForwarded() {
@@ -156,7 +149,7 @@ final class PendingUpdates<K, V> {
         byKey = rest;
     }
 
-    private static final class Pending<K, V> extends WriteOrderTable.Entry {
+    private static final class Pending<K, V> extends WriteOrderTable.Entry implements Supplier<HeldResult> {
         private StoredRow<K, V> before;
         private StoredRow<K, V> after;
         /** The key's window, if it has one: a serialized key does not hold the window's end. */
@@ -171,6 +164,12 @@ final class PendingUpdates<K, V> {
             super(id);
             this.before = before;
             this.after = before;
+        }
+
+        @Override
+        public HeldResult get() {
+            return new HeldResult(
+                    after.id(), after.serializedKey(), after.serializedValue(), timestamp, Optional.ofNullable(origin));
         }
 
         @Override

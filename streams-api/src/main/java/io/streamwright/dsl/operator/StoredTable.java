@@ -7,7 +7,9 @@ import io.streamwright.processor.api.Record;
 import io.streamwright.state.ValueAndTimestamp;
 import io.streamwright.state.VersionedKeyValueStore;
 import io.streamwright.state.VersionedRecord;
+import io.streamwright.topology.HeldResult;
 import io.streamwright.topology.OperatorClock;
+import io.streamwright.topology.OperatorNotes;
 import io.streamwright.topology.RowsByTime;
 import io.streamwright.topology.StoredRow;
 import io.streamwright.topology.TableStore;
@@ -208,10 +210,13 @@ public final class StoredTable<K, V> {
 
     private void expire(K key, RowExpiry<K> expiry, long timeMs) {
         StoredRow<K, V> before = rows.row(key);
-        ValueAndTimestamp<V> row = before.read();
-        if (row != null && expiry.endOf(row.timestamp()) <= timeMs) {
-            long endMs = expiry.endOf(row.timestamp());
-            update(new Record<K, @Nullable Object>(key, null, endMs), null, endMs, before);
+        if (before.exists() && expiry.endOf(before.timestamp()) <= timeMs) {
+            long endMs = expiry.endOf(before.timestamp());
+            RowUpdate<K, V> deletion = RowUpdate.write(rows, key, null, endMs, before);
+            OperatorNotes.of(context)
+                    .emit(
+                            () -> new HeldResult(before.id(), before.serializedKey(), null, endMs),
+                            () -> updates.send(new Record<K, @Nullable Object>(key, null, endMs), deletion));
         }
     }
 

@@ -7,7 +7,9 @@ import io.streamwright.state.RecordBufferSpec;
 import io.streamwright.store.TypedStore;
 import io.streamwright.store.buffer.BufferedUpdate;
 import io.streamwright.store.committed.KeyRange;
+import io.streamwright.topology.HeldResult;
 import io.streamwright.topology.RecordBuffer;
+import io.streamwright.topology.Unread;
 import java.util.Objects;
 import java.util.Optional;
 import org.apache.kafka.common.header.Header;
@@ -70,7 +72,7 @@ public final class WaitingRecords<K, V> extends TypedStore<K, V> implements Reco
     public @Nullable Waited<K, V> take(long fromMs, @Nullable Waited<K, V> after, long toMs) {
         Binding<K, V> binding = binding();
         KeyRange range = RecordPlace.between(Math.max(0, fromMs), toMs);
-        if (after != null && after.record().timestamp() >= fromMs) {
+        if (after != null && after.timestamp() >= fromMs) {
             range = range.beyond(after.place(), true);
         }
         KeyValue<Bytes, byte[]> first = binding.bytes().nearest(range, true);
@@ -79,18 +81,26 @@ public final class WaitingRecords<K, V> extends TypedStore<K, V> implements Reco
         }
         BufferedUpdate waiting = BufferedUpdate.of(first.value);
         BufferedUpdate.Cause cause = waiting.cause();
-        K key = binding.serdes().readKey(Bytes.wrap(RecordPlace.keyOf(first.key.get())));
+        byte[] key = RecordPlace.keyOf(first.key.get());
         byte[] bytes = waiting.now();
-        V value = bytes == null ? null : binding.serdes().readValue(bytes);
-        if (value == null) {
-            throw new IllegalStateException("store " + name() + " has a record without a value at " + first.key);
-        }
         binding.bytes().put(first.key, null);
         Optional<RecordMetadata> origin = cause.topic().isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Origin(cause.topic(), cause.partition(), cause.offset()));
-        return new Waited<>(
-                new Record<>(key, value, cause.timestamp(), new RecordHeaders(cause.headers())), origin, first.key);
+        Unread<Record<K, V>> record =
+                new Unread<>(() -> new HeldResult(first.key.get(), key, bytes, cause.timestamp(), origin), () -> {
+                    V value = bytes == null ? null : binding.serdes().readValue(bytes);
+                    if (value == null) {
+                        throw new IllegalStateException(
+                                "store " + name() + " has a record without a value at " + first.key);
+                    }
+                    return new Record<>(
+                            binding.serdes().readKey(Bytes.wrap(key)),
+                            value,
+                            cause.timestamp(),
+                            new RecordHeaders(cause.headers()));
+                });
+        return new Waited<>(record, cause.timestamp(), origin, first.key);
     }
 
     @Override

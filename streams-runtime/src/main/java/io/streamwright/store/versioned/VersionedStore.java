@@ -213,6 +213,16 @@ public final class VersionedStore<K, V> extends TypedStore<K, V>
         }
 
         @Override
+        public byte[] serializedKey() {
+            return keyBytes;
+        }
+
+        @Override
+        public byte @Nullable [] serializedValue() {
+            return version == null ? null : version.value();
+        }
+
+        @Override
         public K key() {
             return serdes.readKey(Bytes.wrap(keyBytes));
         }

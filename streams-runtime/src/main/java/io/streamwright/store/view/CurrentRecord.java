@@ -15,6 +15,9 @@ public interface CurrentRecord {
         return new RecordHeaders();
     }
 
+    /** Notes that the record has changed something, such as a store. */
+    default void noteEffect() {}
+
     /** Returns the time beyond which a store must not advance when it expires state that lagging inputs may need. */
     default long expiryLimitMs() {
         return Long.MAX_VALUE;

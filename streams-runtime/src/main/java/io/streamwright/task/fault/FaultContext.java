@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param processor that name with its call site in user code, for messages
  * @param timestamp the extracted timestamp of the input record, or the punctuation time
  * @param source the input partition; null if there is no input record
- * @param raw the serialized input record; null if there is none
+ * @param raw the serialized input record, or else the derived result; null if there is neither
+ * @param isDerived whether the failure is not that of an input record
  */
 public record FaultContext(
         TaskId taskId,
@@ -29,6 +30,7 @@ public record FaultContext(
         long timestamp,
         @Nullable TopicPartition source,
         @Nullable LogRecord raw,
+        boolean isDerived,
         Optional<ProcessorContext> processorContext)
         implements ErrorHandlerContext {
 
@@ -39,12 +41,13 @@ public record FaultContext(
             long timestamp,
             @Nullable TopicPartition source,
             @Nullable LogRecord raw) {
-        this(taskId, processorNodeId, processor, timestamp, source, raw, Optional.empty());
+        this(taskId, processorNodeId, processor, timestamp, source, raw, source == null, Optional.empty());
     }
 
     /** Adds the context that deprecated deserialization handlers receive. */
     public FaultContext with(ProcessorContext context) {
-        return new FaultContext(taskId, processorNodeId, processor, timestamp, source, raw, Optional.of(context));
+        return new FaultContext(
+                taskId, processorNodeId, processor, timestamp, source, raw, isDerived, Optional.of(context));
     }
 
     @Override

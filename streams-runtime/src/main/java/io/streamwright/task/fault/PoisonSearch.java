@@ -1,22 +1,23 @@
 package io.streamwright.task.fault;
 
+import static java.util.Objects.requireNonNull;
+
 import io.streamwright.errors.StreamsException;
 import io.streamwright.log.BatchRejectedException;
 import io.streamwright.processor.TaskId;
 import io.streamwright.task.rollback.TransactionalState;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Finds a record that repeatedly aborts its transaction, by bisection. Each retry takes half as many records until one
- * is isolated. The other records are committed along the way.
+ * is isolated. The other records are committed along the way, and that one gets a {@linkplain Verdicts verdict}.
  *
  * <p>Input and timers come again in the same order, so a count identifies the suspects. The result of a call comes again when
  * its call ends, possibly many commits later. So those are tracked by their ids, and the search lasts until they are back.
@@ -41,6 +42,7 @@ public final class PoisonSearch implements TransactionalState {
     private static final Logger LOG = LoggerFactory.getLogger(PoisonSearch.class);
 
     private final TaskId task;
+    private final Verdicts verdicts;
     /** The number of input records processed since the last completed commit. */
     private long taken;
 
@@ -54,7 +56,11 @@ public final class PoisonSearch implements TransactionalState {
     private long suspects;
 
     private long limit = UNLIMITED;
-    private @Nullable Exception poisonError;
+    private @Nullable TopicPartition lastPartition;
+    private long lastOffset;
+
+    /** The innermost unit of work that was running when the transaction failed, if any. */
+    private @Nullable Object failedUnit;
 
     /** Identifies what was taken last if it was the result of a call or a timer; null if it was an input record. */
     private @Nullable Object lastStep;
@@ -63,9 +69,6 @@ public final class PoisonSearch implements TransactionalState {
 
     /** The steps that have aborted a transaction while they ran. Others commit before such a step comes again. */
     private final Set<Object> suspectSteps = new HashSet<>();
-
-    /** Steps come in no fixed order, so their verdicts wait until they come again. */
-    private final Map<Object, Exception> poisonSteps = new HashMap<>();
 
     /** The results of calls in {@link #taken}, of which the first {@link #sealedResults} are committing. */
     private final List<Object> results = new ArrayList<>();
@@ -76,25 +79,30 @@ public final class PoisonSearch implements TransactionalState {
     private int sealedResults;
     private int commitsSinceRefusal;
 
-    public PoisonSearch(TaskId task) {
+    public PoisonSearch(TaskId task, Verdicts verdicts) {
+        this.verdicts = verdicts;
         this.task = task;
     }
 
     /** Counts a record of the open transaction. */
-    public void taken() {
+    @SuppressWarnings("ReferenceEquality") // saves storing a reference for each record
+    public void taken(TopicPartition partition, long offset) {
         taken++;
+        if (partition != lastPartition) {
+            lastPartition = partition;
+        }
+        lastOffset = offset;
         lastStep = null;
     }
 
-    /** Counts the result of a call or a timer, and returns the error that marks it as poison; null if it can run. */
-    public @Nullable Exception takeStep(Object id, boolean isResultOfCall) {
+    /** Counts the result of a call or a timer. */
+    public void takeStep(Object id, boolean isResultOfCall) {
         if (isResultOfCall) {
             results.add(id);
         }
         taken++;
         lastStep = id;
         isInStep = true;
-        return poisonSteps.remove(id);
     }
 
     /** Notes that the step has run without aborting the transaction. */
@@ -108,12 +116,11 @@ public final class PoisonSearch implements TransactionalState {
         return taken >= limit;
     }
 
-    /** Returns and clears the error that marks the next record as poison; null if it can be processed. */
-    @Nullable
-    public Exception takeVerdict() {
-        Exception verdict = poisonError;
-        poisonError = null;
-        return verdict;
+    /** Notes a unit of work from which a transaction error escapes. The first is the innermost. */
+    public void failedIn(Object unit) {
+        if (failedUnit == null) {
+            failedUnit = unit;
+        }
     }
 
     /**
@@ -123,7 +130,7 @@ public final class PoisonSearch implements TransactionalState {
      */
     public boolean refused(Throwable cause) {
         if (isInStep && lastStep != null) {
-            return !suspectSteps.add(lastStep) && poisonSteps.put(lastStep, asException(cause)) == null;
+            return !suspectSteps.add(lastStep) && condemn(cause);
         }
         abortsInARow++;
         commitsSinceRefusal = 0;
@@ -134,20 +141,18 @@ public final class PoisonSearch implements TransactionalState {
             abortsInARow = Math.max(abortsInARow, ABORTS_BEFORE_SEARCH + 1);
         }
         boolean isSearching = suspects > 0;
-        if (taken == 0 || (!isSearching && abortsInARow <= ABORTS_BEFORE_SEARCH)) {
+        if ((taken == 0 && failedUnit == null) || (!isSearching && abortsInARow <= ABORTS_BEFORE_SEARCH)) {
             return false;
         }
-        if (taken == 1) {
+        if (taken <= 1) {
             if (cause instanceof BatchRejectedException && ++rejectionsAlone <= REJECTIONS_BEFORE_VERDICT) {
                 return false;
             }
             boolean wasAloneBefore = isSearching && limit == 1 && suspects == 1;
             suspects = 1;
             limit = 1;
-            if (lastStep == null) {
-                poisonError = asException(cause);
-            } else {
-                poisonSteps.put(lastStep, asException(cause));
+            condemn(cause);
+            if (lastStep != null) {
                 suspectResults.clear();
             }
             LOG.warn(
@@ -160,8 +165,13 @@ public final class PoisonSearch implements TransactionalState {
         return true;
     }
 
-    private static Exception asException(Throwable cause) {
-        return cause instanceof Exception exception ? exception : new StreamsException(cause);
+    /** Blames the unit that threw, or else the one that was taken last. Returns whether that verdict is new. */
+    private boolean condemn(Throwable cause) {
+        Object unit = failedUnit != null
+                ? failedUnit
+                : lastStep != null ? lastStep : Verdicts.idOf(requireNonNull(lastPartition), lastOffset);
+        Exception error = cause instanceof Exception exception ? exception : new StreamsException(cause);
+        return verdicts.add(new Verdicts.Verdict(unit, error, List.of(), false));
     }
 
     /**
@@ -195,7 +205,6 @@ public final class PoisonSearch implements TransactionalState {
         if (suspectResults.isEmpty()) {
             rejectionsAlone = 0;
         }
-        poisonError = null;
         if (suspects > 0) {
             suspects = Math.max(suspectResults.size(), suspects - sealed);
             limit = suspects == 0 ? UNLIMITED : Math.max(1, suspects / 2);
@@ -207,6 +216,7 @@ public final class PoisonSearch implements TransactionalState {
     @Override
     public void rewound() {
         isInStep = false;
+        failedUnit = null;
         taken = 0;
         results.clear();
         sealedResults = 0;

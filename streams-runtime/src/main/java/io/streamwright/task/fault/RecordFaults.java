@@ -3,6 +3,7 @@ package io.streamwright.task.fault;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.base.Verify;
+import com.google.common.collect.Lists;
 import io.streamwright.Dialect;
 import io.streamwright.errors.DeserializationExceptionHandler;
 import io.streamwright.errors.ErrorCategory;
@@ -85,7 +86,15 @@ public final class RecordFaults implements TransactionalState {
     private @Nullable RecordFault fatal;
 
     private BooleanSupplier lacksOffsets = () -> false;
-    private @Nullable HandOverFailedException postponed;
+
+    /** The exception that is ending the transaction or a skipped record's work, although a processor may catch it. */
+    private @Nullable RuntimeException unwinding;
+
+    /** The decisions on the running units of work, outermost first. */
+    private final List<Skip> skips = new ArrayList<>();
+
+    private int runningUnits;
+    private boolean skipsWholeRecords;
 
     /**
      * Creates an instance for one task.
@@ -111,12 +120,54 @@ public final class RecordFaults implements TransactionalState {
         lacksOffsets = hasHandedRecords;
     }
 
-    private void requireOffsets(Exception error) {
-        if (postponed == null && lacksOffsets.getAsBoolean()) {
-            postponed = new HandOverFailedException(error.toString());
+    /** Makes the response {@code RESUME} end the running unit of work, and not only the failing step. */
+    public void skipWholeRecords(boolean whole) {
+        skipsWholeRecords = whole;
+    }
+
+    public boolean skipsWholeRecords() {
+        return skipsWholeRecords;
+    }
+
+    /** Starts a unit of work, and returns the argument for {@link #takeSkips}. Its dead letters wait for its end. */
+    public int unitStarted() {
+        runningUnits++;
+        return skips.size();
+    }
+
+    public void unitEnded() {
+        runningUnits--;
+    }
+
+    /** Returns the handlers' decisions on the unit that has ended, whose dead letters the caller must {@link #write}. */
+    public List<Skip> takeSkips(int first) {
+        if (skips.size() == first) {
+            return List.of();
         }
-        if (postponed != null) {
-            throw postponed;
+        if (unwinding instanceof RecordSkippedException skipped && !skipped.needsRewind()) {
+            unwinding = null;
+        }
+        List<Skip> ofUnit = List.copyOf(skips.subList(first, skips.size()));
+        skips.subList(first, skips.size()).clear();
+        return ofUnit;
+    }
+
+    /** Returns the exception with which the task rewinds to undo a skipped record. */
+    public RuntimeException rewindToSkip() {
+        return unwind(new RecordSkippedException(true));
+    }
+
+    private RuntimeException unwind(RuntimeException signal) {
+        unwinding = signal;
+        return signal;
+    }
+
+    private void requireOffsets(Exception error) {
+        if (unwinding == null && lacksOffsets.getAsBoolean()) {
+            unwinding = new HandOverFailedException(error.toString());
+        }
+        if (unwinding != null) {
+            throw unwinding;
         }
     }
 
@@ -144,7 +195,8 @@ public final class RecordFaults implements TransactionalState {
         DeserializationExceptionHandler.Response response =
                 callHandler(FaultKind.DESERIALIZATION, at, error, () -> handler.handleError(at, record, error));
         switch (response.result()) {
-            case RESUME -> drop(FaultKind.DESERIALIZATION, at, error, response.deadLetterQueueRecords());
+            case RESUME ->
+                write(decided(FaultKind.DESERIALIZATION, at, error, null, response.deadLetterQueueRecords()), false);
             case FAIL ->
                 throw fail(
                         FaultKind.DESERIALIZATION,
@@ -156,12 +208,15 @@ public final class RecordFaults implements TransactionalState {
     }
 
     /** Fails the transaction, and not the record, if the application has given the error a category. */
-    private void classify(FaultContext at, Exception error) {
-        Optional<RuntimeException> categorized = Causes.of(error, RuntimeException.class)
-                .filter(cause -> ownCategory(at, cause).isPresent())
-                .findFirst();
-        if (categorized.isPresent()) {
-            throw LogCallFailedException.fromUserCode(categorized.get());
+    public void classify(FaultContext at, Exception error) {
+        for (Exception cause : Causes.of(error, Exception.class).toList()) {
+            Optional<ErrorCategory> category = ownCategory(at, cause);
+            if (category.isPresent()) {
+                throw unwind(LogCallFailedException.fromUserCode(
+                        cause instanceof RuntimeException unchecked
+                                ? unchecked
+                                : category.get().exception(cause.toString(), error)));
+            }
         }
     }
 
@@ -210,7 +265,7 @@ public final class RecordFaults implements TransactionalState {
         check();
         LogCallFailedException call = LogCallFailedException.in(error);
         if (call != null) {
-            throw call;
+            throw unwind(call);
         }
         classify(at, error);
         if (Causes.of(error).anyMatch(ProcessorStateException.class::isInstance)) {
@@ -241,7 +296,13 @@ public final class RecordFaults implements TransactionalState {
         ProcessingExceptionHandler.Response response =
                 callHandler(FaultKind.PROCESSING, at, error, () -> handler.handleError(at, record, error));
         switch (response.result()) {
-            case RESUME -> drop(FaultKind.PROCESSING, at, error, response.deadLetterQueueRecords());
+            case RESUME ->
+                skip(decided(
+                        FaultKind.PROCESSING,
+                        at,
+                        error,
+                        record == null ? null : record.key(),
+                        response.deadLetterQueueRecords()));
             case FAIL ->
                 throw fail(FaultKind.PROCESSING, at, reason, error, response.deadLetterQueueRecords())
                         .catchable(response.deadLetterQueueRecords().isEmpty());
@@ -303,7 +364,8 @@ public final class RecordFaults implements TransactionalState {
                         error,
                         () -> handler.handleSerializationError(at, record, error, origin));
         switch (response.result()) {
-            case RESUME -> drop(FaultKind.PRODUCTION, at, error, response.deadLetterQueueRecords());
+            case RESUME ->
+                skip(decided(FaultKind.PRODUCTION, at, error, record.key(), response.deadLetterQueueRecords()));
             case FAIL, RETRY -> {
                 if (forwarded == null || !response.deadLetterQueueRecords().isEmpty()) {
                     throw fail(FaultKind.PRODUCTION, at, reason, error, response.deadLetterQueueRecords());
@@ -347,6 +409,7 @@ public final class RecordFaults implements TransactionalState {
         Integer shown = partition == null || partition < 0 ? null : partition;
         return shouldRetry(
                 at,
+                key,
                 new ProducerRecord<>(
                         record.topic(),
                         shown,
@@ -367,7 +430,7 @@ public final class RecordFaults implements TransactionalState {
      */
     public void rejectedBySink(
             FaultContext at, ProducerRecord<byte[], byte[]> record, String what, RecordRejectedBySinkException cause) {
-        Verify.verify(!shouldRetry(at, record, what, cause, 1), "a rejection is not retriable");
+        Verify.verify(!shouldRetry(at, null, record, what, cause, 1), "a rejection is not retriable");
     }
 
     private static String shortened(@Nullable Object key) {
@@ -386,14 +449,24 @@ public final class RecordFaults implements TransactionalState {
      * @throws RecordFault if the task must fail
      */
     boolean shouldRetry(
-            FaultContext at, ProducerRecord<byte[], byte[]> record, String what, KafkaException refusal, int attempt) {
+            FaultContext at,
+            @Nullable Object key,
+            ProducerRecord<byte[], byte[]> record,
+            String what,
+            KafkaException refusal,
+            int attempt) {
         ProductionExceptionHandler handler = handlers.production();
         ProductionExceptionHandler.Response response =
                 callHandler(FaultKind.PRODUCTION, at, refusal, () -> handler.handleError(at, record, refusal));
         String reason = what + ": " + refusal;
         return switch (response.result()) {
             case RESUME -> {
-                drop(FaultKind.PRODUCTION, at, refusal, response.deadLetterQueueRecords());
+                Skip skip = decided(FaultKind.PRODUCTION, at, refusal, key, response.deadLetterQueueRecords());
+                if (refusal instanceof RecordRejectedBySinkException) {
+                    write(skip, false); // the sink's delivery leaves the record out by itself
+                } else {
+                    skip(skip);
+                }
                 yield false;
             }
             case FAIL ->
@@ -464,14 +537,32 @@ public final class RecordFaults implements TransactionalState {
         return fault;
     }
 
-    private void drop(
-            FaultKind kind, FaultContext at, Exception error, List<ProducerRecord<byte[], byte[]>> deadLetters) {
-        deadLetters.forEach(deadLetter -> write(
-                kind,
-                at,
-                error,
-                deadLetterOutput.describe(
-                        deadLetter, at, new DeadLetterFacts(false, kind != FaultKind.DESERIALIZATION, null))));
+    private void skip(Skip skip) {
+        if (runningUnits == 0) {
+            write(skip, skip.at().isDerived()); // a record that was only read, or else a punctuation
+            return;
+        }
+        skips.add(skip);
+        if (skipsWholeRecords) {
+            throw unwind(new RecordSkippedException(false));
+        }
+    }
+
+    /** Writes the dead letters of a skipped record into the transaction. Fails the task if one is refused. */
+    public void write(Skip skip, boolean hasEffects) {
+        var facts = new DeadLetterFacts(skip.at().isDerived(), hasEffects, skip.key());
+        for (ProducerRecord<byte[], byte[]> deadLetter : skip.deadLetters()) {
+            write(skip.kind(), skip.at(), skip.error(), deadLetterOutput.describe(deadLetter, skip.at(), facts));
+        }
+    }
+
+    /** Counts and reports a handler's decision to skip. */
+    private Skip decided(
+            FaultKind kind,
+            FaultContext at,
+            Exception error,
+            @Nullable Object key,
+            List<ProducerRecord<byte[], byte[]>> deadLetters) {
         counts = counts.plusDropped(kind);
         dropsBySite.merge(new DropSite(at.processorNodeId(), kind.name().toLowerCase(Locale.ROOT)), 1L, Long::sum);
         announce(kind, at, error, 1, deadLetters.isEmpty() ? Fate.SKIPPED : Fate.DEAD_LETTERED);
@@ -485,6 +576,7 @@ public final class RecordFaults implements TransactionalState {
                     at.describe(),
                     error.toString());
         }
+        return new Skip(kind, at, error, key, deadLetters);
     }
 
     /**
@@ -559,7 +651,14 @@ public final class RecordFaults implements TransactionalState {
         counts = counts.plusFailed(kind);
         failuresInARow++;
         announce(kind, at, error, failuresInARow, Fate.FAILS_TASK);
-        RecordFault fault = new RecordFault(reason, at.describe(), cause, withAttempt(deadLetters));
+        RecordFault fault = new RecordFault(
+                reason,
+                at.describe(),
+                cause,
+                withAttempt(Lists.transform(
+                        deadLetters,
+                        deadLetter -> deadLetterOutput.describe(
+                                deadLetter, at, new DeadLetterFacts(at.isDerived(), false, null)))));
         fatal = fault;
         return fault;
     }
@@ -590,7 +689,7 @@ public final class RecordFaults implements TransactionalState {
      * @throws RecordFault if the task has failed
      */
     public void check() {
-        RuntimeException known = postponed != null ? postponed : fatal;
+        RuntimeException known = unwinding != null ? unwinding : fatal;
         if (known != null) {
             throw known;
         }
@@ -626,7 +725,8 @@ public final class RecordFaults implements TransactionalState {
     /** Clears the failure after a rollback. */
     @Override
     public void rewound() {
-        postponed = null;
+        unwinding = null;
+        skips.clear();
         fatal = null;
     }
 }

@@ -1,13 +1,13 @@
 package io.streamwright.task.graph;
 
-import io.streamwright.log.LogRecord;
 import io.streamwright.loop.Nonces;
-import io.streamwright.task.fault.PoisonSearch;
 import io.streamwright.task.fault.RecordFaults;
 import io.streamwright.task.time.NodeTime;
 import io.streamwright.topology.Derivation;
+import io.streamwright.topology.HeldResult;
 import io.streamwright.topology.OperatorWork;
 import io.streamwright.topology.RawInput;
+import io.streamwright.transaction.LogCallFailedException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -18,6 +18,7 @@ import java.util.function.Function;
 import java.util.function.LongPredicate;
 import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the {@link OperatorWork} of a task's processors, one step at a time and each like an input record.
@@ -121,16 +122,16 @@ public final class BackgroundWork {
     }
 
     /** Runs one step within the open transaction, and returns whether there was one. */
-    public boolean step(TaskContext task, RecordFaults faults, PoisonSearch search) {
+    public boolean step(TaskContext task, RecordFaults faults) {
         Cursor cursor = task.cursor();
         for (int index = 0; index < all.size(); index++) {
             if (untilDueMs(index) == 0) {
                 Registered registered = all.get(index);
                 cursor.enterWithoutRecord(task.workTimeMs());
                 cursor.moveTo(registered.node);
-                OperatorWork.Step step = registered.work.poll();
+                OperatorWork.Step step = poll(registered, task, faults);
                 if (step != null) {
-                    run(step, registered.node, task, faults, search);
+                    run(step, registered.node, task, faults);
                 }
                 cursor.moveTo(null);
                 if (step != null) {
@@ -141,17 +142,30 @@ public final class BackgroundWork {
         return false;
     }
 
-    private void run(
-            OperatorWork.Step step, GraphNode node, TaskContext task, RecordFaults faults, PoisonSearch search) {
+    private static OperatorWork.@Nullable Step poll(Registered registered, TaskContext task, RecordFaults faults) {
+        try {
+            return registered.work.poll();
+        } catch (LogCallFailedException classified) {
+            throw classified;
+        } catch (Exception e) { // a call that starts deserializes its record
+            faults.classify(task.faultContext(registered.node), e);
+            throw e;
+        }
+    }
+
+    private void run(OperatorWork.Step step, GraphNode node, TaskContext task, RecordFaults faults) {
         RawInput input = step.input();
         if (input == null) {
             task.cursor().enterWithoutRecord(step.timestamp());
             task.cursor().moveTo(node);
+            task.cursor().held(step.held());
             node.time().received(step.timestamp());
         } else {
             results++;
-            var raw = new LogRecord(input.offset(), input.timestamp(), input.key(), input.value(), input.headers());
-            task.cursor().enterRecord(input.partition(), raw, step.timestamp());
+            task.cursor().enterRecord(input.partition(), TaskContext.asRecord(input), step.timestamp());
+            if (input.isDerived()) {
+                task.cursor().held(() -> new HeldResult(new byte[0], input.key(), input.value(), step.timestamp()));
+            }
         }
         Derivation continued = step.derivation();
         task.cursor()
@@ -159,17 +173,13 @@ public final class BackgroundWork {
                         continued != null
                                 ? continued
                                 : new Derivation(Nonces.next(), step.id().hashCode()));
-        Exception verdict = search.takeStep(List.of(node.name(), step.id()), input != null);
-        Exception failure = verdict != null ? verdict : step.failure();
-        if (failure != null) {
-            faults.askProcessingHandler(task.faultContext(node), step.record(), failure);
-            return;
-        }
-        try {
-            step.action().run();
-        } catch (Exception e) { // also checked ones, which other languages throw undeclared
-            faults.unprocessed(task.faultContext(node), step.record(), e);
-        }
+        Object id = List.of(node.name(), step.id());
+        task.search().takeStep(id, input != null);
+        Exception failure = step.failure();
+        Runnable action = failure == null
+                ? step.action()
+                : () -> faults.askProcessingHandler(task.faultContext(node), step.record(), failure);
+        new WorkUnits(task, faults).runAt(node, () -> id, step.record(), action);
     }
 
     /** Lets the operators store what is pending. They get no further record in this transaction. */

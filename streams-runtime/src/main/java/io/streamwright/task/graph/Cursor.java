@@ -6,7 +6,9 @@ import io.streamwright.processor.api.RecordMetadata;
 import io.streamwright.store.view.CurrentRecord;
 import io.streamwright.topology.DecoratedProcessors;
 import io.streamwright.topology.Derivation;
+import io.streamwright.topology.HeldResult;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Headers;
@@ -36,6 +38,7 @@ public final class Cursor implements CurrentRecord {
     private Frame frame = new Frame();
 
     private boolean hasDecoratedNodes;
+    private long effects;
     private @Nullable TaskTrace trace;
 
     /** Returns the task's spans; null if it is not traced. */
@@ -60,6 +63,7 @@ public final class Cursor implements CurrentRecord {
         frame.timestamp = raw.timestamp();
         frame.record = null;
         frame.elsewhere = null;
+        frame.held = null;
         frame.derivation = null;
     }
 
@@ -145,6 +149,35 @@ public final class Cursor implements CurrentRecord {
         frame.elsewhere = origin;
     }
 
+    /** Returns the derived result that is being worked on; null if the work is for the input record, or a punctuation. */
+    @Nullable
+    Supplier<HeldResult> held() {
+        return frame.held;
+    }
+
+    void held(@Nullable Supplier<HeldResult> result) {
+        frame.held = result;
+    }
+
+    /** Returns the input record that is being worked on; null if there is none, or it only triggered a derived result. */
+    @Nullable
+    LogRecord ownInput() {
+        return frame.held == null ? frame.raw : null;
+    }
+
+    @Override
+    public void noteEffect() {
+        effects++;
+    }
+
+    /**
+     * Counts the changes that only a rewind undoes: store writes, output, emitted results, schedules, and the records
+     * given to processors that keep state on the heap.
+     */
+    long effects() {
+        return effects;
+    }
+
     /** Returns the derivation of the current unit of work; null if none was set. */
     @Nullable
     Derivation derivation() {
@@ -192,7 +225,7 @@ public final class Cursor implements CurrentRecord {
     String describe(UnaryOperator<String> labels) {
         String processor = frame.node == null ? "" : " processor=" + labels.apply(frame.node.name());
         TopicPartition source = frame.partition;
-        return source == null
+        return source == null || frame.held != null
                 ? processor.strip()
                 : "topic=" + source.topic() + " partition=" + source.partition() + " offset=" + offset() + processor;
     }
@@ -225,6 +258,7 @@ public final class Cursor implements CurrentRecord {
         private @Nullable Record<?, ?> record;
         private @Nullable GraphNode node;
         private @Nullable Derivation derivation;
+        private @Nullable Supplier<HeldResult> held;
         /**
          * Identifies the earlier input record that caused the cached or buffered result being forwarded; null if no
          * such result is being forwarded.

@@ -6,6 +6,7 @@ import io.streamwright.log.LogRecord;
 import io.streamwright.metrics.DropSite;
 import io.streamwright.task.rollback.TransactionalState;
 import io.streamwright.topology.DropReason;
+import io.streamwright.topology.HeldResult;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Locale;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
@@ -77,21 +79,25 @@ public final class Drops implements TransactionalState {
 
     /**
      * Builds the dead letter for the current record, which the processor {@code node} dropped as late. A result that
-     * was cached or buffered has lost the bytes of its input record, so its dead letter has only headers.
+     * was cached or buffered has lost the bytes of its input record, so its dead letter has its own key and no value.
      *
      * @param detail why the record is late, for the message header
      * @return empty if no topic for late records is configured, or the input record already has a dead letter
      */
     @SuppressWarnings("ReferenceEquality") // the same fetched record, late for several windows
     Optional<ProducerRecord<byte[], byte[]>> deadLetter(String node, Cursor cursor, String detail) {
-        LogRecord input = cursor.elsewhere() == null ? cursor.raw() : null;
+        LogRecord input = cursor.ownInput();
         if (lateTopic == null || (input != null && input == lastWritten)) {
             return Optional.empty();
         }
         lastWritten = input;
         Headers headers = new RecordHeaders(input == null ? LogRecord.NO_HEADERS : input.headers());
         add(headers, "message", "late at " + node + ": " + detail);
-        cursor.recordMetadata().ifPresent(origin -> {
+        Optional<HeldResult> held = Optional.ofNullable(cursor.held()).map(Supplier::get);
+        if (input == null) {
+            headers.add("__streamwright.errors.failed", "derived".getBytes(UTF_8));
+        }
+        held.map(HeldResult::origin).orElseGet(cursor::recordMetadata).ifPresent(origin -> {
             add(headers, "topic", origin.topic());
             add(headers, "partition", origin.partition());
             add(headers, "offset", origin.offset());
@@ -100,7 +106,7 @@ public final class Drops implements TransactionalState {
                 lateTopic,
                 null,
                 cursor.timestamp(),
-                input == null ? null : input.key(),
+                input == null ? held.map(HeldResult::key).orElse(null) : input.key(),
                 input == null ? null : input.value(),
                 headers));
     }

@@ -1,6 +1,7 @@
 package io.streamwright.task.graph;
 
 import io.streamwright.Dialect;
+import io.streamwright.StreamsConfig;
 import io.streamwright.Strictness;
 import io.streamwright.loop.Owner;
 import io.streamwright.processor.Cancellable;
@@ -24,11 +25,15 @@ import io.streamwright.task.timer.StoredTimers;
 import io.streamwright.topology.CacheAccounting;
 import io.streamwright.topology.DropReason;
 import io.streamwright.topology.FormerProgress;
+import io.streamwright.topology.HeldResult;
 import io.streamwright.topology.OperatorClock;
 import io.streamwright.topology.OperatorNotes;
 import io.streamwright.topology.OriginContext;
+import io.streamwright.topology.RawInput;
+import io.streamwright.topology.SerializedOrigin;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -37,7 +42,9 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
+import java.util.function.Supplier;
 import org.apache.kafka.common.serialization.Serde;
+import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,6 +66,10 @@ public final class NodeContext extends TaskWideContext
     private final int position;
 
     private final WorkHost host;
+    private final WorkUnits units;
+
+    /** Whether held updates keep the bytes of their input, which is worth its memory only if a handler may use them. */
+    private final boolean keepsInputs;
 
     private long forwarded;
     private boolean hasCache;
@@ -78,6 +89,11 @@ public final class NodeContext extends TaskWideContext
         this.nodes = nodes;
         this.host = new WorkHost(task, node, faults);
         this.position = nodes.size();
+        this.units = new WorkUnits(task, faults);
+        this.keepsInputs = Dialect.CURRENT.showsInputOfHeldUpdates()
+                && task.environment().configs().keySet().stream()
+                        .anyMatch(name -> name.endsWith(".exception.handler")
+                                || name.equals(StreamsConfig.ERRORS_DEAD_LETTER_QUEUE_TOPIC_NAME_CONFIG));
     }
 
     /** Makes the calling thread the only one that may forward and schedule. */
@@ -306,7 +322,10 @@ public final class NodeContext extends TaskWideContext
     @Override
     public Optional<RecordMetadata> recordMetadata() {
         if (node.time().isBuiltIn()) {
-            return super.recordMetadata();
+            RawInput input = keepsInputs ? host.input() : null;
+            return input == null
+                    ? super.recordMetadata()
+                    : Optional.of(new SerializedOrigin(Objects.requireNonNull(input.partition()), input));
         }
         return super.recordMetadata().or(Dialect.CURRENT::metadataWithoutRecord).map(any -> recordContext());
     }
@@ -332,11 +351,43 @@ public final class NodeContext extends TaskWideContext
     @Override
     public long dropped(DropReason reason, String detail) {
         if (reason == DropReason.LATE && faults.writesDeadLetters()) {
-            task.drops()
-                    .deadLetter(node.name(), task.cursor(), detail)
-                    .ifPresent(deadLetter -> faults.writeLate(task.faultContext(node), deadLetter));
+            task.drops().deadLetter(node.name(), task.cursor(), detail).ifPresent(deadLetter -> {
+                noteEffect();
+                faults.writeLate(task.faultContext(node), deadLetter);
+            });
         }
         return task.drops().count(node.name(), reason);
+    }
+
+    @Override
+    public void noteEffect() {
+        task.cursor().noteEffect();
+    }
+
+    @Override
+    public void emit(Supplier<HeldResult> result, Runnable work) {
+        Cursor cursor = task.cursor();
+        Supplier<HeldResult> outer = cursor.held();
+        Record<?, ?> record = cursor.record();
+        long timestamp = cursor.timestamp();
+        cursor.noteEffect(); // of the record that has triggered it
+        cursor.held(result);
+        try {
+            units.runAt(node, () -> idOf(result.get()), null, work);
+        } finally {
+            cursor.held(outer);
+        }
+        cursor.moveTo(node);
+        cursor.record(record);
+        cursor.timestamp(timestamp);
+    }
+
+    /** Tells the versions of a result apart by their last input if possible, since a value need not be deterministic. */
+    private Object idOf(HeldResult result) {
+        Object version = result.origin()
+                .<Object>map(origin -> List.of(origin.topic(), origin.offset()))
+                .orElseGet(() -> Arrays.hashCode(result.value()));
+        return List.of(node.name(), Bytes.wrap(result.id()), version);
     }
 
     @Override
@@ -450,7 +501,7 @@ public final class NodeContext extends TaskWideContext
             case STREAM_TIME -> 0;
             case WALL_CLOCK_TIME -> task.environment().clock().nowMs() + intervalMs;
         };
-        return task.punctuations().schedule(node, type, first, OptionalLong.empty(), intervalMs, punctuator);
+        return asEffect(task.punctuations().schedule(node, type, first, OptionalLong.empty(), intervalMs, punctuator));
     }
 
     @Override
@@ -470,8 +521,16 @@ public final class NodeContext extends TaskWideContext
         if (first <= now) {
             first += ((now - first) / intervalMs + 1) * intervalMs;
         }
-        return task.punctuations()
-                .schedule(node, type, first, OptionalLong.of(startTime.toEpochMilli()), intervalMs, punctuator);
+        return asEffect(task.punctuations()
+                .schedule(node, type, first, OptionalLong.of(startTime.toEpochMilli()), intervalMs, punctuator));
+    }
+
+    private Cancellable asEffect(Cancellable schedule) {
+        noteEffect();
+        return () -> {
+            noteEffect();
+            schedule.cancel();
+        };
     }
 
     /**

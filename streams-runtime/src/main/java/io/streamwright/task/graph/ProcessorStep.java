@@ -10,6 +10,7 @@ import io.streamwright.processor.api.Processor;
 import io.streamwright.processor.api.Record;
 import io.streamwright.task.fault.RecordFault;
 import io.streamwright.task.fault.RecordFaults;
+import io.streamwright.task.fault.RecordSkippedException;
 import io.streamwright.topology.DelaysRecords;
 import io.streamwright.topology.ProcessorNode;
 import java.util.ArrayList;
@@ -32,6 +33,12 @@ final class ProcessorStep extends GraphNode {
     private final RecordFaults faults;
     private final boolean followsSource;
     private @Nullable Running running;
+
+    /** Whether the processor may keep a record elsewhere than in a store, as caches and calls do. */
+    private boolean holdsRecords;
+
+    /** Whether that is user code, which may have kept the record although it fails. */
+    private boolean hasUnseenWrites;
     /** The {@link EmitOnCommit} processors that the wrapped supplier has created. The running one may be among them. */
     private final List<EmitOnCommit> decorated = new ArrayList<>();
 
@@ -95,6 +102,10 @@ final class ProcessorStep extends GraphNode {
             }
             throw e;
         }
+        boolean emitsOnCommit = created.processor() instanceof EmitOnCommit || !decorated.isEmpty();
+        holdsRecords = emitsOnCommit || (time().isBuiltIn() && !stores().isEmpty());
+        hasUnseenWrites = (emitsOnCommit && !time().isBuiltIn())
+                || stores().stream().anyMatch(context.task().stores()::isCustom);
         context.task().cursor().moveTo(null);
     }
 
@@ -110,8 +121,16 @@ final class ProcessorStep extends GraphNode {
     void process(Record<@Nullable Object, @Nullable Object> record) {
         receive(record);
         Running current = run();
+        if (hasUnseenWrites) {
+            context.noteEffect();
+        }
         try {
             current.process(record);
+            if (holdsRecords) {
+                context.noteEffect();
+            }
+        } catch (RecordSkippedException skipped) {
+            throw skipped;
         } catch (Exception e) { // also checked ones, which other languages throw undeclared
             if (followsSource && FailedCasts.ofKeyOrValue(e, record)) {
                 faults.wrongSourceType(context.task().faultContext(this), record, e);

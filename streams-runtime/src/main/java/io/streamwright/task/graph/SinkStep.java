@@ -171,6 +171,7 @@ final class SinkStep extends GraphNode {
             var refused = new OutputRecord(topic, partition, record.timestamp(), key, value, headers);
             faults.refused(task.faultContext(name(), label), record.key(), refused, refusal);
         }
+        task.cursor().noteEffect();
     }
 
     private byte @Nullable [] serialize(

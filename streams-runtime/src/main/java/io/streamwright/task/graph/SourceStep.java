@@ -7,10 +7,13 @@ import io.streamwright.processor.TimestampExtractor;
 import io.streamwright.processor.api.Record;
 import io.streamwright.task.fault.FaultContext;
 import io.streamwright.task.fault.RecordFaults;
+import io.streamwright.task.fault.Verdicts;
+import io.streamwright.task.fault.Verdicts.Verdict;
 import io.streamwright.task.input.InputRecord;
 import io.streamwright.task.input.InputSource;
 import io.streamwright.task.time.FutureTimestamps;
 import io.streamwright.topology.DropReason;
+import io.streamwright.transaction.LogCallFailedException;
 import java.util.Objects;
 import java.util.Optional;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -63,9 +66,44 @@ final class SourceStep extends GraphNode implements InputSource {
     public @Nullable InputRecord decode(TopicPartition partition, LogRecord record, long partitionTime) {
         busy().start();
         try {
-            return read(partition, record, partitionTime);
+            Verdict verdict = task.verdicts().isEmpty() || !faults.writesDeadLetters()
+                    ? null
+                    : task.verdicts().take(Verdicts.idOf(partition, record.offset()));
+            if (verdict == null) {
+                return read(partition, record, partitionTime);
+            }
+            leaveOut(verdict, partition, record);
+            return null;
+        } catch (LogCallFailedException failure) {
+            task.search().failedIn(Verdicts.idOf(partition, record.offset()));
+            throw failure;
         } finally {
             busy().stop();
+        }
+    }
+
+    /** Leaves a record out before its timestamp can advance any time. */
+    private void leaveOut(Verdict verdict, TopicPartition partition, LogRecord record) {
+        task.cursor().enterRecord(partition, record);
+        task.search().taken(partition, record.offset());
+        Record<?, ?> shown = verdict.skips().isEmpty() ? forHandler(partition.topic(), record, verdict.error()) : null;
+        new WorkUnits(task, faults).leaveOut(verdict, this, shown, verdict.hasEffects());
+    }
+
+    /** Returns null if the poison record cannot be deserialized, which may be the very cause of the aborts. */
+    private @Nullable Record<?, ?> forHandler(String topic, LogRecord record, Exception abort) {
+        Headers headers = new RecordHeaders(record.headers());
+        try {
+            return new Record<@Nullable Object, @Nullable Object>(
+                    deserialize(keys, topic, headers, record.key()),
+                    deserialize(values, topic, headers, record.value()),
+                    Math.max(0, record.timestamp()),
+                    headers);
+        } catch (Exception e) { // also checked ones, which other languages throw undeclared
+            if (!e.equals(abort)) {
+                abort.addSuppressed(e);
+            }
+            return null;
         }
     }
 
@@ -180,11 +218,6 @@ final class SourceStep extends GraphNode implements InputSource {
 
     @Override
     void init() {}
-
-    @Override
-    public void condemn(Record<@Nullable Object, @Nullable Object> record, Exception error) {
-        faults.askProcessingHandler(task.faultContext(this), record, error);
-    }
 
     @Override
     public void process(Record<@Nullable Object, @Nullable Object> record) {

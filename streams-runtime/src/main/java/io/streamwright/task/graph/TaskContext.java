@@ -1,12 +1,16 @@
 package io.streamwright.task.graph;
 
+import io.streamwright.log.LogRecord;
 import io.streamwright.processor.StateStore;
 import io.streamwright.processor.StateStoreContext;
+import io.streamwright.processor.TaskId;
 import io.streamwright.processor.TransactionId;
 import io.streamwright.store.TaskStore;
 import io.streamwright.store.TaskStores;
 import io.streamwright.store.TaskStoresOptions;
 import io.streamwright.task.fault.FaultContext;
+import io.streamwright.task.fault.PoisonSearch;
+import io.streamwright.task.fault.Verdicts;
 import io.streamwright.task.input.TaskInputs;
 import io.streamwright.task.input.TaskTime;
 import io.streamwright.task.rollback.RollbackRegistry;
@@ -16,6 +20,9 @@ import io.streamwright.task.time.FutureTimestamps;
 import io.streamwright.task.time.OperatorClocks;
 import io.streamwright.task.time.TimeSettings;
 import io.streamwright.topology.DropReason;
+import io.streamwright.topology.HeldResult;
+import io.streamwright.topology.RawInput;
+import io.streamwright.topology.SerializedOrigin;
 import io.streamwright.topology.SourceNode;
 import io.streamwright.topology.SubTopology;
 import io.streamwright.topology.TopicRef;
@@ -26,6 +33,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
@@ -48,6 +56,8 @@ public final class TaskContext implements TransactionalState {
     private final SubTopology subTopology;
     private final Set<String> internalInputs;
     private final TaskTime time = rollback.register(new TaskTime());
+    private final Verdicts verdicts = rollback.register(new Verdicts());
+    private final PoisonSearch search;
     private final Punctuations punctuations = rollback.register(new Punctuations());
     private final BiFunction<String, StateStoreContext, Optional<StateStore>> globals;
     private final Map<String, Optional<StateStore>> readGlobals = new HashMap<>();
@@ -73,6 +83,7 @@ public final class TaskContext implements TransactionalState {
             long memoryMaxBytes) {
         this.environment = environment;
         this.subTopology = subTopology;
+        this.search = rollback.register(new PoisonSearch(environment.taskId(), verdicts));
         this.internalInputs = subTopology.nodes().stream()
                 .flatMap(node -> node instanceof SourceNode source ? source.topics().stream() : Stream.empty())
                 .filter(TopicRef::internal)
@@ -121,6 +132,14 @@ public final class TaskContext implements TransactionalState {
 
     TaskSink sink() {
         return Objects.requireNonNull(sink, "only a task with input can write to a sink");
+    }
+
+    public Verdicts verdicts() {
+        return verdicts;
+    }
+
+    public PoisonSearch search() {
+        return search;
     }
 
     public BackgroundWork work() {
@@ -231,8 +250,29 @@ public final class TaskContext implements TransactionalState {
 
     /** As {@link #faultContext(GraphNode)}, for a node that needs it per record and therefore keeps its label. */
     public FaultContext faultContext(String node, String label) {
-        return new FaultContext(
-                environment.taskId(), node, label, cursor.inputTimestamp(), cursor.partition(), cursor.raw());
+        TaskId id = environment.taskId();
+        Supplier<HeldResult> held = cursor.held();
+        if (held == null) {
+            return new FaultContext(id, node, label, cursor.inputTimestamp(), cursor.partition(), cursor.raw());
+        }
+        HeldResult result = held.get();
+        if (result.origin().orElse(null) instanceof SerializedOrigin origin) {
+            return new FaultContext(
+                    id,
+                    node,
+                    label,
+                    result.timestamp(),
+                    origin.source(),
+                    asRecord(origin.input()),
+                    true,
+                    Optional.empty());
+        }
+        var raw = new LogRecord(-1, result.timestamp(), result.key(), result.value(), LogRecord.NO_HEADERS);
+        return new FaultContext(id, node, label, result.timestamp(), null, raw);
+    }
+
+    static LogRecord asRecord(RawInput input) {
+        return new LogRecord(input.offset(), input.timestamp(), input.key(), input.value(), input.headers());
     }
 
     /** Returns a node's name with its call site in user code. */

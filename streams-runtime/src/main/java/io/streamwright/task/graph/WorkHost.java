@@ -157,7 +157,7 @@ final class WorkHost implements SinkDelivery.Services, StoredTimers.Times {
     @Override
     public @Nullable RawInput input() {
         Cursor cursor = task.cursor();
-        LogRecord raw = cursor.elsewhere() == null ? cursor.raw() : null;
+        LogRecord raw = cursor.ownInput();
         return raw == null
                 ? null
                 : new RawInput(

@@ -50,6 +50,7 @@ public final class InputQueue {
 
     private long addedRecords;
     private long addedPayloadBytes;
+    private @Nullable KeptInput kept;
 
     public InputQueue(TopicPartition partition, InputSource source) {
         this.partition = partition;
@@ -73,6 +74,11 @@ public final class InputQueue {
         return partitionTime;
     }
 
+    /** Undoes the advance of the partition time by a record that was skipped. */
+    public void resetPartitionTime(long earlier) {
+        partitionTime = earlier;
+    }
+
     /** Discards the queued records and continues at an offset. */
     public void reset(long offset, long partitionTime) {
         fetched.clear();
@@ -84,6 +90,51 @@ public final class InputQueue {
         fetchedOffset = offset;
         offsetBeforeHanded = NOT_HANDED;
         this.partitionTime = partitionTime;
+        keepFrom(offset);
+    }
+
+    /** Keeps processed records for {@link #requeue} for a while, from the rewind on that must follow. */
+    public void keepProcessed(long maxBytes) {
+        if (kept == null) {
+            kept = new KeptInput(maxBytes);
+        }
+        kept.renew();
+    }
+
+    /** Notes that a commit starts at the consumed offset. */
+    public void sealed() {
+        keepFrom(consumedOffset());
+    }
+
+    private void keepFrom(long offset) {
+        if (kept != null && !kept.startAt(offset)) {
+            kept = null;
+        }
+    }
+
+    /** Puts the processed records from an offset on back into the queue. Returns false if they were not kept. */
+    boolean requeue(long offset, long earlierPartitionTime) {
+        KeptInput processed = kept;
+        List<LogRecord> records = processed == null ? null : processed.from(offset);
+        if (processed == null || records == null) {
+            return false;
+        }
+        if (size > 0) {
+            Batch started = fetched.remove();
+            fetched.addFirst(new Batch(
+                    new ArrayList<>(started.records.subList(nextInFirst, started.records.size())), started.bytes));
+        }
+        if (!records.isEmpty()) {
+            fetched.addFirst(new Batch(records, processed.bytes()));
+            size += records.size();
+            bytes += processed.bytes();
+        }
+        firstBatch = fetched.isEmpty() ? firstBatch : fetched.element();
+        nextInFirst = 0;
+        lookedAhead = 0;
+        partitionTime = earlierPartitionTime;
+        keepFrom(offset);
+        return true;
     }
 
     /** Returns the estimated heap size of the batches that are not fully processed. */
@@ -140,6 +191,7 @@ public final class InputQueue {
                 && fetchedOffset >= handOverAfterOffset
                 && append(handOver.get(), Long.MAX_VALUE) > 0) {
             offsetBeforeHanded = fetchedOffset;
+            kept = null; // after a rewind, these come through the topic
         }
     }
 
@@ -187,7 +239,8 @@ public final class InputQueue {
             if (nextInFirst % PREFETCHED_RECORDS == 0) {
                 firstBatch.prefetch(nextInFirst);
             }
-            InputRecord decoded = source.decode(partition, first(), partitionTime);
+            InputRecord decoded =
+                    source.decode(partition, kept == null ? first() : KeptInput.copyOf(first()), partitionTime);
             if (decoded == null) {
                 drop();
             } else {
@@ -266,6 +319,9 @@ public final class InputQueue {
     }
 
     private void drop() {
+        if (kept != null) {
+            kept.add(first());
+        }
         size--;
         lookedAhead = Math.max(0, lookedAhead - 1);
         if (++nextInFirst == firstBatch.records.size()) {

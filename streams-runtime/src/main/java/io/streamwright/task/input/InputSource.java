@@ -21,13 +21,6 @@ public interface InputSource {
     @Nullable
     InputRecord decode(TopicPartition partition, LogRecord record, long partitionTime);
 
-    /**
-     * Passes a record that keeps aborting its transaction to the processing exception handler, without processing it.
-     *
-     * @param error the cause of the abort
-     */
-    void condemn(Record<@Nullable Object, @Nullable Object> record, Exception error);
-
     /** Passes a record through the graph, returning after all its results are processed. */
     void process(Record<@Nullable Object, @Nullable Object> record);
 }

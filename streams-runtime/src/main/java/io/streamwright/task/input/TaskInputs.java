@@ -121,6 +121,13 @@ public final class TaskInputs {
         };
     }
 
+    /** Returns a partition to its committed offset: from memory if its queue has kept the records, or else by a seek. */
+    public void rewind(InputQueue queue, long offset, long partitionTime) {
+        if (lost.containsKey(queue.partition()) || !queue.requeue(offset, partitionTime)) {
+            seek(queue, offset, partitionTime);
+        }
+    }
+
     /** Drops the queued records of a partition and continues reading at an offset. */
     public void seek(InputQueue queue, long offset, long partitionTime) {
         lost.remove(queue.partition());

@@ -2,6 +2,7 @@ package io.streamwright.task.input;
 
 import io.streamwright.task.rollback.TransactionalState;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -20,6 +21,11 @@ public final class TaskTime implements TransactionalState {
     private long streamTime = UNKNOWN;
     private long inOrderTime = UNKNOWN;
     private long punctuationTime = UNKNOWN;
+
+    // The values at the last mark. Closings are kept when they first change.
+    private final Map<String, Long> markedClosings = new HashMap<>();
+    private long markedStreamTime;
+    private long markedInOrderTime;
 
     /** Returns the highest timestamp seen by the task, in milliseconds since the epoch; {@link #UNKNOWN} before the first. */
     public long streamTime() {
@@ -64,7 +70,22 @@ public final class TaskTime implements TransactionalState {
 
     /** Records that a store's windows have closed up to a time, in milliseconds since the epoch. */
     public void close(String store, long closeMs) {
+        markedClosings.putIfAbsent(store, closings.getOrDefault(store, UNKNOWN));
         closings.merge(store, closeMs, Math::max);
+    }
+
+    /** Remembers the times for {@link #resetToMark}. */
+    public void mark() {
+        markedStreamTime = streamTime;
+        markedInOrderTime = inOrderTime;
+        markedClosings.clear();
+    }
+
+    public void resetToMark() {
+        streamTime = markedStreamTime;
+        inOrderTime = markedInOrderTime;
+        closings.putAll(markedClosings);
+        closings.values().removeIf(closeMs -> closeMs == UNKNOWN);
     }
 
     /** Clears all times. The caller restores the committed ones with {@link #advance} and {@link #close}. */

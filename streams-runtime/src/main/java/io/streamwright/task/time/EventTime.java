@@ -82,6 +82,8 @@ public final class EventTime implements TableGate.Upstream {
     private OptionalLong passAfterMs = OptionalLong.empty();
 
     private boolean transactionOpen;
+    private long markedNewestMs;
+    private long markedPartitionTimeMs;
 
     /**
      * Creates the event time of a task. Call {@link #rewind} to load the committed times before using it.
@@ -264,6 +266,20 @@ public final class EventTime implements TableGate.Upstream {
         }
         transactionOpen = true;
         openedAtMs = nowMs;
+    }
+
+    /** Remembers the task's times before the next record of a queue. */
+    public void mark(InputQueue queue) {
+        markedNewestMs = newestMs;
+        markedPartitionTimeMs = queue.partitionTime();
+        taskTime.mark();
+    }
+
+    /** Undoes that record's advance of the task's times, of which nothing may have come. */
+    public void resetToMark(InputQueue queue) {
+        newestMs = markedNewestMs;
+        input(queue).resetTo(markedPartitionTimeMs);
+        taskTime.resetToMark();
     }
 
     /** Advances the task's stream time for a record that was just taken. */

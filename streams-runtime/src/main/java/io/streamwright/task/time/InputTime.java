@@ -123,6 +123,12 @@ final class InputTime {
         approachedMs = Math.max(approachedMs, timestamp - 1);
     }
 
+    /** Goes back to the time before a record that was skipped. Earlier records have been taken since their approach. */
+    void resetTo(long partitionTimeMs) {
+        queue.resetPartitionTime(partitionTimeMs);
+        approachedMs = UNKNOWN;
+    }
+
     /** Returns the latest reading whose source records have all passed through this repartition topic into the task. */
     Reading complete() {
         apply();

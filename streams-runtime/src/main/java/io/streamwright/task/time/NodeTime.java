@@ -61,6 +61,13 @@ public final class NodeTime {
     private long storeTimeMs = UNKNOWN;
     private long streamTimeMs = UNKNOWN;
 
+    // The values at a mark of the task.
+    private long mark;
+    private long markedNewestMs;
+    private long markedForwardedMs;
+    private long markedShiftMs;
+    private boolean markedHasForwarded;
+
     NodeTime(OperatorClocks task, TopologyNode node, List<NodeTime> parents) {
         this.task = task;
         this.name = node.name();
@@ -77,6 +84,7 @@ public final class NodeTime {
 
     /** Notes a record that has reached the node. */
     public void received(long timestamp) {
+        keepForMark();
         newestMs = Math.max(newestMs, timestamp);
     }
 
@@ -86,10 +94,30 @@ public final class NodeTime {
      * @param causeMs the timestamp of the record being processed, or the time of the punctuation
      */
     public void forwarded(long timestamp, long causeMs) {
+        keepForMark();
         hasForwarded = true;
         if (timestamp >= newestForwardedMs) {
             newestForwardedMs = timestamp;
             shiftMs = builtIn ? 0 : timestamp - Math.min(causeMs, newestMs);
+        }
+    }
+
+    private void keepForMark() {
+        if (mark != task.currentMark()) {
+            mark = task.currentMark();
+            markedNewestMs = newestMs;
+            markedForwardedMs = newestForwardedMs;
+            markedShiftMs = shiftMs;
+            markedHasForwarded = hasForwarded;
+        }
+    }
+
+    void resetToMark() {
+        if (mark == task.currentMark()) {
+            newestMs = markedNewestMs;
+            newestForwardedMs = markedForwardedMs;
+            shiftMs = markedShiftMs;
+            hasForwarded = markedHasForwarded;
         }
     }
 

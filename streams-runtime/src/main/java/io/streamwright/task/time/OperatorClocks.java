@@ -47,6 +47,7 @@ public final class OperatorClocks {
 
     private List<NodeTime> working = List.of();
     private boolean paused;
+    private long mark;
 
     /** Creates nodes that follow their records and never pause, as standby and global stores need. */
     public OperatorClocks(SubTopology subTopology) {
@@ -187,6 +188,21 @@ public final class OperatorClocks {
     /** Returns whether records must advance no time, because results that are older may follow them. */
     boolean standsStill() {
         return paused || pass != null;
+    }
+
+    /** Makes nodes and clocks remember their times for {@link #resetToMark}, which each does when a record first reaches it. */
+    public void mark() {
+        mark++;
+    }
+
+    long currentMark() {
+        return mark;
+    }
+
+    /** Undoes what records have done to the times since the mark. No pass may have run, and no result been emitted. */
+    public void resetToMark() {
+        nodes.values().forEach(NodeTime::resetToMark);
+        clocks.values().forEach(SharedClock::resetToMark);
     }
 
     /** Discards the clocks after a rollback. The recreated operators continue from the times in {@code saved}. */

@@ -39,6 +39,11 @@ final class SharedClock implements OperatorClock {
     /** The {@link NodeTime#firmMs} of the last pass. */
     private long firmMs = NONE;
 
+    // The values at a mark of the task.
+    private long mark;
+    private long markedNewestMs;
+    private long markedTimeMs;
+
     /** Creates a clock at its committed time, or else at {@code unsavedMs}. */
     SharedClock(
             OperatorClocks task,
@@ -85,12 +90,24 @@ final class SharedClock implements OperatorClock {
 
     @Override
     public long observe(long timestamp) {
+        if (mark != task.currentMark()) {
+            mark = task.currentMark();
+            markedNewestMs = newestMs;
+            markedTimeMs = timeMs;
+        }
         newestMs = Math.max(newestMs, timestamp);
         task.decideWaits();
         if (!waits && !task.standsStill()) {
             timeMs = Math.max(timeMs, newestMs);
         }
         return timeMs;
+    }
+
+    void resetToMark() {
+        if (mark == task.currentMark()) {
+            newestMs = markedNewestMs;
+            timeMs = markedTimeMs;
+        }
     }
 
     /** Advances the time as far as the watermark allows, and lets the operator emit. */

@@ -8,7 +8,9 @@ import io.streamwright.processor.api.ProcessingContext;
 import io.streamwright.processor.api.Timer;
 import io.streamwright.processor.api.Timers;
 import io.streamwright.state.KeyValueStore;
+import io.streamwright.state.OperatorRows;
 import io.streamwright.state.TimerStore;
+import io.streamwright.topology.HeldResult;
 import io.streamwright.topology.OperatorWork;
 import java.nio.ByteBuffer;
 import java.time.Instant;
@@ -194,7 +196,21 @@ public final class StoredTimers<K extends @Nullable Object, P extends @Nullable 
         Header[] traceContext = remove(key, DueIndex.id(key));
         Runnable callback = times.inTrace(traceContext, () -> onTimer.accept(read(key, payload)));
         long timestamp = isEventTime ? DueIndex.dueMs(key) : times.workTimeMs();
-        return new Step(key, timestamp, null, null, callback, null);
+        return new Step(key, timestamp, null, null, callback, null, null, () -> held(key, payload, timestamp));
+    }
+
+    private HeldResult held(Bytes row, byte[] stored, long timestamp) {
+        byte[] id = DueIndex.id(row);
+        int keyLength = ByteBuffer.wrap(id).getInt();
+        byte[] payload = stored[0] == 0 ? null : Arrays.copyOfRange(stored, 1, stored.length);
+        if (payload != null && payloads instanceof OperatorRows.Holding delayed) {
+            payload = delayed.finder()
+                    .apply(row.get(), payload)
+                    .map(OperatorRows.Held::value)
+                    .orElse(null);
+        }
+        byte[] key = keyLength < 0 ? null : Arrays.copyOfRange(id, Integer.BYTES, Integer.BYTES + keyLength);
+        return new HeldResult(row.get(), key, payload, timestamp);
     }
 
     @Override

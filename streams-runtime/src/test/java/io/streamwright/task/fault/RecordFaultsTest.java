@@ -262,13 +262,13 @@ class RecordFaultsTest {
 
         int attempt = 1;
         while (attempt <= RecordFaults.MAX_RETRIES) {
-            assertThat(faults.shouldRetry(AT, OUTGOING, "a record", refusal, attempt))
+            assertThat(faults.shouldRetry(AT, null, OUTGOING, "a record", refusal, attempt))
                     .isTrue();
             attempt++;
         }
         int last = attempt;
 
-        assertThat(failureOf(() -> faults.shouldRetry(AT, OUTGOING, "a record", refusal, last)))
+        assertThat(failureOf(() -> faults.shouldRetry(AT, null, OUTGOING, "a record", refusal, last)))
                 .hasMessageContaining("no topic")
                 .hasMessageContaining("tried " + last + " times");
         assertThat(faults.counts().failed(FaultKind.PRODUCTION)).isEqualTo(1);
@@ -278,8 +278,8 @@ class RecordFaultsTest {
     void refusalThatCannotPass_isNotTriedAgain() {
         RecordFaults faults = production(ProductionExceptionHandler.Response.retry());
 
-        assertThat(failureOf(
-                        () -> faults.shouldRetry(AT, OUTGOING, "a record", new RecordTooLargeException("2 MB"), 1)))
+        assertThat(failureOf(() ->
+                        faults.shouldRetry(AT, null, OUTGOING, "a record", new RecordTooLargeException("2 MB"), 1)))
                 .hasMessageContaining("2 MB")
                 .hasMessageContaining("not tried again");
     }
@@ -288,7 +288,7 @@ class RecordFaultsTest {
     void refusalThatIsResumed_isDropped() {
         RecordFaults faults = production(ProductionExceptionHandler.Response.resume());
 
-        assertThat(faults.shouldRetry(AT, OUTGOING, "a record", new RecordTooLargeException("2 MB"), 1))
+        assertThat(faults.shouldRetry(AT, null, OUTGOING, "a record", new RecordTooLargeException("2 MB"), 1))
                 .isFalse();
         assertThat(faults.counts().dropped(FaultKind.PRODUCTION)).isEqualTo(1);
     }

@@ -169,19 +169,34 @@ final class CallScheduler<K extends @Nullable Object, V extends @Nullable Object
     }
 
     private void start(List<Entry> batch, long nowNanos) {
-        List<PendingRow> rows;
+        Call.Starter starter;
         try {
-            rows = batch.stream().map(pending::read).toList();
-        } catch (RuntimeException e) { // a failure of the store fails the task, not the call
+            starter = starterOf(batch);
+        } catch (RuntimeException e) {
             limits.release();
             throw e;
         }
-        running.start(batch, nowNanos, outcome -> {
+        running.start(batch, nowNanos, starter);
+    }
+
+    /** A failure of the store or an outage of a serde is thrown: it concerns the task, and must not use up the call's attempts. */
+    private Call.Starter starterOf(List<Entry> batch) {
+        List<PendingRow> rows = batch.stream().map(pending::read).toList();
+        try {
             List<AsyncCall<K, V>> calls = IntStream.range(0, rows.size())
                     .mapToObj(index -> codec.call(rows.get(index), batch.get(index).attempts))
                     .toList();
-            return callerFor(rows).start(calls, host.blockingCalls(), outcome);
-        });
+            return outcome -> callerFor(rows).start(calls, host.blockingCalls(), outcome);
+        } catch (Exception unreadable) { // also checked ones, which other languages throw undeclared
+            if (ownCategory(unreadable)
+                    .filter(category -> category != ErrorCategory.ABORTABLE)
+                    .isPresent()) {
+                throw unreadable;
+            }
+            return outcome -> {
+                throw unreadable;
+            };
+        }
     }
 
     private Caller<K, V> callerFor(List<PendingRow> rows) {
@@ -253,7 +268,7 @@ final class CallScheduler<K extends @Nullable Object, V extends @Nullable Object
         Throwable failure = entry.failure;
         Runnable action = () -> forward(row, entry.result);
         if (failure == null) {
-            return new Step(row.identity(), row.timestamp(), input, null, action, null, derivation);
+            return new Step(row.identity(), row.timestamp(), input, null, action, null, derivation, null);
         }
         Throwables.throwIfInstanceOf(failure, Error.class);
         Exception error = failure instanceof Exception exception ? exception : new StreamsException(failure);

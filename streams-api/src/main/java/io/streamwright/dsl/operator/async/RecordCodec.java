@@ -59,7 +59,7 @@ final class RecordCodec<K extends @Nullable Object, V extends @Nullable Object> 
         ordinal = work == lastWork ? ordinal + 1 : 0;
         lastWork = work;
         RawInput read = host.input();
-        RawInput input = read != null ? read : asInput(content.withHeaders(headers.toArray()), record.timestamp());
+        RawInput input = read != null ? read : asInput(content.withHeaders(headers.toArray()));
         Derivation derivation = read != null ? work : new Derivation(host.nonce(), work.path());
         return new PendingRow(
                 sequence,
@@ -74,13 +74,13 @@ final class RecordCodec<K extends @Nullable Object, V extends @Nullable Object> 
     }
 
     /** The dead letter of a record from a cache, a buffer or a timer holds that record itself. */
-    private RawInput asInput(Content record, long timestamp) {
+    private RawInput asInput(Content record) {
         Optional<RecordMetadata> origin = context.recordMetadata();
         return new RawInput(
                 origin.map(from -> new TopicPartition(from.topic(), from.partition()))
                         .orElse(null),
                 origin.map(RecordMetadata::offset).orElse(-1L),
-                timestamp,
+                RawInput.DERIVED,
                 record.key(),
                 record.value(),
                 record.headers());

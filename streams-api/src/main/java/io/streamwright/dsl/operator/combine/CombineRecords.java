@@ -3,6 +3,8 @@ package io.streamwright.dsl.operator.combine;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElseGet;
 
+import com.google.common.primitives.Bytes;
+import com.google.common.primitives.Longs;
 import io.streamwright.dsl.operator.DroppedRecords;
 import io.streamwright.dsl.operator.HeaderCopies;
 import io.streamwright.dsl.operator.Immutables;
@@ -13,6 +15,7 @@ import io.streamwright.processor.api.EmitOnCommit;
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.ProcessorSupplier;
 import io.streamwright.processor.api.Record;
+import io.streamwright.topology.HeldResult;
 import io.streamwright.topology.OperatorNotes;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -152,12 +155,13 @@ public final class CombineRecords<K extends @Nullable Object, V extends @Nullabl
         Batch full = batch;
         batch = new Batch();
         hitRate.combined(full.records, full.partials.size());
-        for (Held held : full.partials.values()) {
-            requireNonNull(notes)
-                    .forward(
-                            new Record<>(held.key, held.partial, held.timestamp, held.partial.headers()),
-                            Optional.empty());
-        }
+        OperatorNotes task = requireNonNull(notes);
+        full.partials.forEach((cell, held) -> task.emit(
+                () -> new HeldResult(
+                        Bytes.concat(cell.key, Longs.toByteArray(cell.sliceEndMs)), cell.key, null, held.timestamp),
+                () -> task.forward(
+                        new Record<>(held.key, held.partial, held.timestamp, held.partial.headers()),
+                        Optional.empty())));
     }
 
     private record Formats(String topic, Serde<Object> keys, Partial.Format partials) {}

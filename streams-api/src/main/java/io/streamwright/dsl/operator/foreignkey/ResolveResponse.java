@@ -11,6 +11,7 @@ import io.streamwright.processor.api.ProcessorSupplier;
 import io.streamwright.processor.api.Record;
 import io.streamwright.state.ValueAndTimestamp;
 import io.streamwright.topology.DropReason;
+import io.streamwright.topology.HeldResult;
 import io.streamwright.topology.OperatorNotes;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -191,22 +192,10 @@ public final class ResolveResponse<K, V, KO, VO, VOut>
 
     @Override
     public void emitPending() {
-        RuntimeException failure = null;
-        for (Map.Entry<Bytes, Dropped> entry : unresolved.entrySet()) {
-            try {
-                renew(entry.getKey(), entry.getValue());
-            } catch (RuntimeException e) { // a handler may let the transaction commit, so the other rows renew first
-                if (failure == null) {
-                    failure = e;
-                } else if (failure != e) {
-                    failure.addSuppressed(e);
-                }
-            }
-        }
+        OperatorNotes notes = OperatorNotes.of(context());
+        unresolved.forEach((key, response) -> notes.emit(
+                () -> new HeldResult(key.get(), key.get(), null, response.timestamp), () -> renew(key, response)));
         unresolved.clear();
-        if (failure != null) {
-            throw failure;
-        }
     }
 
     @SuppressWarnings("NullAway") // as in send

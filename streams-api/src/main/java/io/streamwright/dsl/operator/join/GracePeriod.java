@@ -68,7 +68,7 @@ public record GracePeriod(String store, long graceMs) {
         }
 
         void add(Record<K, V> record, Optional<RecordMetadata> origin) {
-            if (last != null && record.timestamp() <= last.record().timestamp()) {
+            if (last != null && record.timestamp() <= last.timestamp()) {
                 last = null;
             }
             buffer.put(record, origin);
@@ -83,7 +83,7 @@ public record GracePeriod(String store, long graceMs) {
             }
             RecordBuffer.Waited<K, V> earliest = buffer.take(firstMs, last, dueMs);
             last = earliest == null ? last : earliest;
-            firstMs = earliest == null ? dueMs : earliest.record().timestamp();
+            firstMs = earliest == null ? dueMs : earliest.timestamp();
             return earliest;
         }
     }

@@ -7,7 +7,6 @@ import io.streamwright.processor.api.EmitOnCommit;
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.ProcessorSupplier;
 import io.streamwright.processor.api.Record;
-import io.streamwright.processor.api.RecordMetadata;
 import io.streamwright.state.ValueAndTimestamp;
 import io.streamwright.topology.OperatorNotes;
 import io.streamwright.topology.RecordBuffer.Waited;
@@ -91,9 +90,7 @@ public final class JoinStreamTable<K extends @Nullable Object, V, VTable, VOut e
         Record<K, V> complete = record.withValue(value);
         GracePeriod.Waiting<K, V> waits = waiting;
         if (waits == null || key == null || waits.isOver(record.timestamp())) {
-            if (!join(complete, context().recordMetadata())) {
-                reportMissingRow(complete);
-            }
+            join(complete);
             return;
         }
         waits.add(complete, context().recordMetadata());
@@ -103,24 +100,29 @@ public final class JoinStreamTable<K extends @Nullable Object, V, VTable, VOut e
     private void joinDue() {
         GracePeriod.Waiting<K, V> waits = Objects.requireNonNull(waiting);
         for (Waited<K, V> due = waits.next(); due != null; due = waits.mayContinue() ? waits.next() : null) {
-            Record<K, V> record = due.record();
-            if (!join(record, due.origin())) {
-                OperatorNotes.of(context())
-                        .withOrigin(due.origin(), record.timestamp(), () -> reportMissingRow(record));
-            }
+            emit(due);
         }
     }
 
-    /** Returns false if the record found no row, and is therefore dropped or late. */
-    private boolean join(Record<K, V> record, Optional<RecordMetadata> origin) {
+    private void emit(Waited<K, V> due) {
+        OperatorNotes notes = OperatorNotes.of(context());
+        notes.emit(
+                due.record().held(),
+                () -> notes.withOrigin(
+                        due.origin(), due.timestamp(), () -> join(due.record().read())));
+    }
+
+    private void join(Record<K, V> record) {
         TableLookup.Rows<K, VTable> opened = Objects.requireNonNull(rows, "rows of a joined table");
         K key = record.key();
         VTable row = key == null ? null : ValueAndTimestamp.getValueOrNull(opened.findAsOf(key, record.timestamp()));
         boolean isJoined = row != null || (keepsUnmatched && !isLate(record));
         if (row != null || keepsUnmatched) {
-            OperatorNotes.of(context()).forward(record.withValue(joiner.apply(key, record.value(), row)), origin);
+            context().forward(record.withValue(joiner.apply(key, record.value(), row)));
         }
-        return isJoined;
+        if (!isJoined) {
+            reportMissingRow(record);
+        }
     }
 
     /** Returns whether a record is older than the history of a versioned table. */

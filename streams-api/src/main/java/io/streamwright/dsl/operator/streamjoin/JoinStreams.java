@@ -11,6 +11,7 @@ import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.Record;
 import io.streamwright.state.WindowStoreIterator;
 import io.streamwright.topology.OperatorClock;
+import io.streamwright.topology.OperatorNotes;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -78,7 +79,7 @@ final class JoinStreams<K, V1, V2, V, VOther, VOut extends @Nullable Object>
 
     private void emitUnmatched() {
         if (opened != null && opened.pending != null) {
-            opened.pending.takeClosed(this::forwardUnmatched);
+            opened.pending.takeClosed(OperatorNotes.of(context()), this::forwardUnmatched);
         }
     }
 

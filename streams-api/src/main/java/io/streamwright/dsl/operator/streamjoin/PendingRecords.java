@@ -6,7 +6,9 @@ import io.streamwright.dsl.operator.streamjoin.EarliestCloses.EarliestClose;
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.state.KeyValueIterator;
 import io.streamwright.state.KeyValueStore;
+import io.streamwright.topology.HeldResult;
 import io.streamwright.topology.OperatorClock;
+import io.streamwright.topology.OperatorNotes;
 import java.util.Arrays;
 import java.util.Objects;
 import org.apache.kafka.common.serialization.Serde;
@@ -116,7 +118,7 @@ final class PendingRecords<K, V1, V2> {
     }
 
     /** Removes and emits the records whose windows have closed, in timestamp order, right before left on ties. */
-    void takeClosed(Receiver<K, V1, V2> receiver) {
+    void takeClosed(OperatorNotes context, Receiver<K, V1, V2> receiver) {
         long streamTimeMs = clock.timeMs();
         if (!earliestClose.isBefore(streamTimeMs)) {
             return;
@@ -145,23 +147,27 @@ final class PendingRecords<K, V1, V2> {
                     }
                     store.put(entry.key, null);
                     earliestClose.count(pending.timestamp(), -1);
-                    pass(pending, entry.value, receiver);
+                    emit(pending, entry.value, context, receiver);
                 }
             }
         }
         earliestClose.set(streamTimeMs);
     }
 
-    private void pass(PendingKey pending, byte[] stored, Receiver<K, V1, V2> receiver) {
-        K key = serdes.keys.deserializer().deserialize(serdeTopic, pending.key());
+    private void emit(PendingKey pending, byte[] stored, OperatorNotes context, Receiver<K, V1, V2> receiver) {
         for (byte[] value : PendingValues.in(stored)) {
-            if (pending.side() == JoinSide.LEFT) {
-                V1 left = serdes.left.deserializer().deserialize(serdeTopic, value);
-                receiver.accept(key, left, null, pending.timestamp());
-            } else {
-                V2 right = serdes.right.deserializer().deserialize(serdeTopic, value);
-                receiver.accept(key, null, right, pending.timestamp());
-            }
+            context.emit(
+                    () -> new HeldResult(pending.toBytes().get(), pending.key(), value, pending.timestamp()),
+                    () -> read(pending, value, receiver));
+        }
+    }
+
+    private void read(PendingKey pending, byte[] value, Receiver<K, V1, V2> receiver) {
+        K key = serdes.keys.deserializer().deserialize(serdeTopic, pending.key());
+        if (pending.side() == JoinSide.LEFT) {
+            receiver.accept(key, serdes.left.deserializer().deserialize(serdeTopic, value), null, pending.timestamp());
+        } else {
+            receiver.accept(key, null, serdes.right.deserializer().deserialize(serdeTopic, value), pending.timestamp());
         }
     }
 

@@ -16,6 +16,7 @@ import io.streamwright.processor.api.Record;
 import io.streamwright.topology.OperatorClock;
 import io.streamwright.topology.OperatorNotes;
 import io.streamwright.topology.TimeOrderedBuffer;
+import io.streamwright.topology.Unread;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -187,7 +188,11 @@ public final class SuppressTable<K, V> extends ContextualProcessor<K, Change<V>,
 
     private void emitFirst(TimeOrderedBuffer<K, V> waiting) {
         // Remove before forwarding, so that downstream lookups see the new value.
-        TimeOrderedBuffer.Update<K, V> update = waiting.takeFirst();
+        Unread<TimeOrderedBuffer.Update<K, V>> first = waiting.takeFirst();
+        OperatorNotes.of(context()).emit(first.held(), () -> forward(first.read()));
+    }
+
+    private void forward(TimeOrderedBuffer.Update<K, V> update) {
         if (update.newValue() == null && rule.untilWindowCloses) {
             return; // nothing was emitted for this window, so no tombstone is needed
         }

@@ -14,6 +14,7 @@ import io.streamwright.state.KeyValueIterator;
 import io.streamwright.topology.FormerProgress;
 import io.streamwright.topology.OperatorClock;
 import io.streamwright.topology.OperatorNotes;
+import io.streamwright.topology.Unread;
 import io.streamwright.topology.WindowScanOrder;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -101,7 +102,9 @@ final class FinalResults<K, S> implements AutoCloseable, UnforwardedUpdates.Emis
         boolean found = false;
         if (rows.mayClose(timeMs, closedMs())) {
             try (KeyValueIterator<Windowed<K>, S> range = rows.open(timeMs, closedMs())) {
-                for (; range.hasNext(); range.next()) { // to the end, because the rows track the open windows meanwhile
+                for (;
+                        range.hasNext();
+                        scan().takeNext(range)) { // to the end, because the rows track the open windows meanwhile
                     found |= rows.closes(range, timeMs, closedMs());
                 }
             }
@@ -140,7 +143,7 @@ final class FinalResults<K, S> implements AutoCloseable, UnforwardedUpdates.Emis
         try {
             while (range.hasNext()) {
                 if (!isDue(range, toMs)) {
-                    range.next();
+                    scan().takeNext(range);
                     continue;
                 }
                 isAnyDue = true;
@@ -148,7 +151,8 @@ final class FinalResults<K, S> implements AutoCloseable, UnforwardedUpdates.Emis
                     return;
                 }
                 rowsDone++;
-                rows.emit(range.next());
+                Unread<KeyValue<Windowed<K>, S>> row = scan().takeNext(range);
+                context.emit(row.held(), () -> rows.emit(row.read()));
             }
             close();
             fromMs = OperatorClock.NONE;
@@ -159,6 +163,11 @@ final class FinalResults<K, S> implements AutoCloseable, UnforwardedUpdates.Emis
                 log();
             }
         }
+    }
+
+    @SuppressWarnings("unchecked") // the store has this table's keys
+    private WindowScanOrder<K> scan() {
+        return (WindowScanOrder<K>) store;
     }
 
     private boolean isDue(KeyValueIterator<Windowed<K>, S> range, long toMs) {
@@ -183,7 +192,7 @@ final class FinalResults<K, S> implements AutoCloseable, UnforwardedUpdates.Emis
     private KeyValueIterator<Windowed<K>, S> remaining(long toMs) {
         if (remaining == null) {
             remaining = rows.open(fromMs, toMs);
-            for (long skipped = 0; skipped < rowsDone && remaining.hasNext(); remaining.next()) {
+            for (long skipped = 0; skipped < rowsDone && remaining.hasNext(); scan().takeNext(remaining)) {
                 skipped += isDue(remaining, toMs) ? 1 : 0;
             }
         }
@@ -201,7 +210,7 @@ final class FinalResults<K, S> implements AutoCloseable, UnforwardedUpdates.Emis
             return closeMs <= toMs;
         }
         KeyValueIterator<Windowed<K>, S> range = remaining(toMs);
-        return !range.hasNext() || ((WindowScanOrder<K>) store).scansBefore((Windowed<K>) key, range.peekNextKey());
+        return !range.hasNext() || scan().scansBefore((Windowed<K>) key, range.peekNextKey());
     }
 
     @Override

@@ -1,13 +1,15 @@
 package io.streamwright.dsl.operator.window;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.streamwright.dsl.operator.HeaderCopies;
 import io.streamwright.dsl.operator.Slice;
 import io.streamwright.kstream.TimeWindows;
 import io.streamwright.kstream.Window;
 import io.streamwright.processor.api.Record;
 import io.streamwright.processor.api.RecordMetadata;
+import io.streamwright.topology.HeldResult;
 import io.streamwright.topology.OperatorNotes;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -91,7 +93,7 @@ final class SliceCounts<K, V extends @Nullable Object> {
         return key instanceof String || key instanceof Long || key instanceof Integer || key instanceof UUID;
     }
 
-    /** Adds all counts to their windows. A failure is thrown only at the end, because a handler may let the transaction commit. */
+    /** Adds all counts to their windows. */
     void addToWindows() {
         if (held.isEmpty()) {
             return;
@@ -99,17 +101,10 @@ final class SliceCounts<K, V extends @Nullable Object> {
         Collection<Count<K>> counts = held.values();
         held = inOrderOfUse();
         notes.addDeferredBytes(-bytesPerCount * counts.size());
-        List<RuntimeException> failures = new ArrayList<>();
         for (Count<K> count : counts) {
-            try {
-                notes.withOrigin(Optional.ofNullable(count.origin), count.timestamp, () -> add(count));
-            } catch (RuntimeException failure) {
-                failures.add(failure);
-            }
-        }
-        if (!failures.isEmpty()) {
-            failures.stream().skip(1).forEach(failures.get(0)::addSuppressed);
-            throw failures.get(0);
+            notes.emit(
+                    count::held,
+                    () -> notes.withOrigin(Optional.ofNullable(count.origin), count.timestamp, () -> add(count)));
         }
     }
 
@@ -144,6 +139,15 @@ final class SliceCounts<K, V extends @Nullable Object> {
         Count(K key, List<Window> windows) {
             this.key = key;
             this.windows = windows;
+        }
+
+        /** The count was never serialized, so it is shown as text. */
+        HeldResult held() {
+            return new HeldResult(
+                    (key + "@" + windows).getBytes(UTF_8),
+                    String.valueOf(key).getBytes(UTF_8),
+                    Long.toString(records).getBytes(UTF_8),
+                    timestamp);
         }
     }
 }

@@ -1,0 +1,19 @@
+package io.streamwright.topology;
+
+import io.streamwright.processor.api.RecordMetadata;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A result that an operator has held back, as its dead letter shows it. Key and value are the bytes that the operator had
+ * stored, so that no serde is called for them.
+ *
+ * @param id tells it from the other results that the operator holds, also after a rewind
+ * @param origin the last input record that contributed to it, if the operator knows that
+ */
+public record HeldResult(
+        byte[] id, byte @Nullable [] key, byte @Nullable [] value, long timestamp, Optional<RecordMetadata> origin) {
+    public HeldResult(byte[] id, byte @Nullable [] key, byte @Nullable [] value, long timestamp) {
+        this(id, key, value, timestamp, Optional.empty());
+    }
+}

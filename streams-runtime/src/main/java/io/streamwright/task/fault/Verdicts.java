@@ -1,0 +1,91 @@
+package io.streamwright.task.fault;
+
+import com.google.common.collect.LinkedListMultimap;
+import com.google.common.collect.ListMultimap;
+import io.streamwright.task.rollback.TransactionalState;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The units of work that a task leaves out when they come again after a rewind, by their ids.
+ *
+ * <p><b>Invariant: a dead letter is written only by the transaction that leaves its unit out.</b> Nothing else rests on a
+ * verdict. If one is forgotten, as in a crash, its unit runs and fails again.
+ *
+ * <p>Confined to the task's thread.
+ */
+public final class Verdicts implements TransactionalState {
+    // A unit may never come again, as when a cache has merged it with a later update. So verdicts expire.
+    private static final int MAX_COMMITS = 10_000;
+    private static final int MAX_KEPT_AT_COMMIT = 256;
+
+    /** Oldest first. Equal results share an id, and have a verdict each. */
+    private final ListMultimap<Object, Verdict> waiting = LinkedListMultimap.create();
+
+    private final List<Verdict> applied = new ArrayList<>();
+    private List<Verdict> committing = List.of();
+    private int commitsSinceVerdict;
+
+    /** Returns the id of an input record. */
+    public static Object idOf(TopicPartition partition, long offset) {
+        return List.of(partition, offset);
+    }
+
+    public boolean isEmpty() {
+        return waiting.isEmpty();
+    }
+
+    /** Adds a verdict, unless one waits for that unit. Returns whether it did. */
+    public boolean add(Verdict verdict) {
+        commitsSinceVerdict = 0;
+        return !waiting.containsKey(verdict.unit) && waiting.put(verdict.unit, verdict);
+    }
+
+    /** Removes and returns the verdict on a unit; null if the unit may run. */
+    public @Nullable Verdict take(Object unit) {
+        return waiting.containsKey(unit) ? waiting.get(unit).remove(0) : null;
+    }
+
+    /** Notes that the open transaction has left a unit out. After a rewind, the verdict waits again. */
+    public void applied(Verdict verdict) {
+        applied.add(verdict);
+    }
+
+    /** Returns how many units the open transaction has left out. */
+    public int appliedCount() {
+        return applied.size();
+    }
+
+    @Override
+    public void sealed() {
+        committing = List.copyOf(applied);
+        applied.clear();
+    }
+
+    @Override
+    public void committed() {
+        committing = List.of();
+        int kept = ++commitsSinceVerdict < MAX_COMMITS ? MAX_KEPT_AT_COMMIT : 0;
+        while (waiting.size() > kept) {
+            take(waiting.keySet().iterator().next());
+        }
+    }
+
+    @Override
+    public void rewound() {
+        applied.addAll(0, committing);
+        applied.forEach(verdict -> waiting.put(verdict.unit, verdict));
+        applied.clear();
+        committing = List.of();
+    }
+
+    /**
+     * Why a unit is left out.
+     *
+     * @param skips the handlers' decisions; empty for a poison record, about which the processing handler is still to be asked
+     * @param hasEffects whether work for the unit was committed before it failed
+     */
+    public record Verdict(Object unit, Exception error, List<Skip> skips, boolean hasEffects) {}
+}

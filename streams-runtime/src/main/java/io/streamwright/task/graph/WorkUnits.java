@@ -1,0 +1,110 @@
+package io.streamwright.task.graph;
+
+import io.streamwright.processor.api.Record;
+import io.streamwright.task.fault.RecordFaults;
+import io.streamwright.task.fault.RecordSkippedException;
+import io.streamwright.task.fault.Skip;
+import io.streamwright.task.fault.Verdicts.Verdict;
+import io.streamwright.transaction.LogCallFailedException;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a task's units of work: input records, results of calls, timers, and results that an operator has held back. The last
+ * kind can run within another unit. A failure belongs to the innermost one.
+ *
+ * <p><b>Invariant with {@code errors.skip.scope=record}: no transaction commits an effect of a skipped unit.</b> If the unit
+ * has had none, only its advance of time is undone. Otherwise the task rewinds, and leaves the unit out when it comes again.
+ * So no operator needs an undo of its own. {@link Cursor#effects} says what counts as an effect.
+ *
+ * <p>Confined to the task's thread.
+ */
+public final class WorkUnits {
+    private final TaskContext task;
+    private final RecordFaults faults;
+
+    public WorkUnits(TaskContext task, RecordFaults faults) {
+        this.task = task;
+        this.faults = faults;
+    }
+
+    /** Runs a unit, and returns false if it was skipped whole. */
+    public boolean run(Supplier<Object> id, EarlierEffects earlier, Runnable work) {
+        long effectsBefore = task.cursor().effects();
+        if (faults.skipsWholeRecords()) {
+            task.clocks().mark();
+        }
+        List<Skip> skips = attempt(id, work);
+        return skips.isEmpty() || settle(id, skips, earlier, task.cursor().effects() != effectsBefore);
+    }
+
+    private List<Skip> attempt(Supplier<Object> id, Runnable work) {
+        int first = faults.unitStarted();
+        try {
+            work.run();
+        } catch (RecordSkippedException skipped) {
+            if (skipped.needsRewind()) {
+                throw skipped;
+            }
+        } catch (LogCallFailedException failure) {
+            task.search().failedIn(id.get());
+            throw failure;
+        } finally {
+            faults.unitEnded();
+        }
+        List<Skip> skips = faults.takeSkips(first);
+        faults.check();
+        return skips;
+    }
+
+    private boolean settle(Supplier<Object> id, List<Skip> skips, EarlierEffects earlier, boolean hasEffects) {
+        boolean isWhole = faults.skipsWholeRecords();
+        if (isWhole && (hasEffects || earlier == EarlierEffects.UNCOMMITTED)) {
+            task.verdicts().add(new Verdict(id.get(), skips.get(0).error(), skips, earlier == EarlierEffects.LASTING));
+            throw faults.rewindToSkip();
+        }
+        if (isWhole) {
+            task.clocks().resetToMark();
+        }
+        skips.forEach(skip -> faults.write(skip, hasEffects || earlier != EarlierEffects.NONE));
+        return !isWhole;
+    }
+
+    /** Runs a unit that an operator starts, or leaves it out if it has a verdict. Its input has been processed before. */
+    void runAt(GraphNode node, Supplier<Object> id, @Nullable Record<?, ?> record, Runnable work) {
+        faults.check();
+        Verdict verdict = task.verdicts().isEmpty() ? null : task.verdicts().take(id.get());
+        if (verdict != null) {
+            leaveOut(verdict, node, record, true);
+            return;
+        }
+        run(id, EarlierEffects.LASTING, () -> {
+            try {
+                work.run();
+            } catch (Exception e) { // also checked ones, which other languages throw undeclared
+                faults.unprocessed(task.faultContext(node), record, e);
+            }
+        });
+    }
+
+    /** Writes a unit's dead letters in place of its work. The processing handler is asked now about a poison record. */
+    void leaveOut(Verdict verdict, GraphNode node, @Nullable Record<?, ?> record, boolean hasEffects) {
+        List<Skip> skips = verdict.skips().isEmpty()
+                ? attempt(
+                        verdict::unit,
+                        () -> faults.askProcessingHandler(task.faultContext(node), record, verdict.error()))
+                : verdict.skips();
+        skips.forEach(skip -> faults.write(skip, hasEffects));
+        task.verdicts().applied(new Verdict(verdict.unit(), verdict.error(), skips, hasEffects));
+    }
+
+    /** What a unit's input has done before the unit starts. */
+    public enum EarlierEffects {
+        NONE,
+        /** A rewind undoes them, such as the timers that a record's timestamp has fired. */
+        UNCOMMITTED,
+        /** They stay, such as a call, or the aggregation whose result this is. */
+        LASTING
+    }
+}

@@ -1,0 +1,112 @@
+package io.streamwright.task.fault;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.streamwright.StreamsBuilder;
+import io.streamwright.errors.ErrorHandlerContext;
+import io.streamwright.errors.LogAndContinueExceptionHandler;
+import io.streamwright.errors.LogAndContinueProcessingExceptionHandler;
+import io.streamwright.errors.LogAndContinueProductionExceptionHandler;
+import io.streamwright.errors.ProcessingExceptionHandler;
+import io.streamwright.processor.api.Record;
+import io.streamwright.state.BuiltInDslStoreSuppliers;
+import io.streamwright.testing.TestRecord;
+import io.streamwright.testing.TopologyTestDriver;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.serialization.Serdes;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+
+/** A topology of strings in the test driver, with the manual's recipe for dead letters. */
+final class SkippingApp implements AutoCloseable {
+    final TopologyTestDriver driver;
+    int handlerCalls;
+
+    SkippingApp(StreamsBuilder builder, String scope) {
+        this(builder, scope, Map.of());
+    }
+
+    SkippingApp(StreamsBuilder builder, String scope, Map<String, ?> more) {
+        Properties settings = new Properties();
+        settings.put("default.key.serde", Serdes.StringSerde.class);
+        settings.put("default.value.serde", Serdes.StringSerde.class);
+        settings.put("dsl.store.suppliers.class", BuiltInDslStoreSuppliers.InMemoryDslStoreSuppliers.class);
+        settings.put("deserialization.exception.handler", LogAndContinueExceptionHandler.class);
+        settings.put("processing.exception.handler", new CountingHandler());
+        settings.put("production.exception.handler", LogAndContinueProductionExceptionHandler.class);
+        settings.put("errors.dead.letter.queue.topic.name", "dead");
+        settings.put("errors.skip.scope", scope);
+        settings.putAll(more);
+        driver = new TopologyTestDriver(builder.build(settings), settings, Instant.EPOCH);
+    }
+
+    /** Pipes records such as {@code ann=1@500} into the topic {@code in}. */
+    void pipe(String... records) {
+        for (String record : records) {
+            String[] parts = record.split("[=@]", -1);
+            driver.createInputTopic("in", new StringSerializer(), new StringSerializer())
+                    .pipeInput(parts[0], parts[1], parts.length > 2 ? Long.parseLong(parts[2]) : 0);
+        }
+    }
+
+    List<TestRecord<String, String>> records(String topic) {
+        return driver.createOutputTopic(topic, new StringDeserializer(), new StringDeserializer())
+                .readRecordsToList();
+    }
+
+    List<String> read(String topic) {
+        return records(topic).stream()
+                .map(record -> record.key() + "=" + record.value())
+                .toList();
+    }
+
+    /** Returns each dead letter with what failed, its effects and the topic that it names. */
+    List<String> deadLetters() {
+        return records("dead").stream()
+                .map(record -> String.join(
+                        " ",
+                        record.key() + "=" + record.value(),
+                        header(record, "__streamwright.errors.failed"),
+                        header(record, "__streamwright.errors.effects"),
+                        header(record, "__streams.errors.topic")))
+                .toList();
+    }
+
+    private static String header(TestRecord<?, ?> record, String name) {
+        Header header = record.headers().lastHeader(name);
+        return header == null || header.value() == null ? "-" : new String(header.value(), UTF_8);
+    }
+
+    static String sum(String one, String other) {
+        return Long.toString(Long.parseLong(one) + Long.parseLong(other));
+    }
+
+    static void failIf(boolean condition) {
+        if (condition) {
+            throw new IllegalArgumentException("a bad record");
+        }
+    }
+
+    @Override
+    public void close() {
+        driver.close();
+    }
+
+    private final class CountingHandler implements ProcessingExceptionHandler {
+        private final ProcessingExceptionHandler next = new LogAndContinueProcessingExceptionHandler();
+
+        CountingHandler() {
+            next.configure(Map.of("errors.dead.letter.queue.topic.name", "dead"));
+        }
+
+        @Override
+        public Response handleError(ErrorHandlerContext context, Record<?, ?> record, Exception exception) {
+            handlerCalls++;
+            return next.handleError(context, record, exception);
+        }
+    }
+}
