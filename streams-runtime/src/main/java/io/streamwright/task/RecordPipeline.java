@@ -21,6 +21,7 @@ import io.streamwright.task.fault.RecordFaults;
 import io.streamwright.task.fault.Verdicts;
 import io.streamwright.task.graph.BackgroundWork;
 import io.streamwright.task.graph.GraphNode;
+import io.streamwright.task.graph.OperatorSteps;
 import io.streamwright.task.graph.OperatorWait;
 import io.streamwright.task.graph.ProcessorGraph;
 import io.streamwright.task.graph.StoreFeed;
@@ -102,6 +103,7 @@ final class RecordPipeline implements TransactionParticipant {
     private final IntSupplier maxMetadataLength;
     private final EmissionBudget emissions;
     private final WorkUnits units;
+    private final OperatorSteps steps;
     private final SkipRewinds skips;
     private final FiredTimers firedTimers;
     private final PoisonSearch search;
@@ -145,6 +147,7 @@ final class RecordPipeline implements TransactionParticipant {
         this.sink = context.connectSink(inputs);
         this.search = context.search();
         this.size = rollback.register(new TransactionSize());
+        this.steps = new OperatorSteps(context, faults);
         this.units = new WorkUnits(context, faults);
         this.skips = rollback.register(new SkipRewinds(context.verdicts(), size));
         this.firedTimers = rollback.register(new FiredTimers());
@@ -415,7 +418,7 @@ final class RecordPipeline implements TransactionParticipant {
     /** Forwards the result of a call or fires a timer, and returns whether there was one. */
     private boolean runStep() {
         emissions.renew();
-        if (!work.step(context, faults)) {
+        if (!steps.runNext()) {
             return false;
         }
         size.taken();

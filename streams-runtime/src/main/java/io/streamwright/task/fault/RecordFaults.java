@@ -554,18 +554,12 @@ public final class RecordFaults implements TransactionalState {
         for (ProducerRecord<byte[], byte[]> deadLetter : skip.deadLetters()) {
             write(skip.kind(), skip.at(), skip.error(), deadLetterOutput.describe(deadLetter, skip.at(), facts));
         }
+        count(skip.kind(), skip.at(), skip.error());
     }
 
-    /** Counts and reports a handler's decision to skip. */
-    private Skip decided(
-            FaultKind kind,
-            FaultContext at,
-            Exception error,
-            @Nullable Object key,
-            List<ProducerRecord<byte[], byte[]>> deadLetters) {
+    private void count(FaultKind kind, FaultContext at, Exception error) {
         counts = counts.plusDropped(kind);
         dropsBySite.merge(new DropSite(at.processorNodeId(), kind.name().toLowerCase(Locale.ROOT)), 1L, Long::sum);
-        announce(kind, at, error, 1, deadLetters.isEmpty() ? Fate.SKIPPED : Fate.DEAD_LETTERED);
         if (counts.dropped(kind) % DROPS_PER_LINE == 1) {
             LOG.warn(
                     "task {} skips a record as decided by {}, dropped={} (logged once in {}): {}: {}",
@@ -576,6 +570,16 @@ public final class RecordFaults implements TransactionalState {
                     at.describe(),
                     error.toString());
         }
+    }
+
+    /** Reports a handler's decision to skip. */
+    private Skip decided(
+            FaultKind kind,
+            FaultContext at,
+            Exception error,
+            @Nullable Object key,
+            List<ProducerRecord<byte[], byte[]>> deadLetters) {
+        announce(kind, at, error, 1, deadLetters.isEmpty() ? Fate.SKIPPED : Fate.DEAD_LETTERED);
         return new Skip(kind, at, error, key, deadLetters);
     }
 

@@ -1,27 +1,21 @@
 package io.streamwright.task.graph;
 
-import io.streamwright.loop.Nonces;
-import io.streamwright.task.fault.RecordFaults;
 import io.streamwright.task.time.NodeTime;
-import io.streamwright.topology.Derivation;
-import io.streamwright.topology.HeldResult;
 import io.streamwright.topology.OperatorWork;
-import io.streamwright.topology.RawInput;
-import io.streamwright.transaction.LogCallFailedException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
 import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the {@link OperatorWork} of a task's processors, one step at a time and each like an input record.
+ * Decides which {@link OperatorWork} of a task's processors is due.
  *
  * <p>Confined to the task's thread, except for {@link #wake}.
  */
@@ -121,65 +115,18 @@ public final class BackgroundWork {
         return lowest;
     }
 
-    /** Runs one step within the open transaction, and returns whether there was one. */
-    public boolean step(TaskContext task, RecordFaults faults) {
-        Cursor cursor = task.cursor();
+    /** Offers the work that is due to a runner until that runs a step, and returns whether it did. */
+    boolean step(BiPredicate<GraphNode, OperatorWork> runner) {
         for (int index = 0; index < all.size(); index++) {
-            if (untilDueMs(index) == 0) {
-                Registered registered = all.get(index);
-                cursor.enterWithoutRecord(task.workTimeMs());
-                cursor.moveTo(registered.node);
-                OperatorWork.Step step = poll(registered, task, faults);
-                if (step != null) {
-                    run(step, registered.node, task, faults);
-                }
-                cursor.moveTo(null);
-                if (step != null) {
-                    return true;
-                }
+            if (untilDueMs(index) == 0 && runner.test(all.get(index).node, all.get(index).work)) {
+                return true;
             }
         }
         return false;
     }
 
-    private static OperatorWork.@Nullable Step poll(Registered registered, TaskContext task, RecordFaults faults) {
-        try {
-            return registered.work.poll();
-        } catch (LogCallFailedException classified) {
-            throw classified;
-        } catch (Exception e) { // a call that starts deserializes its record
-            faults.classify(task.faultContext(registered.node), e);
-            throw e;
-        }
-    }
-
-    private void run(OperatorWork.Step step, GraphNode node, TaskContext task, RecordFaults faults) {
-        RawInput input = step.input();
-        if (input == null) {
-            task.cursor().enterWithoutRecord(step.timestamp());
-            task.cursor().moveTo(node);
-            task.cursor().held(step.held());
-            node.time().received(step.timestamp());
-        } else {
-            results++;
-            task.cursor().enterRecord(input.partition(), TaskContext.asRecord(input), step.timestamp());
-            if (input.isDerived()) {
-                task.cursor().held(() -> new HeldResult(new byte[0], input.key(), input.value(), step.timestamp()));
-            }
-        }
-        Derivation continued = step.derivation();
-        task.cursor()
-                .derivation(
-                        continued != null
-                                ? continued
-                                : new Derivation(Nonces.next(), step.id().hashCode()));
-        Object id = List.of(node.name(), step.id());
-        task.search().takeStep(id, input != null);
-        Exception failure = step.failure();
-        Runnable action = failure == null
-                ? step.action()
-                : () -> faults.askProcessingHandler(task.faultContext(node), step.record(), failure);
-        new WorkUnits(task, faults).runAt(node, () -> id, step.record(), action);
+    void countResult() {
+        results++;
     }
 
     /** Lets the operators store what is pending. They get no further record in this transaction. */

@@ -1,11 +1,13 @@
 package io.streamwright.dsl.operator;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.Record;
 import io.streamwright.state.ValueAndTimestamp;
+import io.streamwright.topology.HeldResult;
 import io.streamwright.topology.OperatorNotes;
 import io.streamwright.topology.StoredRow;
 import io.streamwright.topology.TableStore;
@@ -14,6 +16,7 @@ import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.serialization.Serdes;
 import org.junit.jupiter.api.BeforeEach;
@@ -182,7 +185,9 @@ final class PendingUpdatesTest {
     @SuppressWarnings("unchecked") // the proxy has the types of its delegate
     private ProcessorContext<String, Change<String>> contextFailingFor(String key) {
         InvocationHandler failing = (proxy, method, arguments) -> {
-            if (method.getName().equals("forward") && key.equals(((Record<?, ?>) arguments[0]).key())) {
+            if (method.getName().equals("emit")
+                    && key.equals(new String(
+                            ((Supplier<HeldResult>) arguments[0]).get().key(), UTF_8))) {
                 throw new IllegalStateException("downstream");
             }
             return method.invoke(task.context(), arguments);

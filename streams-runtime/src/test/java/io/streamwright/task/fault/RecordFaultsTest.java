@@ -328,6 +328,9 @@ class RecordFaultsTest {
                     assertThat(raised.isFromUserCode()).isTrue();
                 });
         assertThat(asked).hasValue(0);
+        assertThat(faults.hasFailedSinceCommit()).isFalse();
+        assertThatThrownBy(faults::check).as("even if a processor catches it").hasCause(own);
+        faults.rewound();
         faults.check();
     }
 

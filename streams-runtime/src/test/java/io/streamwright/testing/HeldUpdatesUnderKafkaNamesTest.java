@@ -1,4 +1,4 @@
-package io.streamwright.task.fault;
+package io.streamwright.testing;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -7,8 +7,6 @@ import io.streamwright.StreamsBuilder;
 import io.streamwright.errors.LogAndContinueProcessingExceptionHandler;
 import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Suppressed;
-import io.streamwright.testing.KafkaNames;
-import io.streamwright.testing.TopologyTestDriver;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Properties;

@@ -1,0 +1,76 @@
+package io.streamwright.task.graph;
+
+import io.streamwright.loop.Nonces;
+import io.streamwright.task.fault.RecordFaults;
+import io.streamwright.topology.Derivation;
+import io.streamwright.topology.HeldResult;
+import io.streamwright.topology.OperatorWork;
+import io.streamwright.topology.RawInput;
+import io.streamwright.transaction.LogCallFailedException;
+import java.util.List;
+
+/** Runs the steps of a task's {@link BackgroundWork}, each like an input record. Confined to the task's thread. */
+public final class OperatorSteps {
+    private final TaskContext task;
+    private final RecordFaults faults;
+    private final WorkUnits units;
+
+    public OperatorSteps(TaskContext task, RecordFaults faults) {
+        this.task = task;
+        this.faults = faults;
+        this.units = new WorkUnits(task, faults);
+    }
+
+    /** Runs one step within the open transaction, and returns whether there was one. */
+    public boolean runNext() {
+        return task.work().step(this::runNextOf);
+    }
+
+    private boolean runNextOf(GraphNode node, OperatorWork work) {
+        task.cursor().enterWithoutRecord(task.workTimeMs());
+        task.cursor().moveTo(node);
+        OperatorWork.Step step;
+        try {
+            step = work.poll();
+        } catch (LogCallFailedException classified) {
+            throw classified;
+        } catch (Exception e) { // a call that starts deserializes its record
+            faults.classify(task.faultContext(node), e);
+            throw e;
+        }
+        if (step != null) {
+            run(step, node);
+        }
+        task.cursor().moveTo(null);
+        return step != null;
+    }
+
+    private void run(OperatorWork.Step step, GraphNode node) {
+        RawInput input = step.input();
+        if (input == null) {
+            task.cursor().enterWithoutRecord(step.timestamp());
+            task.cursor().moveTo(node);
+            task.cursor().held(step.held());
+            node.time().received(step.timestamp());
+        } else {
+            task.work().countResult();
+            task.cursor().enterRecord(input.partition(), TaskContext.asRecord(input), step.timestamp());
+            if (input.isDerived()) {
+                task.cursor().held(() -> new HeldResult(new byte[0], input.key(), input.value(), step.timestamp()));
+            }
+        }
+        Derivation continued = step.derivation();
+        task.cursor()
+                .derivation(
+                        continued != null
+                                ? continued
+                                : new Derivation(Nonces.next(), step.id().hashCode()));
+        Object id = List.of(node.name(), step.id());
+        task.search().takeStep(id, input != null);
+        Exception failure = step.failure();
+        Runnable action = failure == null
+                ? step.action()
+                : () -> faults.askProcessingHandler(task.faultContext(node), step.record(), failure);
+        units.runAt(node, () -> id, step.record(), action);
+    }
+}
