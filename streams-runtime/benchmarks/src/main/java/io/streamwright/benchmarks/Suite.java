@@ -98,6 +98,11 @@ final class Suite {
             case RESTORE -> RestoreRun.compare(testbed, engines, input.apply(engines.get(0)), runs, console);
             case WATERMARKS -> watermarks(engines, input);
             case INSPECTOR -> inspector(engines, input);
+            case SKIPS -> {
+                for (Engine engine : engines) {
+                    SkipRun.compare(testbed, engine, input.apply(engine), runs, console);
+                }
+            }
             case DATABASE -> database(engines, input.apply(engines.get(0)).records());
         }
     }

@@ -42,6 +42,8 @@ enum Workload {
     RESTORE,
     WATERMARKS,
     INSPECTOR,
+    /** The sum with failing records, under both values of {@code errors.skip.scope}. */
+    SKIPS,
     /** Inserts into PostgreSQL through the JDBC sink, beside a plain JDBC loop. */
     DATABASE;
 
@@ -56,7 +58,7 @@ enum Workload {
         return switch (this) {
             case PASS_THROUGH -> new Input(Pipeline.PASS_THROUGH, (embedded ? 20 : 12) * MILLION, 4, 0);
             case WORD_COUNT -> new Input(Pipeline.WORD_COUNT, embedded ? 800_000 : 250_000, 4, 0);
-            case SUM, TENFOLD_INPUT, LATENCY, CALL_LATENCY, RECOVERY ->
+            case SUM, TENFOLD_INPUT, LATENCY, CALL_LATENCY, RECOVERY, SKIPS ->
                 new Input(Pipeline.SUM, (embedded ? 16 : 10) * MILLION, 4, MILLION);
             case PARTITIONS_64, LATENCY_64, INSPECTOR ->
                 new Input(Pipeline.SUM, (embedded ? 16 : 10) * MILLION, 64, MILLION);
@@ -92,8 +94,14 @@ enum Workload {
                     case BEYOND_MEMORY -> Set.of(Engine.KS_SAME_MEMORY, Engine.FLINK_ROCKSDB);
                     case PARTITIONS_64, LATENCY, LATENCY_64 -> Set.of(Engine.KS_TUNED);
                     case PARTITIONS, RESTORE -> Set.of(Engine.KS_DEFAULT);
-                    case TENFOLD_INPUT, WATERMARKS, INSPECTOR, DATABASE, KEYED_CALLS_200, KEYED_CALLS_5, CALL_LATENCY ->
-                        Set.<Engine>of();
+                    case TENFOLD_INPUT,
+                            WATERMARKS,
+                            INSPECTOR,
+                            SKIPS,
+                            DATABASE,
+                            KEYED_CALLS_200,
+                            KEYED_CALLS_5,
+                            CALL_LATENCY -> Set.<Engine>of();
                     case RECOVERY -> Set.of(Engine.KS_DEFAULT, Engine.KS_TRANSACTIONAL);
                 });
         if (NEXMARK.contains(this)
@@ -117,7 +125,7 @@ enum Workload {
                 engine != Engine.PLAIN_CLIENTS;
             case CALLS_200, CALLS_5 -> engine != Engine.PLAIN_CLIENTS && !engine.isKafkaStreams();
             case LATENCY, LATENCY_64, UNIQUE_KEYS -> engine != Engine.PLAIN_CLIENTS && !engine.isFlink();
-            case WATERMARKS, INSPECTOR, DATABASE, KEYED_CALLS_200, KEYED_CALLS_5, CALL_LATENCY ->
+            case WATERMARKS, INSPECTOR, SKIPS, DATABASE, KEYED_CALLS_200, KEYED_CALLS_5, CALL_LATENCY ->
                 engine == Engine.STREAMWRIGHT_KAFKA || engine.isEmbedded();
             case PARTITIONS, RECOVERY, RESTORE -> engine.isKafkaStreams() || engine == Engine.STREAMWRIGHT_KAFKA;
         };
