@@ -5,6 +5,7 @@ import io.streamwright.log.LogTopics;
 import io.streamwright.log.simulated.Proxies;
 import io.streamwright.log.simulated.SimulatedClient;
 import io.streamwright.log.simulated.SimulatedCluster;
+import io.streamwright.processor.StateStore;
 import io.streamwright.runtime.disk.StateDirectory;
 import io.streamwright.task.Task;
 import io.streamwright.transaction.ErrorListener;
@@ -155,7 +156,7 @@ public final class SimulatedInstance {
 
     // ---- steps
 
-    /** Lets the worker and the committers each take a step, or not, and returns whether they may have more to do. */
+    /** Lets each thread take a step, or not, and returns whether they may have more to do. */
     boolean step(SplittableRandom random) {
         if (!isUp() || !client.isRunning() || member.membership().generation() < 0) {
             return false;
@@ -167,9 +168,13 @@ public final class SimulatedInstance {
             blockingCalls.remove().run();
             worked = true;
         }
+        if (member.globals().isPresent()) {
+            worked |= random.nextInt(8) == 0 || member.stepGlobals();
+        }
         if (nowMs >= workerStalledUntilMs) {
-            worked |= random.nextInt(8) == 0 || member.worker().step();
-            if (isClosing && member.worker().isDone()) {
+            worked |= random.nextInt(8) == 0
+                    || (member.hasStartedWorker() && member.worker().step());
+            if (isClosing && (!member.hasStartedWorker() || member.worker().isDone())) {
                 cluster.timeline().note(disk() + " has closed");
                 member.membership().close();
                 crash();
@@ -192,6 +197,7 @@ public final class SimulatedInstance {
     public boolean isSteady() {
         return isUp()
                 && !isClosing
+                && member.hasStartedWorker()
                 && blockingCalls.isEmpty()
                 && cluster.timeline().elapsedMs() >= Math.max(workerStalledUntilMs, committersStalledUntilMs)
                 && tasks().stream().allMatch(Task::isStarted);
@@ -206,6 +212,10 @@ public final class SimulatedInstance {
     /** Returns the tasks that the process has, including closed ones that it has not given up yet. */
     public Collection<Task> tasks() {
         return isUp() ? member.worker().tasks() : List.of();
+    }
+
+    public StateStore globalStore(String store) {
+        return member.globals().orElseThrow().task().stores().get(store);
     }
 
     SteppedMember member() {

@@ -33,6 +33,7 @@ import io.streamwright.transaction.committer.SteppedLoops;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Executor;
@@ -41,7 +42,7 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * The parts of a {@link RunningApp} that process records and take part in rebalances, without threads: one worker, the
- * committers and the group member. It runs no standby tasks and no global stores.
+ * committers, the global stores and the group member. It runs no standby tasks.
  */
 final class SteppedMember implements AutoCloseable {
     private final AppServices services;
@@ -51,6 +52,9 @@ final class SteppedMember implements AutoCloseable {
     private final SteppedLoops committers = new SteppedLoops();
     private final SteppedLoops failover = new SteppedLoops();
     private final Worker worker;
+    private final Optional<GlobalLoop> globals;
+
+    private boolean hasStartedWorker;
 
     /**
      * Creates the internal topics and begins to join the group.
@@ -97,9 +101,34 @@ final class SteppedMember implements AutoCloseable {
                 "standby", log, new StandbySupport(null, null, null, null, null, null, null, services.supervisor()));
         var workers = new WorkerPool(engine, layout, noStandbys, member.directories(), membership);
         worker = Iterables.getOnlyElement(workers.takeWaiting());
-        worker.start();
+        globals = engine.globalLoop();
+        startWorkerIfReady();
         participant.begin(workers);
         member.startFailover(membership, engine.writers().committers(), failover);
+    }
+
+    private void startWorkerIfReady() {
+        if (!hasStartedWorker && globals.map(GlobalLoop::isReady).orElse(true)) {
+            hasStartedWorker = true;
+            worker.start();
+        }
+    }
+
+    /** Returns whether the worker may take steps, which it may once the global stores are restored. */
+    boolean hasStartedWorker() {
+        return hasStartedWorker;
+    }
+
+    Optional<GlobalLoop> globals() {
+        return globals;
+    }
+
+    boolean stepGlobals() {
+        GlobalLoop loop = globals.orElseThrow();
+        long nowMs = services.clock().monotonicMs();
+        boolean worked = nowMs >= loop.waitsUntilMs() && loop.step(nowMs); // a step would sleep during a backoff
+        startWorkerIfReady();
+        return worked;
     }
 
     Collection<TaskSpec> allTasks() {
@@ -138,6 +167,9 @@ final class SteppedMember implements AutoCloseable {
         try (committers;
                 failover) {
             worker.close();
+        } finally {
+            globals.ifPresent(GlobalLoop::close);
+            globals.ifPresent(loop -> loop.task().close());
         }
     }
 

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -83,7 +84,9 @@ final class BatchOracleTest {
     @ValueSource(longs = {113, 326, 682})
     void seedThatFoundAnError_passes(long seed, @TempDir(factory = InMemoryTempDir.class) Path directory)
             throws IOException {
-        assertThat(Trial.run(new Choices(seed, Feature.withoutComparisons(), any -> true), directory))
+        var choices = new Choices(seed, Feature.withoutComparisons(), any -> true);
+
+        assertThat(Trial.run(choices.without(Set.of(Feature.GLOBAL_TABLES)), directory))
                 .isEmpty();
     }
 

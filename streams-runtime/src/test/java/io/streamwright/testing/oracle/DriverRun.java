@@ -69,6 +69,7 @@ final class DriverRun implements AutoCloseable {
     /** Pipes and commits the whole workload. */
     void writeInput() throws IOException {
         driver.commitByHand();
+        generated.globals().ifPresent(globals -> globals.initial().forEach(row -> pipe(row.topic(), row.event())));
         generated.rows().forEach(row -> pipe(row.topic(), row.event()));
         driver.commit();
         // Without watermarks, a task's own source would run its punctuations ahead of uncommitted repartitioned

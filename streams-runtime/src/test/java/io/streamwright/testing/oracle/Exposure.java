@@ -38,6 +38,9 @@ final class Exposure {
 
     /** Exposes the tasks that may read or write a partition. */
     void ofPartition(TopicPartition partition, long durationMs) {
+        if (partition.topic().equals(GlobalRows.TOPIC)) {
+            ofDelay(durationMs); // an instance that starts opens no task before it has read the topic
+        }
         app.tasks().stream().filter(task -> needs(task, partition)).forEach(task -> ofTask(task.id(), durationMs));
     }
 

@@ -29,6 +29,8 @@ enum Feature {
     TABLE_JOINS(2),
     /** The table of a stream-table join is behind a repartition. */
     REKEYED_TABLES(2),
+    /** A stream is joined with {@link GlobalRows}, and the results are aggregated. */
+    GLOBAL_TABLES(3),
     /** Aggregations begin before a repartition. */
     COMBINING(2),
     /** Aggregates stay objects until the commit. */

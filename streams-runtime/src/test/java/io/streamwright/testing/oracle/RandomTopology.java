@@ -16,6 +16,7 @@ import io.streamwright.topology.SubTopology;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -38,6 +39,9 @@ final class RandomTopology {
     private final Database database = new Database();
     private final Properties settings = new Properties();
     private final Topology topology;
+
+    /** Null without a global table. */
+    private GlobalRows globals;
 
     RandomTopology(Choices choices) {
         this.choices = choices;
@@ -112,6 +116,7 @@ final class RandomTopology {
         if (choices.has(Feature.SINKS)) {
             repeat("sink", 2, () -> database.addSink(streams.pickRecent(), draft));
         }
+        step(Feature.GLOBAL_TABLES, "global", this::addGlobalJoin); // last, so that no other step's choice changes
         results.addAll(0, tables.nodes());
         streams.nodes().forEach(node -> draft.write(node.name(), node.stream()));
         results.forEach(node -> draft.write(node.name(), node.table().toStream()));
@@ -124,6 +129,14 @@ final class RandomTopology {
                 List.copyOf(streams.nodes().subList(before, streams.nodes().size()))) {
             draft.step(node.name() + "w", () -> tables.aggregate(node, true));
         }
+    }
+
+    private void addGlobalJoin() {
+        globals = new GlobalRows(choices, draft);
+        globals.join(streams, streams.pickRecent());
+        draft.step(
+                "global-sum",
+                () -> tables.aggregate(streams.last(), draft.dice().oneIn(2)));
     }
 
     private void addWindowsBehindWindows() {
@@ -184,6 +197,10 @@ final class RandomTopology {
 
     Database database() {
         return database;
+    }
+
+    Optional<GlobalRows> globals() {
+        return Optional.ofNullable(globals);
     }
 
     Service service() {

@@ -179,6 +179,7 @@ final class SimulatedRun implements AutoCloseable {
     private long scheduleInput(Workload ofTicks) {
         app.write(generated.rows(ofTicks).stream().map(Workload.Input::toRecord).toList());
         long endMs = scheduleRecords();
+        generated.globals().ifPresent(globals -> globals.schedule(app, endMs));
         disturbances.schedule(endMs);
         snapshots.schedule(app, endMs);
         if (generated.needsLiveSources()) {
@@ -274,6 +275,7 @@ final class SimulatedRun implements AutoCloseable {
         transactions.checkEnd();
         stores.checkEnd();
         bystanders.checkEnd();
+        generated.globals().ifPresent(globals -> globals.checkEnd(app));
     }
 
     void auditSinks() {
