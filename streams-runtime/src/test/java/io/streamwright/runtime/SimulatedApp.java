@@ -78,6 +78,7 @@ public final class SimulatedApp implements AutoCloseable {
 
     private SteppedMember.Application application;
     private SimulatedInstance stepping;
+    private boolean isInInstance;
     private List<TaskSpec> tasks = List.of();
 
     /** When the last commit, rebalance or disturbance was seen. */
@@ -154,6 +155,11 @@ public final class SimulatedApp implements AutoCloseable {
         return instances.stream()
                 .filter(instance -> instance.isProcessOf(client))
                 .findFirst();
+    }
+
+    /** Returns whether the running code is that of a worker or committer, and not of a tool or audit. */
+    public boolean isInInstance() {
+        return isInInstance;
     }
 
     /** Returns an object that stands for the process whose code is running. */
@@ -262,8 +268,9 @@ public final class SimulatedApp implements AutoCloseable {
         }
     }
 
-    private static Set<String> findSinks(TaskSpec task) {
+    private Set<String> findSinks(TaskSpec task) {
         Set<String> topics = new TreeSet<>();
+        Optional.ofNullable(application.config().deadLetterQueueTopic()).ifPresent(topics::add);
         for (TopologyNode node : task.subTopology().nodes()) {
             if (node instanceof SinkNode sink && sink.target() instanceof SinkNode.FixedTopic fixed) {
                 topics.add(fixed.topic().resolve(ID));
@@ -299,7 +306,7 @@ public final class SimulatedApp implements AutoCloseable {
         return changelogs.get(task.id());
     }
 
-    /** Returns the topics that a task's sinks write. */
+    /** Returns the topics that a task's sinks and exception handlers write. */
     public Set<String> sinksOf(TaskSpec task) {
         return sinks.get(task.id());
     }
@@ -377,7 +384,9 @@ public final class SimulatedApp implements AutoCloseable {
         boolean worked = cluster.step();
         for (SimulatedInstance instance : instances) {
             stepping = instance;
+            isInInstance = true;
             worked |= instance.step(turns);
+            isInInstance = false;
         }
         return worked;
     }

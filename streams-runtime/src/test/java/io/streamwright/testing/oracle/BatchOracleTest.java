@@ -86,7 +86,10 @@ final class BatchOracleTest {
             throws IOException {
         var choices = new Choices(seed, Feature.withoutComparisons(), any -> true);
 
-        assertThat(Trial.run(choices.without(Set.of(Feature.GLOBAL_TABLES)), directory))
+        assertThat(Trial.run(
+                        choices.without(
+                                Set.of(Feature.GLOBAL_TABLES, Feature.FAILING_RECORDS, Feature.REGISTRY_OUTAGES)),
+                        directory))
                 .isEmpty();
     }
 

@@ -7,6 +7,7 @@ import io.streamwright.testing.oracle.Lineage.Trait;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
 
 /** A topology while it is generated, with what it requires of a run. */
@@ -16,6 +17,8 @@ final class Draft {
     private final Choices choices;
     private final Workload workload;
     private final Service service;
+    private final FailingRecords failures;
+    private final Registry registry;
     private final StreamsBuilder builder = new StreamsBuilder();
     private final List<String> listing = new ArrayList<>();
 
@@ -31,6 +34,8 @@ final class Draft {
         this.service = service;
         this.choices = choices;
         this.workload = workload;
+        this.failures = new FailingRecords(choices);
+        this.registry = new Registry(choices, failures);
     }
 
     /** Adds the operators of one step, unless it is omitted. */
@@ -61,6 +66,22 @@ final class Draft {
 
     Service service() {
         return service;
+    }
+
+    FailingRecords failures() {
+        return failures;
+    }
+
+    Registry registry() {
+        return registry;
+    }
+
+    Serde<String> strings() {
+        return registry.before(Serdes.String());
+    }
+
+    Serde<Long> longs() {
+        return registry.before(Serdes.Long());
     }
 
     StreamsBuilder builder() {
@@ -116,8 +137,11 @@ final class Draft {
     void write(String node, KStream<?, Long> records) {
         records.filterNot(
                         (key, value) -> Workload.isTick(RandomTables.keyOf(key).name()))
-                .selectKey((key, value) -> node + " " + RandomTables.keyOf(key))
-                .to(OUTPUT, Produced.with(Serdes.String(), Serdes.Long()));
+                .selectKey((key, value) -> {
+                    failures.mayRefuse(node, value);
+                    return node + " " + RandomTables.keyOf(key);
+                })
+                .to(OUTPUT, Produced.with(strings(), longs()));
     }
 
     /** Returns whether a window would get no late record. The batch model has no notion of lateness. */

@@ -47,6 +47,8 @@ enum Feature {
     FLOOD(4),
     /** The input of an unrelated pipeline is deleted. */
     DELETED_TOPIC(8),
+    /** See {@link FailingRecords}. They are replayed at the end, and again after a restore. */
+    FAILING_RECORDS(3),
 
     // ---- disturbances
     /** Two or three instances instead of one. */
@@ -73,6 +75,8 @@ enum Feature {
     SLOW_TASKS(2),
     SLOW_REQUESTS(2),
     FAILING_REQUESTS(3),
+    /** The {@link Registry} is down for a while. */
+    REGISTRY_OUTAGES(3),
     PAUSES(3),
     /** Empty stores start from snapshots, of which some are damaged. They stay on in the run with a savepoint. */
     SNAPSHOTS(3),

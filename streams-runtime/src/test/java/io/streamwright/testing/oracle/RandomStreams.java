@@ -19,6 +19,7 @@ import io.streamwright.testing.oracle.Lineage.Trait;
 import java.net.ConnectException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -27,7 +28,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.kafka.common.serialization.Serdes;
 
 /** Adds random stream operators to a topology, each with the records that it must produce. */
 final class RandomStreams {
@@ -40,6 +40,7 @@ final class RandomStreams {
     private final Draft draft;
     private final List<Node> nodes = new ArrayList<>();
 
+    private final Map<String, KStream<String, Long>> sources = new HashMap<>();
     private KStream<String, Long> rows;
 
     /** A stream whose timestamps are {@code shiftMs} lower than those of its sources. */
@@ -78,7 +79,37 @@ final class RandomStreams {
     }
 
     void addSource(String topic) {
-        add("source", draft.builder().stream(topic), draft.workload().of(topic).stream(), Lineage.ofSource(topic), 0);
+        KStream<String, Long> source = draft.builder().stream(topic);
+        sources.put(topic, source);
+        draft.failures().behindSource(() -> source, draft.workload().withBad(topic));
+        add("source", source, draft.workload().of(topic).stream(), Lineage.ofSource(topic), 0);
+    }
+
+    KStream<String, Long> source(String topic) {
+        return sources.get(topic);
+    }
+
+    /** Adds a repartition or a delay, behind which some records fail. */
+    void gate(Node from) {
+        if (draft.dice().oneIn(2)) {
+            KStream<String, Long> moved = from.stream.repartition(
+                    Repartitioned.numberOfPartitions(draft.workload().partitions()));
+            add(
+                    "gate behind a repartition of " + from.name,
+                    moved,
+                    draft.failures().gate(moved, from.expected, "input"),
+                    from.lineage.rekeyed(),
+                    from.shiftMs);
+            return;
+        }
+        KStream<String, Long> delayed = from.stream.delay(Delayed.inEventTime(Duration.ofMillis(1)));
+        draft.addDelay();
+        add(
+                "gate behind a delay of " + from.name,
+                delayed,
+                draft.failures().gate(delayed, later(from, 1).toList(), "derived"),
+                from.lineage.with(Trait.DIRECT).held().with(Trait.SHIFTED, Trait.DELAYED),
+                from.shiftMs - 1);
     }
 
     void grow() {
@@ -241,7 +272,7 @@ final class RandomStreams {
                         from.shiftMs - delayMs);
             }
             case 1 -> {
-                var store = new TimerStore<>("timers-" + draft.nextName(), Serdes.String(), Serdes.Long());
+                var store = new TimerStore<>("timers-" + draft.nextName(), draft.strings(), draft.longs());
                 draft.builder().addStateStore(store.builder());
                 draft.addDelay();
                 add(
@@ -366,12 +397,12 @@ final class RandomStreams {
                 .suppress(Suppressed.untilWindowCloses(Suppressed.BufferConfig.unbounded()));
     }
 
-    private static KStream<String, Long> call(KStream<String, Long> stream) {
+    private KStream<String, Long> call(KStream<String, Long> stream) {
         return stream.mapValuesAsync(
                 (key, value, call) -> !Workload.isTick(key) && call.attempt() <= Objects.hash(key, value) % 4
                         ? CompletableFuture.<Long>failedFuture(new ConnectException())
                         : CompletableFuture.completedFuture(value),
-                Async.with(Serdes.String(), Serdes.Long())
+                Async.with(draft.strings(), draft.longs())
                         .withBackoff(Duration.ofMillis(200), MAX_BACKOFF)
                         .withoutIdempotencyKey());
     }

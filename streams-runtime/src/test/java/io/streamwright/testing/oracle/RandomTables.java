@@ -33,7 +33,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
@@ -86,14 +85,72 @@ final class RandomTables {
         return draft.dice();
     }
 
+    /** Behind a cache, the update would fail and not the record. */
+    private Materialized<String, Long, KeyValueStore<Bytes, byte[]>> sourceStore() {
+        Materialized<String, Long, KeyValueStore<Bytes, byte[]>> store = Materialized.with(null, null);
+        return draft.failures().areOn() ? store.withCachingDisabled() : store;
+    }
+
+    /** Returns final results of which some fail. Nothing may join them, since their store keeps those rows. */
+    Optional<Node> gateWindows(RandomStreams.Node from) {
+        if (!draft.isOnTime(from.lineage())) {
+            return Optional.empty();
+        }
+        draft.addWindow(from.lineage());
+        draft.addDelay();
+        boolean suppresses = dice().oneIn(2);
+        KTable<Windowed<String>, AtomicLong> sums = windows.sum(
+                from.stream().groupByKey(Grouped.keySerde(draft.strings())),
+                streams.grace(),
+                suppresses ? EmitStrategy.onWindowUpdate() : EmitStrategy.onWindowClose(),
+                dice().oneIn(2));
+        KTable<Windowed<String>, Long> finals = (suppresses
+                        ? sums.suppress(Suppressed.untilWindowCloses(Suppressed.BufferConfig.unbounded()))
+                        : sums)
+                .mapValues(AtomicLong::get);
+        Map<RowKey, Long> all = windows.sum(from.expected());
+        draft.failures().gate(finals, all);
+        return Optional.of(node(
+                "gate behind the sum of " + from.name() + ", " + windows + ", suppressed=" + suppresses,
+                finals,
+                Batch.map(all, (key, sum) -> FailingRecords.passesGates(key.name(), sum) ? sum : null),
+                Kind.FINAL,
+                from.lineage().held(),
+                null));
+    }
+
+    /** Returns a sum of a source, which depends on neither order nor time, directly or behind a gate. */
+    Node total(String topic, boolean hasGate) {
+        KStream<String, Long> stream = hasGate ? streams.source(topic).repartition() : streams.source(topic);
+        List<Event> events = hasGate
+                ? draft.failures()
+                        .gate(stream, draft.workload().of(topic), "input")
+                        .toList()
+                : draft.workload().of(topic);
+        Node total = node(
+                "total of " + topic + ", gate=" + hasGate,
+                stream.groupByKey().reduce(Long::sum),
+                Batch.sum(events, event -> Stream.of(new RowKey(event.key()))),
+                Kind.UNWINDOWED,
+                Lineage.ofSource(topic),
+                null);
+        draft.failures().expectAfterReplay(total.name, draft.workload().withBad(topic));
+        return total;
+    }
+
     void addSource(String topic) {
         boolean nonce = dice().oneIn(3);
+        KTable<String, Long> source = draft.builder()
+                .table(
+                        topic,
+                        Consumed.with(
+                                draft.strings(),
+                                nonce ? draft.registry().before(UserCode.longsWithNonce()) : draft.longs()),
+                        sourceStore());
+        draft.failures().behindSource(source::toStream, draft.workload().withBad(topic));
         add(
                 "source, nonce=" + nonce,
-                draft.builder()
-                        .table(
-                                topic,
-                                Consumed.with(Serdes.String(), nonce ? UserCode.longsWithNonce() : Serdes.Long())),
+                source,
                 Batch.latest(draft.workload().of(topic)),
                 Kind.UNWINDOWED,
                 Lineage.ofSource(topic),
@@ -113,15 +170,15 @@ final class RandomTables {
                 ? Stream.concat(one.expected().stream(), other.expected().stream())
                         .toList()
                 : one.expected();
-        KGroupedStream<String, Long> grouped = one.stream().groupByKey(Grouped.keySerde(Serdes.String()));
+        KGroupedStream<String, Long> grouped = one.stream().groupByKey(Grouped.keySerde(draft.strings()));
         CogroupedKStream<String, AtomicLong> both = grouped.<AtomicLong>cogroup(UserCode::add)
-                .cogroup(other.stream().groupByKey(Grouped.keySerde(Serdes.String())), UserCode::add);
+                .cogroup(other.stream().groupByKey(Grouped.keySerde(draft.strings())), UserCode::add);
         boolean cached = !dice().oneIn(3);
         String text = "sum of " + one.name() + (cogroups ? " and " + other.name() : "") + ", cached=" + cached;
         if (!prefersWindows || !draft.isOnTime(lineage)) {
             KTable<String, AtomicLong> sums = cogroups
-                    ? both.aggregate(AtomicLong::new, WindowShape.store(cached))
-                    : grouped.aggregate(AtomicLong::new, UserCode::add, WindowShape.store(cached));
+                    ? both.aggregate(AtomicLong::new, windows.store(cached))
+                    : grouped.aggregate(AtomicLong::new, UserCode::add, windows.store(cached));
             add(
                     text,
                     sums.mapValues(AtomicLong::get),
@@ -154,7 +211,7 @@ final class RandomTables {
     /** Repartitions a stream, and begins to aggregate it before that. */
     private void combine(RandomStreams.Node from, boolean prefersWindows) {
         KGroupedStream<String, Long> grouped =
-                from.stream().groupBy((key, value) -> key, Grouped.with(Serdes.String(), Serdes.Long()));
+                from.stream().groupBy((key, value) -> key, Grouped.with(draft.strings(), draft.longs()));
         Lineage lineage = from.lineage().rekeyed();
         String function = dice().pick(List.of("count", "reduce", "aggregate"));
         List<Event> events = from.expected().stream()
@@ -169,7 +226,7 @@ final class RandomTables {
                 case "count" -> grouped.count();
                 case "reduce" -> grouped.reduce(reducer);
                 default ->
-                    grouped.aggregate(AtomicLong::new, aggregator, WindowShape.store(cached))
+                    grouped.aggregate(AtomicLong::new, aggregator, windows.store(cached))
                             .mapValues(AtomicLong::get);
             };
             add(
@@ -194,7 +251,7 @@ final class RandomTables {
             case "count" -> windowed.count();
             case "reduce" -> windowed.reduce(reducer);
             default ->
-                windowed.aggregate(AtomicLong::new, aggregator, WindowShape.store(cached))
+                windowed.aggregate(AtomicLong::new, aggregator, windows.store(cached))
                         .mapValues(AtomicLong::get);
         };
         add(
@@ -227,7 +284,7 @@ final class RandomTables {
                         "stream of " + from.name + ", rekeyed",
                         resultsOf(from)
                                 .selectKey((key, value) -> keyOf(key).name())
-                                .repartition(Repartitioned.with(Serdes.String(), Serdes.Long())),
+                                .repartition(Repartitioned.with(draft.strings(), draft.longs())),
                         eventsOf(from, RowKey::name),
                         from.lineage.rekeyed(),
                         0));
@@ -373,8 +430,8 @@ final class RandomTables {
         KTable<String, Long> sums = from.table
                 .groupBy(
                         (key, value) -> KeyValue.pair(UserCode.rekey(keyOf(key).name(), value), value),
-                        Grouped.with(Serdes.String(), Serdes.Long()))
-                .aggregate(AtomicLong::new, UserCode::add, UserCode::subtract, WindowShape.store(dice().oneIn(2)))
+                        Grouped.with(draft.strings(), draft.longs()))
+                .aggregate(AtomicLong::new, UserCode::add, UserCode::subtract, windows.store(dice().oneIn(2)))
                 .mapValues(AtomicLong::get)
                 .filter((key, sum) -> sum != 0);
         Map<RowKey, Long> expected = new HashMap<>();

@@ -51,9 +51,14 @@ final class RandomTopology {
         workload = Workload.draw(choices, sources);
         draft = new Draft(choices, workload, new Service());
         streams = new RandomStreams(draft);
-        tables = new RandomTables(draft, streams, WindowShape.draw(choices.dice("windows")));
+        tables = new RandomTables(
+                draft,
+                streams,
+                WindowShape.draw(choices.dice("windows"), draft.registry().before(UserCode.sums())));
         generate();
         chooseSettings(choices.dice("settings"));
+        draft.failures().finish(settings);
+        draft.registry().addTo(settings);
         topology = draft.builder().build(settings);
     }
 
@@ -74,6 +79,7 @@ final class RandomTopology {
         if (focus == Focus.KEY_CHANGES || choices.dice("rekeys").oneIn(3)) {
             draft.step("rekey", () -> streams.rekey(streams.pickRecent()));
         }
+        step(Feature.FAILING_RECORDS, "gate", () -> streams.gate(streams.pickRecent()));
         step(Feature.SHIFTED_TIMESTAMPS, "shift", () -> streams.shift(streams.pickRecent()));
         step(Feature.TIMERS_ANYWHERE, "early", () -> streams.addTimers(streams.pickRecent()));
         step(Feature.SERVICE_CALLS, "called", streams::joinBehindCalls);
@@ -103,6 +109,12 @@ final class RandomTopology {
                 Feature.TIME_TO_LIVE,
                 "expire",
                 () -> tables.expire(streams.pickRecent()).ifPresent(results::add));
+        step(
+                Feature.FAILING_RECORDS,
+                "gated",
+                () -> tables.gateWindows(streams.pickRecent()).ifPresent(results::add));
+        step(Feature.FAILING_RECORDS, "total", () -> results.add(tables.total(sources.get(0), false)));
+        step(Feature.FAILING_RECORDS, "gated-total", () -> results.add(tables.total(sources.get(0), true)));
         if (choices.has(Feature.PUNCTUATIONS)) {
             repeat("p", 2, () -> probes.add(Probe.behind(streams.pickRecent(), draft)));
         }
@@ -201,6 +213,14 @@ final class RandomTopology {
 
     Optional<GlobalRows> globals() {
         return Optional.ofNullable(globals);
+    }
+
+    FailingRecords failures() {
+        return draft.failures();
+    }
+
+    Registry registry() {
+        return draft.registry();
     }
 
     Service service() {

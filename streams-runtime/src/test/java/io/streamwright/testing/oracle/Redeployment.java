@@ -28,9 +28,10 @@ final class Redeployment {
     private record Version(Topology topology, RandomStreams.Node result) {}
 
     Redeployment(Choices choices, List<Object> history) {
-        this.choices = choices.without(EnumSet.of(Feature.CALLS, Feature.SERVICE_CALLS, Feature.PROCESSORS));
+        this.choices = choices.without(
+                EnumSet.of(Feature.CALLS, Feature.SERVICE_CALLS, Feature.PROCESSORS, Feature.FAILING_RECORDS));
         this.history = history;
-        this.workload = Workload.draw(choices, List.of(SOURCE));
+        this.workload = Workload.draw(this.choices, List.of(SOURCE));
     }
 
     void check(Path directory) {

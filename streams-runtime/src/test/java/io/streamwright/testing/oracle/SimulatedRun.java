@@ -5,6 +5,7 @@ import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import io.streamwright.StreamsConfig;
 import io.streamwright.log.LogClient;
+import io.streamwright.log.LogRecord;
 import io.streamwright.log.simulated.Partition;
 import io.streamwright.runtime.SimulatedApp;
 import io.streamwright.savepoint.RestoreOptions;
@@ -89,6 +90,7 @@ final class SimulatedRun implements AutoCloseable {
         app.createTopic(Workload.ROWS, workload.partitions());
         app.createTopic(RandomTopology.UNRELATED, 2);
         app.createTopic(Draft.OUTPUT, 1);
+        app.createTopic(FailingRecords.TOPIC, 1);
         exposure = new Exposure(app);
         bystanders = new Bystanders(app, exposure);
         disturbances = new Disturbances(choices, app, exposure, bystanders, idleMs);
@@ -114,6 +116,7 @@ final class SimulatedRun implements AutoCloseable {
     void writeInput() {
         long endMs = scheduleInput(workload);
         app.start();
+        generated.registry().disturb(app, exposure, endMs);
         generated.database().disturb(choices, app, exposure, endMs);
         app.runFor(endMs);
         awaitCommit();
@@ -281,6 +284,13 @@ final class SimulatedRun implements AutoCloseable {
     void auditSinks() {
         app.runUntil("the sinks have their records", generated.database()::isFilled);
         generated.database().checkEnd();
+    }
+
+    List<LogRecord> deadLetters() {
+        return app.cluster()
+                .partition(new TopicPartition(FailingRecords.TOPIC, 0))
+                .read(0, Integer.MAX_VALUE)
+                .records();
     }
 
     List<TestRecord<String, Long>> output() {

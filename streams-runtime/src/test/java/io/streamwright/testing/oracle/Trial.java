@@ -155,6 +155,8 @@ final class Trial {
             property = BATCH_RESULTS;
             generated.compare(run.output(), any -> true);
             generated.service().checkEnd();
+            property = FailingRecords.DEAD_LETTERS;
+            generated.failures().checkDeadLetters(run.deadLetters());
             property = Database.EXACT;
             run.auditSinks();
             if (withIdlePartitions != null) {

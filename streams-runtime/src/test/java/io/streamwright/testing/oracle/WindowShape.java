@@ -20,9 +20,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
+import org.apache.kafka.common.serialization.Serde;
 
 /** The windows of a generated topology. All its aggregations share them, so that their tables can be joined. */
-record WindowShape(Kind kind, int sizeMs, int advanceMs) {
+record WindowShape(Kind kind, int sizeMs, int advanceMs, Serde<AtomicLong> sums) {
     enum Kind {
         TUMBLING,
         HOPPING,
@@ -31,10 +32,10 @@ record WindowShape(Kind kind, int sizeMs, int advanceMs) {
         UNEVEN
     }
 
-    static WindowShape draw(Dice dice) {
+    static WindowShape draw(Dice dice, Serde<AtomicLong> sums) {
         Kind kind = dice.pick(List.of(Kind.values()));
         int sizeMs = dice.between(2, 8);
-        return new WindowShape(kind, sizeMs, kind == Kind.HOPPING ? dice.between(sizeMs / 2, sizeMs) : sizeMs);
+        return new WindowShape(kind, sizeMs, kind == Kind.HOPPING ? dice.between(sizeMs / 2, sizeMs) : sizeMs, sums);
     }
 
     Map<RowKey, Long> sum(List<Event> events) {
@@ -78,8 +79,8 @@ record WindowShape(Kind kind, int sizeMs, int advanceMs) {
                 .aggregate(AtomicLong::new, store(cached));
     }
 
-    static <K, S extends StateStore> Materialized<K, AtomicLong, S> store(boolean cached) {
-        Materialized<K, AtomicLong, S> store = Materialized.with(null, UserCode.sums());
+    <K, S extends StateStore> Materialized<K, AtomicLong, S> store(boolean cached) {
+        Materialized<K, AtomicLong, S> store = Materialized.with(null, sums);
         return cached ? store : store.withCachingDisabled();
     }
 

@@ -32,6 +32,7 @@ record Workload(
     /** With a wrong clock, how far the other partitions are ahead. */
     static final long WRONG_CLOCK_MS = 5_000_000;
 
+    private static final long BAD_VALUE = 1_000_000_000;
     private static final String TICK = "tick";
     private static final long TICK_MS = 10_000_000;
     private static final long START_MS = 1_000;
@@ -78,7 +79,27 @@ record Workload(
                 .filter(row -> choices.has(Feature.TABLE_JOINS) && choices.takes(row.step))
                 .toList();
         records.removeIf(input -> !topics.contains(input.topic) || !choices.takes(input.step));
+        if (choices.has(Feature.FAILING_RECORDS)) {
+            addBadRecords(choices, records);
+        }
         return new Workload(partitions, disorderMs, lags, skewMs, rows, records);
+    }
+
+    /** Puts bad copies before some records, so that they are the ones that close windows and fire timers. */
+    private static void addBadRecords(Choices choices, List<Input> records) {
+        for (int index = records.size() - 1; index >= 0; index--) {
+            Input next = records.get(index);
+            String step = "bad-" + next.step;
+            Dice dice = choices.dice(step);
+            if (dice.oneIn(5) && choices.takes(step)) {
+                records.add(
+                        index,
+                        new Input(
+                                step,
+                                next.topic,
+                                new Event(next.event.key(), BAD_VALUE + dice.between(0, 99), next.event.timestamp())));
+            }
+        }
     }
 
     private static List<Long> skew(Choices choices, int partitions) {
@@ -107,7 +128,17 @@ record Workload(
         return Set.copyOf(skewMs).size() > 1;
     }
 
+    /** Returns whether a value is that of a record that fails in its first task, or a sum that includes one. */
+    static boolean isBad(Object value) {
+        return value instanceof Number number && number.longValue() >= BAD_VALUE;
+    }
+
+    /** Returns the records of a topic that the batch computation has. */
     List<Event> of(String topic) {
+        return withBad(topic).stream().filter(event -> !isBad(event.value())).toList();
+    }
+
+    List<Event> withBad(String topic) {
         return (topic.equals(ROWS) ? rows : records)
                 .stream()
                         .filter(input -> input.topic.equals(topic))
