@@ -159,7 +159,8 @@ final class TaskOpening {
             try {
                 closeRestore();
             } finally {
-                failed(e, LogCall.RESTORE, nowMs);
+                LogCallFailedException call = LogCallFailedException.in(e);
+                failed(call == null ? e : call.failure(), LogCall.RESTORE, nowMs);
             }
             return;
         }
@@ -196,6 +197,8 @@ final class TaskOpening {
             participant.rewind(lastCommit.offsets());
             moveTo(READY);
         } catch (LogCallFailedException e) {
+            // A processor that is half initialized may fail to close, which must not hide the category.
+            LastSteps.take(List.of(participant::closeProcessors, stores::rollback), e.failure());
             failed(e.failure(), LogCall.OPEN, nowMs);
         } finally {
             if (state == REWINDING) {

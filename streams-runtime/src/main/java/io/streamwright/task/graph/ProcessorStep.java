@@ -100,6 +100,9 @@ final class ProcessorStep extends GraphNode {
                 running = null; // such a processor does not expect close(), whose failure would hide this one
                 context.release();
             }
+            if (e instanceof Exception exception) {
+                faults.classify(context.task().faultContext(this), exception);
+            }
             throw e;
         }
         boolean emitsOnCommit = created.processor() instanceof EmitOnCommit || !decorated.isEmpty();
