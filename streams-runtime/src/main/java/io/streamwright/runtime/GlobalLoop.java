@@ -69,7 +69,11 @@ final class GlobalLoop implements AutoCloseable {
         this.follower = new ChangelogFollower(
                 log, services.settings().applicationId(), ChangelogFollower.Role.GLOBAL, tracker, services.clock());
         this.retries = new FollowerRetries(
-                () -> "global topics " + topics, follower::isPositioned, settings.errors(), services.supervisor());
+                () -> "global topics " + topics,
+                follower::isPositioned,
+                follower::isCaughtUp,
+                settings.errors(),
+                services.supervisor());
         this.metrics = services.metrics().taskGroup(name, TaskEnvironment.GLOBAL);
         task.publishMetrics(metrics);
         services.localTasks().opened(task);
@@ -112,7 +116,7 @@ final class GlobalLoop implements AutoCloseable {
     boolean step(long nowMs) {
         boolean worked = retries.attempt(this::follow, nowMs, settings.pollMs());
         metrics.tick();
-        String phase = ready ? StatusBoard.FOLLOWING : "RESTORING";
+        String phase = ready && !isStuck() ? StatusBoard.FOLLOWING : "RESTORING";
         services.board().publish(TaskEnvironment.GLOBAL, task.status(retries.isStopped() ? "FAILED" : phase));
         return worked;
     }
@@ -135,6 +139,11 @@ final class GlobalLoop implements AutoCloseable {
     /** Returns whether the stores are restored, so that tasks may start. */
     boolean isReady() {
         return ready;
+    }
+
+    /** Returns whether tasks must wait, because a store has failed and has not caught up since. Thread-safe. */
+    boolean isStuck() {
+        return retries.isStuck();
     }
 
     /** Returns whether restoring waits for an open transaction. */

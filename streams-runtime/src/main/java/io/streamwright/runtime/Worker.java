@@ -365,7 +365,10 @@ final class Worker {
 
     private boolean runTurn(ScheduledTask scheduled, long nowMs) {
         long start = meter.now();
-        scheduled.task().setPaused(services.supervisor().isPaused());
+        scheduled
+                .task()
+                .setPaused(services.supervisor().isPaused()
+                        || engine.globalLoop().filter(GlobalLoop::isStuck).isPresent());
         boolean worked = scheduled.task().step(nowMs);
         if (worked) {
             scheduled.meter().ran(start, scheduled.task().work());

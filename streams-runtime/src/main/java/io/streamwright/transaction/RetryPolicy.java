@@ -64,7 +64,7 @@ public final class RetryPolicy {
     }
 
     /** Counts a failure, and returns how long to wait before the retry; empty if the error must be escalated. */
-    public OptionalLong backoffMs(KafkaException error, long nowMs) {
+    public OptionalLong backoffMs(RuntimeException error, long nowMs) {
         failures++;
         if (sinceMs == NEVER) {
             sinceMs = nowMs;

@@ -6,6 +6,7 @@ import io.streamwright.errors.StreamsException;
 import io.streamwright.errors.TransactionApi;
 import io.streamwright.store.committed.StoreInvariantException;
 import io.streamwright.transaction.ErrorRules;
+import io.streamwright.transaction.LogCallFailedException;
 import io.streamwright.transaction.RetryPolicy;
 import java.util.OptionalLong;
 import java.util.concurrent.Semaphore;
@@ -18,17 +19,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Retries failed updates of standby and global stores. Errors of the log are retried as {@link RetryPolicy} allows, and
- * others if the uncaught exception handler asks for it. A {@link StoreInvariantException} is always fatal.
+ * Retries failed updates of standby and global stores. Errors of the log, and those of user code that have a category, are
+ * retried as {@link RetryPolicy} allows, and others if the uncaught exception handler asks for it. A {@link
+ * StoreInvariantException} is always fatal.
  *
- * <p>Confined to the thread that updates the stores. Any thread may call {@link #wakeup}.
+ * <p>Confined to the thread that updates the stores. Any thread may call {@link #wakeup} and {@link #isStuck}.
  */
 public final class FollowerRetries {
     private static final Logger LOG = LoggerFactory.getLogger(FollowerRetries.class);
     private static final long STOPPED = Long.MAX_VALUE;
 
+    /** A record that fails again is fetched within this time. Until then, a step without an error proves nothing. */
+    private static final long REFETCH_MS = 10_000;
+
     private final Supplier<String> subject;
     private final BooleanSupplier positioned;
+    private final BooleanSupplier caughtUp;
     private final ErrorRules errors;
     private final Supervisor supervisor;
     private final RetryPolicy pollRetries;
@@ -36,16 +42,25 @@ public final class FollowerRetries {
     private long notBeforeMs = Long.MIN_VALUE;
     private boolean justFailed;
 
+    // Volatile: read by the workers.
+    private volatile boolean stuck;
+
     /**
      * Creates the retry state for a thread that updates standby or global stores. The first attempt is not delayed.
      *
      * @param subject describes the topics being read, for log and error messages
      * @param positioned whether the lookups that precede reading have succeeded
+     * @param caughtUp whether the stores have reached the end offsets that those lookups found
      */
     public FollowerRetries(
-            Supplier<String> subject, BooleanSupplier positioned, ErrorRules errors, Supervisor supervisor) {
+            Supplier<String> subject,
+            BooleanSupplier positioned,
+            BooleanSupplier caughtUp,
+            ErrorRules errors,
+            Supervisor supervisor) {
         this.subject = subject;
         this.positioned = positioned;
+        this.caughtUp = caughtUp;
         this.errors = errors;
         this.supervisor = supervisor;
         this.pollRetries = RetryPolicy.forPolls(errors);
@@ -67,7 +82,8 @@ public final class FollowerRetries {
             boolean worked = step.getAsBoolean();
             // Waiting for a lookup proves nothing, nor does the first poll, which returns before the log has responded.
             if (positioned.getAsBoolean()) {
-                if (!justFailed) {
+                stuck = stuck && !caughtUp.getAsBoolean();
+                if (!justFailed && (!stuck || nowMs > notBeforeMs + REFETCH_MS)) {
                     pollRetries.succeeded();
                 }
                 justFailed = false;
@@ -90,37 +106,60 @@ public final class FollowerRetries {
         } else if (error instanceof InterruptException) {
             LOG.debug("reading {} was interrupted", subject.get(), error); // the run loop clears and reports it
         } else if (error instanceof StoreInvariantException invariant) {
+            stuck = true;
             notBeforeMs = STOPPED;
             supervisor.fatal(invariant);
+        } else if (error instanceof KafkaException ofLog && !(error instanceof StreamsException)) {
+            retryByCategory(ofLog, ofLog, nowMs);
+        } else {
+            cannotApply(error, nowMs);
+        }
+    }
+
+    private void cannotApply(Throwable error, long nowMs) {
+        stuck = true;
+        LogCallFailedException call = LogCallFailedException.in(error);
+        if (call != null) {
+            retryByCategory(call.failure(), error, nowMs);
         } else if (error instanceof StreamsException own) {
             askHandler(own, nowMs);
-        } else if (error instanceof KafkaException ofLog) {
-            cannotRead(ofLog, nowMs);
+        } else if (error instanceof RuntimeException ofStore
+                && errors.classifier().ownCategory(error).isPresent()) {
+            retryByCategory(ofStore, error, nowMs);
         } else {
             askHandler(new StreamsException("following " + subject.get() + " failed: " + error, error), nowMs);
         }
     }
 
-    private void cannotRead(KafkaException cause, long nowMs) {
+    private void retryByCategory(RuntimeException cause, Throwable shown, long nowMs) {
         OptionalLong backoffMs = pollRetries.backoffMs(cause, nowMs);
         if (backoffMs.isPresent()) {
             notBeforeMs = nowMs + backoffMs.getAsLong();
-            LOG.warn("{} are read again in {} ms: {}", subject.get(), notBeforeMs - nowMs, cause.toString());
+            LOG.warn("{} are read again in {} ms: {}", subject.get(), notBeforeMs - nowMs, shown.toString());
             return;
         }
         ErrorCategory category = errors.classifier().classify(cause, TransactionApi.TRANSACTION);
         askHandler(
                 new StreamsException(
-                        subject.get() + " cannot be read, category=" + category + ": " + cause.getMessage(), cause),
+                        subject.get() + " cannot be read, category=" + category + ": " + shown.getMessage(), cause),
                 nowMs);
     }
 
     private void askHandler(StreamsException failure, long nowMs) {
+        stuck = true;
         notBeforeMs = STOPPED;
         if (supervisor.shouldRetry(failure)) {
             LOG.warn("{} are read again in {} ms", subject.get(), errors.retryBackoffMs(), failure);
             resume(nowMs + errors.retryBackoffMs());
         }
+    }
+
+    /**
+     * Returns whether the stores have failed, and have not caught up since. A read that is being retried does not count,
+     * because it only adds to their usual lag.
+     */
+    public boolean isStuck() {
+        return stuck;
     }
 
     /** Returns whether reading has stopped because of a failure that is not retried. */

@@ -58,6 +58,7 @@ final class StandbyLoop {
         this.retries = new FollowerRetries(
                 () -> "changelogs of standby tasks " + assigned,
                 follower::isPositioned,
+                follower::isCaughtUp,
                 settings.errors(),
                 support.supervisor());
     }

@@ -138,6 +138,7 @@ final class Diagnosis {
                 .or(() -> transaction(id, status))
                 .or(() -> failedRead(task.thread()))
                 .or(this::paused)
+                .or(this::failedGlobals)
                 .or(() -> operator(status, OperatorWork.Kind.SINK, Kind.SINK))
                 .or(() -> operator(status, OperatorWork.Kind.CALL, Kind.CALL))
                 .or(() -> table(status, inputs))
@@ -285,6 +286,12 @@ final class Diagnosis {
                 transactionalId(id)
                         .map(own -> "Opens transactional id " + own + ", which ends its previous owner's transaction.")
                         .orElse("Waits for a committer to open, or for its previous owner's transaction to end."));
+    }
+
+    private Optional<Wait> failedGlobals() {
+        return globalRestore()
+                .map(any ->
+                        new Wait(Kind.GLOBAL_RESTORE, "Continues when a global store that has failed has caught up."));
     }
 
     private Optional<Wait> paused() {

@@ -48,6 +48,7 @@ final class ReplicaVerifier {
     private final boolean logDeletesTopics;
     private final Clock clock;
     private Phase phase = Phase.RESUMING;
+    private boolean isCaughtUp;
     /**
      * The changelog end offsets that the store must reach before it is next recorded as up to date; null once it has
      * reached them.
@@ -92,6 +93,7 @@ final class ReplicaVerifier {
             }
         }
         truncation = null;
+        isCaughtUp = false;
         verifiedHorizons = bounds.tombstoneHorizons();
         if (isEmpty()) {
             replica.checkpoint(new Checkpoint(bounds.topicId(), bounds.timeMs(), 0));
@@ -265,6 +267,7 @@ final class ReplicaVerifier {
         long timeMs = outdated.isPresent() ? clock.nowMs() : bounds.timeMs(); // or the next goal would be late too
         replica.checkpoint(new Checkpoint(bounds.topicId(), timeMs, endOffset(bounds)));
         phase = Phase.FOLLOWING;
+        isCaughtUp = true;
         goal = null;
         return true;
     }
@@ -315,7 +318,7 @@ final class ReplicaVerifier {
      * Returns whether the store has reached its changelog's end offsets at least once since it was opened or emptied.
      */
     boolean isCaughtUp() {
-        return phase == Phase.FOLLOWING;
+        return isCaughtUp;
     }
 
     /**
