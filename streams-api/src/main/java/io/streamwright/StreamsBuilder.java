@@ -240,7 +240,7 @@ public class StreamsBuilder {
     /**
      * Builds the topology defined so far.
      *
-     * @param props supplies {@code topology.optimization} and {@code dsl.combine.counts}; may be null
+     * @param props supplies {@code topology.optimization}, {@code dsl.combine.counts} and {@code errors.skip.scope}; may be null
      * @throws TopologyException if names, topics or stores conflict
      * @throws ConfigException if a setting has an impossible value
      */
@@ -263,6 +263,11 @@ public class StreamsBuilder {
         if (Boolean.TRUE.equals(
                 ConfigDef.parseType(StreamsConfig.DSL_COMBINE_COUNTS_CONFIG, combines, ConfigDef.Type.BOOLEAN))) {
             optimizations.add(Optimization.COMBINE_COUNTS);
+        }
+        String scope = String.valueOf(settings.get(StreamsConfig.ERRORS_SKIP_SCOPE_CONFIG));
+        if (scope.strip().equalsIgnoreCase(StreamsConfig.ERRORS_SKIP_SCOPE_RECORD)) {
+            // A source topic also has the records that were undone because a step behind their table failed.
+            optimizations.remove(Optimization.REUSE_SOURCE_TOPICS);
         }
         return build(optimizations);
     }

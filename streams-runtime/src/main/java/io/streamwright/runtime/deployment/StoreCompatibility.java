@@ -119,7 +119,8 @@ final class StoreCompatibility {
                         ? "it had no changelog, so topic " + now.topic() + " lacks its rows. Disable logging again"
                         : "it was restored from topic " + before.topic() + " and would now be restored from "
                                 + now.topic()
-                                + ", which lacks its rows. Revert the change of topology.optimization or of the table's definition");
+                                + ", which lacks its rows. Revert the change of topology.optimization or of the table's definition."
+                                + " errors.skip.scope=record also gives source tables changelogs of their own");
     }
 
     /** Returns whether a source topic still has all records from which the store was built. */
