@@ -5,6 +5,8 @@ import io.streamwright.AutoOffsetReset;
 import io.streamwright.Strictness;
 import io.streamwright.assign.TaskSpec;
 import io.streamwright.log.LogClient;
+import io.streamwright.log.ReaderOptions;
+import io.streamwright.log.client.TopicSamples;
 import io.streamwright.loop.Clock;
 import io.streamwright.processor.TaskId;
 import io.streamwright.runtime.offsets.OffsetHistory;
@@ -32,6 +34,7 @@ final class TaskDefinitions {
     private static final String GLOBAL_DIRECTORY = "global";
 
     private final AppServices services;
+    private final LogClient log;
     private final Blueprint topology;
     private final RuntimeSettings settings;
     private final OffsetHistory offsetHistory;
@@ -39,6 +42,7 @@ final class TaskDefinitions {
 
     TaskDefinitions(AppServices services, LogClient log) {
         this.services = services;
+        this.log = log;
         this.topology = services.topology();
         this.settings = services.settings();
         this.offsetHistory =
@@ -52,8 +56,12 @@ final class TaskDefinitions {
             return Optional.empty();
         }
         Map<String, StoreBuilder<?>> builders = Maps.transformValues(topology.stores(), StoreNode::builder);
-        return Optional.of(
-                new GlobalTask(topology.globals(), builders, environment(TaskEnvironment.GLOBAL), settings.task()));
+        return Optional.of(new GlobalTask(
+                topology.globals(),
+                builders,
+                environment(TaskEnvironment.GLOBAL),
+                settings.task(),
+                new TopicSamples(log, ReaderOptions.Purpose.GLOBAL)));
     }
 
     StandbyTask openStandby(TaskSpec spec, TaskDefinition.GlobalStores globals) {
@@ -68,7 +76,8 @@ final class TaskDefinitions {
                 restoredThrough(spec),
                 globals,
                 offsetResets(spec),
-                offsetHistory::checkUncommittedInput);
+                offsetHistory::checkUncommittedInput,
+                new TopicSamples(log, ReaderOptions.Purpose.RESTORE));
     }
 
     TaskEnvironment environment(TaskId id) {

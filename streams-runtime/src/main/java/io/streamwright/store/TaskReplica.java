@@ -11,9 +11,11 @@ import io.streamwright.store.snapshot.Downloads;
 import io.streamwright.store.snapshot.SnapshotManifest;
 import io.streamwright.store.versioned.VersionedKeys;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
@@ -49,6 +51,11 @@ public final class TaskReplica implements Replica {
     @Override
     public boolean endsAtCommittedOffset() {
         return !store.definition().writesChangelog();
+    }
+
+    @Override
+    public void committed(Map<TopicPartition, OffsetAndMetadata> offsets) {
+        stores.noteSourceOffsets(offsets);
     }
 
     @Override

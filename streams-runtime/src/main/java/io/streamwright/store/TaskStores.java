@@ -33,6 +33,7 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,6 +63,7 @@ public final class TaskStores implements AutoCloseable {
     private final List<CommittedStorage> storages = new ArrayList<>();
     private final List<SuppressionBuffer<?, ?>> buffers = new ArrayList<>();
     private final Map<String, RestoreThrough> restoredThrough = new HashMap<>();
+    private final Map<TopicPartition, OffsetAndMetadata> sourceOffsets = new HashMap<>();
     private final Map<String, Runnable> feedClosers = new HashMap<>();
     private final Map<String, StoreSnapshots> snapshots = new LinkedHashMap<>();
     private final TaskView view;
@@ -217,7 +219,7 @@ public final class TaskStores implements AutoCloseable {
      * Applies changelog records to the committed store and advances its position atomically.
      *
      * @param records committed changelog records in offset order
-     * @param nextOffset the store's new position
+     * @param nextOffset the store's new position, unless a {@link RestoreThrough} takes only some of the records
      */
     public void restore(String store, List<LogRecord> records, long nextOffset) {
         owner.check();
@@ -231,10 +233,14 @@ public final class TaskStores implements AutoCloseable {
         RestoreThrough through = restoredThrough.get(store);
         if (through != null) {
             restoreThrough(restored, through, records, nextOffset);
+            long position = restored.position();
+            restoredRecords += records.stream()
+                    .takeWhile(record -> record.offset() < position)
+                    .count();
         } else {
             copy(restored, records, nextOffset);
+            restoredRecords += records.size();
         }
-        restoredRecords += records.size();
         restoredBatches++;
         restored.bytes().meter().restored(Clock.system().nanoTime() - startNanos);
     }
@@ -254,18 +260,28 @@ public final class TaskStores implements AutoCloseable {
     private void restoreThrough(OpenStore restored, RestoreThrough through, List<LogRecord> records, long nextOffset) {
         TopicPartition source = restored.definition().changelog().orElseThrow();
         try {
-            through.take(new FetchedRecords(source, records, nextOffset));
+            long reached = through.take(
+                    new FetchedRecords(source, records, nextOffset),
+                    sourceOffsets.getOrDefault(source, new OffsetAndMetadata(0)));
             writeChanges((changelog, timestamp, key, value, headers) -> {
                 throw new IllegalStateException("restoring store " + restored.name() + " of task " + options.taskId()
                         + " from " + source + " wrote to the store of changelog " + changelog
                         + ": the processor that keeps a read-only store may write to that store only");
             });
             seal();
-            apply(Map.of(), Map.of(source, nextOffset), false);
+            apply(Map.of(), Map.of(source, reached), false);
         } catch (Throwable e) {
             rollback();
             throw e;
         }
+    }
+
+    void noteSourceOffsets(Map<TopicPartition, OffsetAndMetadata> committed) {
+        sourceOffsets.putAll(committed);
+    }
+
+    public boolean isRestoredFrom(String store, TopicPartition partition) {
+        return named(store).definition().changelog().equals(Optional.of(partition));
     }
 
     /** Registers a callback that restores a store by processing its changelog records instead of copying them. */
@@ -289,8 +305,12 @@ public final class TaskStores implements AutoCloseable {
     /** Restores a store by processing changelog records. Called on the thread that owns the stores. */
     @FunctionalInterface
     public interface RestoreThrough {
-        /** Processes the next batch of changelog records, writing the results to the store being restored. */
-        void take(FetchedRecords fetched);
+        /**
+         * Processes the first records of a batch into the store being restored, and returns the offset to continue at.
+         *
+         * @param committed the application's offset in the batch's partition
+         */
+        long take(FetchedRecords fetched, OffsetAndMetadata committed);
     }
 
     /** Clears a store for a full restore, when its position is unknown or no longer in the changelog. */

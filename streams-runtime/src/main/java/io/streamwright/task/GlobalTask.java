@@ -2,6 +2,7 @@ package io.streamwright.task;
 
 import io.streamwright.errors.StreamsException;
 import io.streamwright.log.FetchedRecords;
+import io.streamwright.log.client.TopicSamples;
 import io.streamwright.loop.LastSteps;
 import io.streamwright.loop.Owner;
 import io.streamwright.metrics.MetricGroup;
@@ -27,6 +28,7 @@ import io.streamwright.topology.CallSite;
 import io.streamwright.topology.SubTopology;
 import io.streamwright.topology.TableJoins;
 import io.streamwright.topology.TopologyNode;
+import io.streamwright.transaction.LogCallFailedException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -77,7 +79,8 @@ public final class GlobalTask implements TaskDefinition.GlobalStores, AutoClosea
             List<SubTopology> parts,
             Map<String, StoreBuilder<?>> builders,
             TaskEnvironment environment,
-            TaskSettings settings) {
+            TaskSettings settings,
+            TopicSamples samples) {
         Map<String, StoreLocation> locations = new LinkedHashMap<>();
         parts.forEach(part -> locations.put(storeOf(part), location(required(builders, storeOf(part)))));
         this.context = new TaskContext(
@@ -90,7 +93,16 @@ public final class GlobalTask implements TaskDefinition.GlobalStores, AutoClosea
         try {
             for (SubTopology part : parts) {
                 String store = storeOf(part);
-                feeds.put(store, new StoreFeed(part, context, settings.handlers(), settings.defaultExtractor()));
+                feeds.put(
+                        store,
+                        new StoreFeed(
+                                store,
+                                part,
+                                context,
+                                settings.handlers(),
+                                settings.skipsWholeRecords(),
+                                settings.defaultExtractor(),
+                                samples));
                 positions.put(store, positionsIn(required(locations, store)));
             }
         } catch (Throwable e) {
@@ -190,6 +202,7 @@ public final class GlobalTask implements TaskDefinition.GlobalStores, AutoClosea
     private void empty(String store) {
         forgetPositions(store);
         context.stores().reset(store);
+        feed(store).emptied();
     }
 
     private void forgetPositions(String store) {
@@ -262,6 +275,9 @@ public final class GlobalTask implements TaskDefinition.GlobalStores, AutoClosea
         String where = error instanceof RecordFault fault ? fault.where() : context.location();
         Throwable cause = error instanceof RecordFault && error.getCause() != null ? error.getCause() : error;
         String what = error instanceof RecordFault ? error.getMessage() : error.toString();
+        if (error instanceof LogCallFailedException categorized) {
+            what = categorized.failure().toString();
+        }
         return new StreamsException(
                 "global store " + store + " failed" + (where.isEmpty() ? "" : " at " + where) + ": " + what, cause);
     }
@@ -287,6 +303,7 @@ public final class GlobalTask implements TaskDefinition.GlobalStores, AutoClosea
     /** Marks the global stores as restored, so that queries and tasks may read them. */
     public void caughtUp() {
         inUse = true;
+        feeds.values().forEach(StoreFeed::loaded);
         view().catchUpTo(consumed);
         view().caughtUp();
     }

@@ -24,6 +24,7 @@ import io.streamwright.task.graph.GraphNode;
 import io.streamwright.task.graph.OperatorSteps;
 import io.streamwright.task.graph.OperatorWait;
 import io.streamwright.task.graph.ProcessorGraph;
+import io.streamwright.task.graph.SkipRecorder;
 import io.streamwright.task.graph.StoreFeed;
 import io.streamwright.task.graph.TaskContext;
 import io.streamwright.task.graph.TaskTrace;
@@ -112,6 +113,7 @@ final class RecordPipeline implements TransactionParticipant {
     private final TransactionLimits limits;
 
     private final List<StoreFeed> restoringFeeds;
+    private final List<SkipRecorder> skipRecorders = new ArrayList<>();
     private final SampledTimer punctuations = new SampledTimer();
     private final Sampler taken = new Sampler();
     private final Samples latenessMs = new Samples();
@@ -176,19 +178,34 @@ final class RecordPipeline implements TransactionParticipant {
         List<StoreFeed> feeds = new ArrayList<>();
         definition.restoredThrough().forEach((store, keeper) -> {
             StoreFeed feed = new StoreFeed(
+                    store,
                     definition.subTopology().keeping(keeper),
                     context,
                     settings.handlers(),
-                    settings.defaultExtractor());
+                    settings.skipsWholeRecords(),
+                    settings.defaultExtractor(),
+                    definition.samples());
             feeds.add(feed);
-            context.stores().restoreThrough(store, fetched -> restore(feed, fetched), feed::close);
+            context.stores()
+                    .restoreThrough(store, (fetched, committed) -> restore(feed, fetched, committed), feed::close);
+            recordSkips(store, keeper);
         });
         return feeds;
     }
 
-    private void restore(StoreFeed feed, FetchedRecords fetched) {
+    private void recordSkips(String store, String keeper) {
+        for (InputQueue queue : queues.all()) {
+            if (context.stores().isRestoredFrom(store, queue.partition())) {
+                var recorder = new SkipRecorder(store, keeper, queue, context, faults);
+                queue.replaceSource(recorder);
+                skipRecorders.add(recorder);
+            }
+        }
+    }
+
+    private long restore(StoreFeed feed, FetchedRecords fetched, OffsetAndMetadata committed) {
         try {
-            feed.processAll(fetched);
+            return feed.restore(fetched, committed);
         } catch (RuntimeException e) {
             restoreFailure = e;
             throw e;
@@ -621,6 +638,7 @@ final class RecordPipeline implements TransactionParticipant {
         SavedTimes saved = time.save(queue, false);
         saved.merge(dueTimes);
         sink.save(saved);
+        skipRecorders.forEach(recorder -> recorder.save(queue.partition(), saved));
         String metadata = new CommittedTime(queue.partitionTime(), closings, saved).encode();
         int maxLength = maxMetadataLength.getAsInt();
         if (metadata.length() <= maxLength) {
@@ -636,6 +654,7 @@ final class RecordPipeline implements TransactionParticipant {
         }
         SavedTimes compact = time.save(queue, true);
         sink.save(compact);
+        skipRecorders.forEach(recorder -> recorder.save(queue.partition(), compact));
         return CommittedTime.compact(queue.partitionTime(), closings, compact, time.table(), dueTimes, maxLength)
                 .encode();
     }
@@ -717,6 +736,7 @@ final class RecordPipeline implements TransactionParticipant {
             saved.put(OperatorClocks.TIMES_OMITTED, 1); // a tool has set the offsets
         }
         sink.restore(saved);
+        skipRecorders.forEach(recorder -> recorder.rewind(saved));
         time.rewind(saved, () -> context.punctuations().restore(saved, graph::init));
         hasInitWrites = context.hasWrites();
     }

@@ -45,12 +45,15 @@ public final class StandbyTask implements AutoCloseable {
         try {
             definition.restoredThrough().forEach((store, processor) -> {
                 StoreFeed feed = new StoreFeed(
+                        store,
                         definition.subTopology().keeping(processor),
                         context,
                         settings.handlers(),
-                        settings.defaultExtractor());
+                        settings.skipsWholeRecords(),
+                        settings.defaultExtractor(),
+                        definition.samples());
                 feeds.add(feed);
-                context.stores().restoreThrough(store, feed::processAll, feed::close);
+                context.stores().restoreThrough(store, feed::restore, feed::close);
             });
         } catch (Throwable e) {
             context.stores().close();

@@ -1,6 +1,7 @@
 package io.streamwright.task;
 
 import io.streamwright.AutoOffsetReset;
+import io.streamwright.log.client.TopicSamples;
 import io.streamwright.processor.StateStore;
 import io.streamwright.processor.StateStoreContext;
 import io.streamwright.store.TaskStore;
@@ -21,6 +22,7 @@ import org.apache.kafka.common.TopicPartition;
  *     restored by copying the records
  * @param offsetResets the reset policy for partitions without a committed offset; earliest if absent
  * @param requireNeverCommitted throws for a partition whose committed offset has expired
+ * @param samples reads records with which a restore can tell a bad record from an outage
  */
 public record TaskDefinition(
         SubTopology subTopology,
@@ -29,7 +31,8 @@ public record TaskDefinition(
         Map<String, String> restoredThrough,
         GlobalStores globals,
         Map<TopicPartition, AutoOffsetReset> offsetResets,
-        Consumer<TopicPartition> requireNeverCommitted) {
+        Consumer<TopicPartition> requireNeverCommitted,
+        TopicSamples samples) {
     public TaskDefinition {
         inputs = Collections.unmodifiableMap(new LinkedHashMap<>(inputs));
         stores = List.copyOf(stores);

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.Deserializer;
 import org.apache.kafka.common.serialization.IntegerDeserializer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.utils.Utils;
@@ -97,25 +98,30 @@ final class RestoredByProcessorsTest extends GlobalStoresFixture {
     }
 
     private Topology readOnly() {
+        return readOnly(new IntegerDeserializer());
+    }
+
+    private Topology readOnly(Deserializer<Integer> values) {
         return new Topology()
                 .addReadOnlyStateStore(
                         strings("kept"),
                         "source",
                         new StringDeserializer(),
-                        new IntegerDeserializer(),
+                        values,
                         "topic",
                         "keeper",
                         () -> new Keeper(this::raise));
     }
 
     @Test
-    void readOnlyStore_isRestoredThroughItsProcessor_withTheSameCallsAndContent() throws IOException {
+    void readOnlyStore_isRestoredThroughItsProcessor_withoutTheSkippedRecord() throws IOException {
         try (TopologyTestDriver driver =
                 driver(readOnly(), StreamsConfig.DESERIALIZATION_EXCEPTION_HANDLER_CLASS_CONFIG, skipping())) {
             // given
             fill(driver, "topic");
             Map<String, String> before = content(driver, "kept");
-            List<String> calls = List.copyOf(seen);
+            assertThat(seen).hasSize(10).endsWith("unreadable topic 9");
+            List<String> calls = List.copyOf(seen.subList(0, 9));
             assertThat(before).hasSize(5).containsEntry("k8", "raised 8");
             seen.clear();
             // when
@@ -125,7 +131,7 @@ final class RestoredByProcessorsTest extends GlobalStoresFixture {
             driver.restart();
             // then what was committed is restored first, and the new record processed
             assertThat(seen)
-                    .hasSize(11)
+                    .hasSize(10)
                     .startsWith(calls.toArray(String[]::new))
                     .last()
                     .isEqualTo("processed k10");
@@ -168,8 +174,10 @@ final class RestoredByProcessorsTest extends GlobalStoresFixture {
         DeserializationExceptionHandler handler = (context, record, exception) -> fails[0]
                 ? DeserializationExceptionHandler.Response.fail()
                 : DeserializationExceptionHandler.Response.resume();
+        Deserializer<Integer> values =
+                (topic, bytes) -> new IntegerDeserializer().deserialize(topic, fails[0] ? new byte[1] : bytes);
         try (TopologyTestDriver driver =
-                driver(readOnly(), StreamsConfig.DESERIALIZATION_EXCEPTION_HANDLER_CLASS_CONFIG, handler)) {
+                driver(readOnly(values), StreamsConfig.DESERIALIZATION_EXCEPTION_HANDLER_CLASS_CONFIG, handler)) {
             // given
             fill(driver, "topic");
             Map<String, String> before = content(driver, "kept");
@@ -178,7 +186,7 @@ final class RestoredByProcessorsTest extends GlobalStoresFixture {
             fails[0] = true;
             // when
             assertThatThrownBy(driver::restart)
-                    .hasMessageContainingAll("task 0_0 failed at topic=topic partition=0 offset=9 processor=source");
+                    .hasMessageContainingAll("task 0_0 failed at topic=topic partition=0 offset=0 processor=source");
             // then
             fails[0] = false;
             driver.advanceWallClockTime(Duration.ofSeconds(1));

@@ -35,8 +35,8 @@ public final class PartitionLookups {
     private final BatchedLookup<OptionalLong> compactionLags;
     private final Map<OffsetQuery, BatchedLookup<Long>> offsets = new ConcurrentHashMap<>();
     private final Map<Duration, BatchedLookup<Long>> offsetsByAge = new ConcurrentHashMap<>();
-    private final Map<String, BatchedLookup<Long>> lastCommittedByGroup = new ConcurrentHashMap<>();
-    private final Map<String, BatchedLookup<Long>> stableCommittedByGroup = new ConcurrentHashMap<>();
+    private final Map<String, BatchedLookup<OffsetAndMetadata>> lastCommittedByGroup = new ConcurrentHashMap<>();
+    private final Map<String, BatchedLookup<OffsetAndMetadata>> stableCommittedByGroup = new ConcurrentHashMap<>();
 
     public PartitionLookups(LogClient log) {
         this.log = log;
@@ -116,7 +116,7 @@ public final class PartitionLookups {
     }
 
     /** Looks up a group's offsets regardless of pending transactions; 0 where it has none. */
-    public CompletableFuture<Map<TopicPartition, Long>> lastCommitted(
+    public CompletableFuture<Map<TopicPartition, OffsetAndMetadata>> lastCommitted(
             String groupId, Collection<TopicPartition> partitions) {
         return lastCommittedByGroup
                 .computeIfAbsent(groupId, any -> ofGroup(batch -> log.topics().lastCommittedOffsets(groupId)))
@@ -124,19 +124,20 @@ public final class PartitionLookups {
     }
 
     /** Looks up a group's offsets, which fails while a transaction on them is pending; 0 where it has none. */
-    public CompletableFuture<Map<TopicPartition, Long>> stableCommitted(
+    public CompletableFuture<Map<TopicPartition, OffsetAndMetadata>> stableCommitted(
             String groupId, Collection<TopicPartition> partitions) {
         return stableCommittedByGroup
                 .computeIfAbsent(groupId, any -> ofGroup(batch -> log.topics().committedOffsets(groupId, batch)))
                 .get(partitions);
     }
 
-    private BatchedLookup<Long> ofGroup(Function<Set<TopicPartition>, Map<TopicPartition, OffsetAndMetadata>> fetch) {
+    private BatchedLookup<OffsetAndMetadata> ofGroup(
+            Function<Set<TopicPartition>, Map<TopicPartition, OffsetAndMetadata>> fetch) {
         return new BatchedLookup<>(log.blockingCalls(), partitions -> {
             Map<TopicPartition, OffsetAndMetadata> committed = fetch.apply(partitions);
             return Maps.toMap(partitions, partition -> {
                 OffsetAndMetadata offset = committed.get(partition);
-                return CompletableFuture.completedFuture(offset == null ? 0L : offset.offset());
+                return CompletableFuture.completedFuture(offset == null ? new OffsetAndMetadata(0) : offset);
             });
         });
     }

@@ -1,5 +1,6 @@
 package io.streamwright.runtime.query;
 
+import com.google.common.collect.Iterables;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.OffsetQuery;
@@ -51,7 +52,8 @@ final class Freshness {
     /** Looks up the topic id last, so that the offset of a recreated topic cannot pass under the former id. */
     private CompletableFuture<StandbyAge.End> end(String store, TopicPartition changelog) {
         CompletableFuture<Long> end = stores.required(store).sourceAsChangelog().isPresent()
-                ? lookups.lastCommitted(groupId, Set.of(changelog)).thenApply(all -> all.getOrDefault(changelog, 0L))
+                ? lookups.lastCommitted(groupId, Set.of(changelog))
+                        .thenApply(all -> Iterables.getOnlyElement(all.values()).offset())
                 : lookups.offset(changelog, OffsetQuery.END);
         return end.thenCompose(offset -> lookups.topicId(changelog).thenApply(id -> new StandbyAge.End(id, offset)));
     }

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
@@ -32,7 +33,7 @@ record ChangelogBounds(
         Map<TopicPartition, Long> startOffsets,
         Map<TopicPartition, Long> highWatermarks,
         Map<TopicPartition, Long> tombstoneHorizons,
-        Map<TopicPartition, Long> committed) {
+        Map<TopicPartition, OffsetAndMetadata> committed) {
 
     /**
      * Starts to look up the bounds of a store's changelog. Called by the store's thread.
@@ -79,7 +80,7 @@ record ChangelogBounds(
      * long as the active task commits, so they are requested only if the store seems to be ahead, which a commit whose
      * markers are still being written would explain.
      */
-    private static CompletableFuture<Map<TopicPartition, Long>> committedOffsets(
+    private static CompletableFuture<Map<TopicPartition, OffsetAndMetadata>> committedOffsets(
             PartitionLookups lookups, String groupId, Replica replica) {
         if (!replica.endsAtCommittedOffset()) {
             return CompletableFuture.completedFuture(Map.of());
@@ -88,7 +89,7 @@ record ChangelogBounds(
         TopicPartition source = sources.get(0); // a task's store has one
         long position = replica.position(source);
         return lookups.lastCommitted(groupId, sources)
-                .thenCompose(last -> position <= offset(last, source)
+                .thenCompose(last -> position <= offset(last, source).offset()
                         ? CompletableFuture.completedFuture(last)
                         : lookups.stableCommitted(groupId, sources));
     }
@@ -102,14 +103,15 @@ record ChangelogBounds(
      * offset if the changelog is a source topic.
      */
     long endOffset(TopicPartition partition) {
-        return Math.min(highWatermark(partition), committed.getOrDefault(partition, Long.MAX_VALUE));
+        OffsetAndMetadata limit = committed.get(partition);
+        return Math.min(highWatermark(partition), limit == null ? Long.MAX_VALUE : limit.offset());
     }
 
     long highWatermark(TopicPartition partition) {
         return offset(highWatermarks, partition);
     }
 
-    private static long offset(Map<TopicPartition, Long> offsets, TopicPartition partition) {
+    private static <T> T offset(Map<TopicPartition, T> offsets, TopicPartition partition) {
         return Objects.requireNonNull(offsets.get(partition), () -> "the log returned no offset of " + partition);
     }
 }

@@ -1,5 +1,6 @@
 package io.streamwright.store.changelog;
 
+import com.google.common.collect.Iterables;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.ReaderOptions.Purpose;
 import io.streamwright.log.client.PartitionLookups;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.consumer.LogTruncationException;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -176,7 +178,7 @@ public final class ChangelogFollower implements AutoCloseable {
         return stores.values().stream().allMatch(store -> store.positioned);
     }
 
-    /** Returns whether every store has reached the end offsets that its changelog had when reading began. */
+    /** Returns whether every store has reached the end offsets that its changelog had when it was last positioned. */
     public boolean isCaughtUp() {
         return stores.values().stream().allMatch(store -> store.positioned && store.verifier.isCaughtUp());
     }
@@ -206,7 +208,7 @@ public final class ChangelogFollower implements AutoCloseable {
         private final ReplicaVerifier verifier;
         private final List<ChangelogCursor> cursors;
         private final PeriodicLookup<ChangelogBounds> newBounds;
-        private final PeriodicLookup<Map<TopicPartition, Long>> newCommittedOffsets;
+        private final PeriodicLookup<Map<TopicPartition, OffsetAndMetadata>> newCommittedOffsets;
         private boolean positioned;
         /** The lookup against which the store will be validated; null if it is positioned, or none has started. */
         private @Nullable CompletableFuture<ChangelogBounds> lookup;
@@ -272,6 +274,7 @@ public final class ChangelogFollower implements AutoCloseable {
         private void verify(ChangelogBounds bounds) {
             List<Long> before = positions();
             verifier.verify(bounds);
+            replica.committed(bounds.committed());
             cursors.forEach(cursor -> cursor.restart(bounds.endOffset(cursor.partition())));
             if (gap != null && positions().equals(before)) {
                 throw gap; // the log's bounds do not explain it, so it counts as a failed read
@@ -392,10 +395,11 @@ public final class ChangelogFollower implements AutoCloseable {
         /** Follows a growing changelog. Returns false if the store must be validated again. */
         private boolean raiseEnds(long nowMs) {
             if (replica.endsAtCommittedOffset()) {
-                newCommittedOffsets
-                        .poll(nowMs)
-                        .ifPresent(offsets -> cursors.forEach(
-                                cursor -> cursor.raiseEnd(offsets.getOrDefault(cursor.partition(), 0L))));
+                newCommittedOffsets.poll(nowMs).ifPresent(offsets -> {
+                    replica.committed(offsets);
+                    cursors.get(0)
+                            .raiseEnd(Iterables.getOnlyElement(offsets.values()).offset());
+                });
             }
             return newBounds.poll(nowMs).map(verifier::aimAt).orElse(true);
         }

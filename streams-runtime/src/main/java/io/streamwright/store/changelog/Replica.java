@@ -5,9 +5,11 @@ import io.streamwright.store.committed.Checkpoint;
 import io.streamwright.store.snapshot.Downloads;
 import io.streamwright.store.snapshot.SnapshotManifest;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
@@ -28,6 +30,9 @@ public interface Replica {
      * task's input topic and later records are not processed yet.
      */
     boolean endsAtCommittedOffset();
+
+    /** Passes the group's offsets to a store that {@link #endsAtCommittedOffset}, before any record below them. */
+    default void committed(Map<TopicPartition, OffsetAndMetadata> offsets) {}
 
     /** Returns the next offset of {@code partition} to apply to the store; 0 for an empty store. */
     long position(TopicPartition partition);

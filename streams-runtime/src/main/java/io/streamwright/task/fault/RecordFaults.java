@@ -135,6 +135,12 @@ public final class RecordFaults implements TransactionalState {
         return skips.size();
     }
 
+    /** Returns whether a handler has skipped a failure of a node in the running unit. */
+    public boolean isSkippingAt(String node) {
+        return !skips.isEmpty()
+                && skips.stream().anyMatch(skip -> skip.at().processorNodeId().equals(node));
+    }
+
     public void unitEnded() {
         runningUnits--;
     }

@@ -27,14 +27,6 @@ public record RecordHandlers(
         this(deserialization, processing, production, classifier, FaultListener.NONE);
     }
 
-    /**
-     * Returns handlers that make the same decisions but discard dead letters. These would otherwise be duplicated by
-     * every restore of a store, and by every instance that reads a global store.
-     */
-    public RecordHandlers withoutDeadLetters() {
-        return DiscardedDeadLetters.of(this);
-    }
-
     /** Returns handlers that also report each error to another listener. */
     public RecordHandlers reportingTo(Consumer<Exception> other) {
         FaultListener both = (task, kind, location, error, attempt, fate) -> {
@@ -51,7 +43,6 @@ public record RecordHandlers(
             case PROCESSING -> processing;
             case PRODUCTION -> production;
         };
-        return kind.setting() + " "
-                + DiscardedDeadLetters.unwrap(handler).getClass().getName();
+        return kind.setting() + " " + FeedHandlers.unwrap(handler).getClass().getName();
     }
 }

@@ -108,7 +108,7 @@ public final class ProcessorGraph {
                 group.totalAndRate("suppression-emit", "updates that left the buffer", processor::forwarded);
             }
             for (InputQueue queue : queues) {
-                if (node.equals(queue.source())) {
+                if (node.equals(queue.node())) {
                     MetricGroup topic = group.child(
                             TopicTraffic.GROUP, "topic", queue.partition().topic());
                     topic.total("records-consumed", "records read from the topic", queue::addedRecords);

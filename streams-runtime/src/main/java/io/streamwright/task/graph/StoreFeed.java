@@ -1,18 +1,29 @@
 package io.streamwright.task.graph;
 
+import io.streamwright.errors.ProducerRetriableTransactionException;
 import io.streamwright.log.FetchedRecords;
+import io.streamwright.log.LogRecord;
+import io.streamwright.log.client.TopicSamples;
 import io.streamwright.processor.TimestampExtractor;
+import io.streamwright.task.fault.FeedHandlers;
+import io.streamwright.task.fault.FeedHandlers.Mode;
 import io.streamwright.task.fault.RecordFaults;
 import io.streamwright.task.fault.RecordHandlers;
-import io.streamwright.task.input.InputQueue;
+import io.streamwright.task.input.CommittedTime;
 import io.streamwright.task.input.InputRecord;
 import io.streamwright.task.input.InputSource;
 import io.streamwright.task.input.TaskTime;
 import io.streamwright.task.output.NoOutput;
 import io.streamwright.topology.SubTopology;
-import java.util.LinkedHashMap;
+import io.streamwright.transaction.LogCallFailedException;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.BiPredicate;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,19 +31,38 @@ import org.slf4j.LoggerFactory;
  * Passes records through the source and the processor that maintain a store, outside of any transaction. It feeds global
  * stores, and restores the stores whose changelog is a source topic.
  *
+ * <p>An outage must not cost a row, so a handler's wish to skip a record is not enough. If the task has noted the record's
+ * fate in its {@link SkippedOffsets}, that fate is repeated. Otherwise the record must be at fault by an {@link OutageCheck}.
+ * A record that can neither be applied nor skipped causes a retriable error, and the store's position stays before it.
+ *
  * <p>Owner: the thread that owns the store.
  */
 public final class StoreFeed {
     private static final Logger LOG = LoggerFactory.getLogger(StoreFeed.class);
     private static final long NO_DEADLINE = Long.MAX_VALUE;
 
+    private final String store;
     private final TaskContext context;
-    private final RecordFaults faults;
+    private final FeedHandlers handlers;
+    private final boolean skipsWholeRecords;
     private final ProcessorGraph graph;
     private final InputSource source;
-    private final Map<TopicPartition, InputQueue> queues = new LinkedHashMap<>();
+    private final OutageCheck outages;
+    private final Map<TopicPartition, Long> partitionTimes = new HashMap<>();
+
+    private SkippedOffsets history = SkippedOffsets.unknown();
+    private boolean isLoading = true;
     private boolean open;
     private long records;
+
+    /** That of the current batch's partition. */
+    private long partitionTime;
+
+    /** The result of the last {@link #decode}; null if the record was dropped or has failed. */
+    private @Nullable InputRecord decoded;
+
+    /** The record before which the last batch ended, because the handler would skip it. */
+    private @Nullable LogRecord postponed;
 
     /**
      * Builds the source and processor nodes that maintain a store. The processor instance is created later, by {@link
@@ -43,17 +73,25 @@ public final class StoreFeed {
      * @param defaultExtractor used if the source has no timestamp extractor
      */
     public StoreFeed(
-            SubTopology part, TaskContext context, RecordHandlers handlers, TimestampExtractor defaultExtractor) {
-        this.context = context;
+            String store,
+            SubTopology part,
+            TaskContext context,
+            RecordHandlers handlers,
+            boolean skipsWholeRecords,
+            TimestampExtractor defaultExtractor,
+            TopicSamples samples) {
         NoOutput output = new NoOutput(part.id());
-        this.faults = new RecordFaults(
-                handlers.withoutDeadLetters(), output, context.environment().clock());
-        this.graph = new ProcessorGraph(part, context, output, faults, defaultExtractor);
+        this.store = store;
+        this.skipsWholeRecords = skipsWholeRecords;
+        this.context = context;
+        this.handlers = new FeedHandlers(handlers, output, context.environment().clock());
+        this.graph = new ProcessorGraph(part, context, output, faults(), defaultExtractor);
         this.source = graph.source(part.nodes().get(0).name());
+        this.outages = new OutageCheck(samples, context.environment().clock());
     }
 
     public RecordFaults faults() {
-        return faults;
+        return handlers.faults();
     }
 
     /** Returns how many records were processed, those that were repeated included. */
@@ -61,27 +99,39 @@ public final class StoreFeed {
         return records;
     }
 
-    /** Restores a batch. The timestamp extractor sees the same partition times as when the records were processed. */
-    public void processAll(FetchedRecords fetched) {
-        InputQueue queue = queue(fetched.partition());
-        queue.reset(fetched.nextOffset(), context.stores().partitionTime(fetched.partition()));
+    /** Notes that a global store is complete. Further records are new, so none of them has been a row before. */
+    public void loaded() {
+        isLoading = false;
+    }
+
+    /**
+     * Restores the first records of a batch, at least one, and returns the offset to continue at. The timestamp extractor
+     * sees the same partition times as when the records were processed.
+     *
+     * @param committed the task's offset in the batch's partition
+     */
+    public long restore(FetchedRecords fetched, OffsetAndMetadata committed) {
+        TopicPartition partition = fetched.partition();
+        history = committed.offset() < fetched.nextOffset()
+                ? SkippedOffsets.unknown()
+                : SkippedOffsets.read(
+                        CommittedTime.decode(committed.metadata()).saved(), store, partition, committed.offset());
+        partitionTimes.put(partition, context.stores().partitionTime(partition));
         try {
-            process(fetched, Integer.MAX_VALUE, NO_DEADLINE);
+            long nextOffset = process(fetched, Integer.MAX_VALUE, NO_DEADLINE);
             graph.emitPending(); // frees the table's cache; there are no children to receive the updates
-            faults.check();
+            faults().check();
+            context.stores().notePartitionTime(partition, partitionTime);
+            return nextOffset;
         } catch (Throwable e) {
             closeAfter(e);
             throw e;
         }
-        context.stores().notePartitionTime(fetched.partition(), queue.partitionTime());
     }
 
-    private InputQueue queue(TopicPartition partition) {
-        return queues.computeIfAbsent(partition, any -> {
-            InputQueue queue = new InputQueue(partition, source);
-            queue.reset(0, TaskTime.UNKNOWN);
-            return queue;
-        });
+    /** Forgets the partition times of a global store that has been emptied. */
+    public void emptied() {
+        partitionTimes.clear();
     }
 
     private void closeAfter(Throwable failure) {
@@ -107,35 +157,145 @@ public final class StoreFeed {
      */
     public long process(FetchedRecords fetched, int maxRecords, long deadlineMs) {
         open();
-        InputQueue queue = queue(fetched.partition());
-        queue.reset(fetched.nextOffset(), queue.partitionTime());
-        queue.add(fetched, Long.MAX_VALUE);
-        for (int count = 0; count < maxRecords && queue.peek() != null; count++) {
-            process(queue);
-            records++;
-            if (deadlineMs != NO_DEADLINE && context.environment().monotonicMs() > deadlineMs) {
+        TopicPartition partition = fetched.partition();
+        List<LogRecord> batch = fetched.records();
+        partitionTime = partitionTimes.getOrDefault(partition, TaskTime.UNKNOWN);
+        int done = 0;
+        while (done < Math.min(batch.size(), maxRecords)) {
+            LogRecord raw = batch.get(done);
+            Exception held = history.wasSkipped(raw.offset()) ? null : apply(fetched, raw);
+            if (held != null) {
+                // The check rolls back its trials, so the earlier records must be committed first.
+                rollBack();
+                if (done > 0) {
+                    postponed = raw;
+                    return process(fetched, done, NO_DEADLINE);
+                }
+                skipInProcessor(fetched, raw, held);
+            }
+            done++;
+            if (held != null
+                    || (deadlineMs != NO_DEADLINE && context.environment().monotonicMs() > deadlineMs)) {
                 break;
             }
         }
-        return queue.consumedOffset();
+        partitionTimes.put(partition, partitionTime);
+        return done < batch.size() ? batch.get(done).offset() : fetched.nextOffset();
     }
 
-    private void process(InputQueue queue) {
-        InputRecord next = queue.take();
-        long timestamp = next.record().timestamp();
-        context.cursor().enterRecord(queue.partition(), next.raw(), timestamp);
-        context.time().advance(timestamp);
-        source.process(next.record());
-        faults.check();
-        if (Thread.interrupted()) {
-            LOG.warn("the processor of partition {} left the thread interrupted, which is cleared", queue.partition());
+    /** Returns the processor's error if the handler would skip the record for it, which is still to be checked. */
+    private @Nullable Exception apply(FetchedRecords batch, LogRecord raw) {
+        TopicPartition partition = batch.partition();
+        Exception unreadable = decode(partition, raw, Mode.ASK_AND_HOLD);
+        if (unreadable != null) {
+            skipInSource(batch, raw, unreadable);
         }
+        if (decoded == null) {
+            return null;
+        }
+        partitionTime = Math.max(partitionTime, decoded.record().timestamp());
+        context.time().advance(decoded.record().timestamp());
+        records++;
+        Exception held = deliver(partition, modeOfProcessor(raw));
+        if (held == null) {
+            outages.accepted(partition, raw);
+        } else {
+            requireNeverAccepted(partition, raw, held);
+        }
+        return held;
+    }
+
+    @SuppressWarnings("ReferenceEquality") // the rest of a batch is passed again
+    private Mode modeOfProcessor(LogRecord raw) {
+        if (raw == postponed) {
+            return Mode.HOLD;
+        }
+        boolean checks = history.wasAccepted(raw.offset())
+                || ((isLoading || skipsWholeRecords) && !context.stores().isCustom(store));
+        return checks ? Mode.ASK_AND_HOLD : Mode.OBEY;
+    }
+
+    private @Nullable Exception decode(TopicPartition partition, LogRecord raw, Mode mode) {
+        decoded = null;
+        return handlers.run(mode, () -> decoded = source.decode(partition, raw, partitionTime));
+    }
+
+    private @Nullable Exception deliver(TopicPartition partition, Mode mode) {
+        InputRecord next = Objects.requireNonNull(decoded);
+        context.cursor().enterRecord(partition, next.raw(), next.record().timestamp());
+        Exception held = handlers.run(mode, () -> source.process(next.record()));
+        if (Thread.interrupted()) {
+            LOG.warn("the processor of partition {} left the thread interrupted, which is cleared", partition);
+        }
+        return held;
+    }
+
+    private void skipInSource(FetchedRecords batch, LogRecord raw, Exception error) {
+        requireNeverAccepted(batch.partition(), raw, error);
+        if (OutageCheck.isOfNetwork(error)) {
+            throw waiting(batch.partition(), raw, "the error is one of the network", error);
+        }
+        if (isLoading || outages.hasControl()) {
+            requireFault(batch, raw, error, (partition, other) -> decode(partition, other, Mode.HOLD) == null);
+        }
+        decode(batch.partition(), raw, Mode.SKIP);
+    }
+
+    private void skipInProcessor(FetchedRecords batch, LogRecord raw, Exception error) {
+        if (isLoading) {
+            requireFault(batch, raw, error, this::tryOut);
+        }
+        if (decode(batch.partition(), raw, Mode.HOLD) != null || decoded == null) {
+            throw waiting(batch.partition(), raw, "it can no longer be read", error);
+        }
+        long drops = faults().counts().allDropped();
+        deliver(batch.partition(), Mode.SKIP);
+        if (skipsWholeRecords && faults().counts().allDropped() != drops) {
+            rollBack();
+        }
+    }
+
+    private boolean tryOut(TopicPartition partition, LogRecord raw) {
+        boolean passes =
+                decode(partition, raw, Mode.HOLD) == null && decoded != null && deliver(partition, Mode.HOLD) == null;
+        rollBack();
+        return passes;
+    }
+
+    private void rollBack() {
+        close();
+        context.stores().rollback();
+        open();
+    }
+
+    private void requireNeverAccepted(TopicPartition partition, LogRecord raw, Exception error) {
+        if (history.wasAccepted(raw.offset())) {
+            throw waiting(partition, raw, "it was accepted when it was first processed", error);
+        }
+    }
+
+    private void requireFault(
+            FetchedRecords batch, LogRecord raw, Exception error, BiPredicate<TopicPartition, LogRecord> accepts) {
+        if (!outages.isAtFault(batch, raw, accepts)) {
+            throw waiting(
+                    batch.partition(),
+                    raw,
+                    "this may be an outage. The record is skipped once it fails while another one of the topic passes",
+                    error);
+        }
+    }
+
+    private LogCallFailedException waiting(TopicPartition partition, LogRecord raw, String reason, Exception error) {
+        context.cursor().enterRecord(partition, raw); // a control may have moved it
+        return LogCallFailedException.fromUserCode(new ProducerRetriableTransactionException(
+                "store " + store + " waits at offset " + raw.offset() + " of " + partition + " (" + error
+                        + "), and does not skip the record, because " + reason,
+                error));
     }
 
     /** Closes the processor, whose fields are not transactional. The next record gets a new one. */
     public void close() {
-        faults.rewound();
-        queues.clear();
+        faults().rewound();
         if (open) {
             open = false;
             graph.close();

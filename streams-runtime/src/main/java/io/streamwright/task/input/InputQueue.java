@@ -25,7 +25,8 @@ public final class InputQueue {
     private static final long NOT_HANDED = -1;
 
     private final TopicPartition partition;
-    private final InputSource source;
+    private final InputSource node;
+    private InputSource source;
     // Keeps the fetched lists, to avoid copying each record.
     private final ArrayDeque<Batch> fetched = new ArrayDeque<>();
     private Batch firstBatch = new Batch(List.of(), 0);
@@ -54,6 +55,7 @@ public final class InputQueue {
 
     public InputQueue(TopicPartition partition, InputSource source) {
         this.partition = partition;
+        this.node = source;
         this.source = source;
     }
 
@@ -63,6 +65,16 @@ public final class InputQueue {
 
     public InputSource source() {
         return source;
+    }
+
+    /** Returns the source node, without any wrapper. */
+    public InputSource node() {
+        return node;
+    }
+
+    /** Puts a wrapper in the place of the {@link #source}. */
+    public void replaceSource(InputSource wrapper) {
+        source = wrapper;
     }
 
     public int size() {

@@ -1,0 +1,92 @@
+package io.streamwright.log.client;
+
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.ListMultimap;
+import io.streamwright.log.FetchedRecords;
+import io.streamwright.log.LogClient;
+import io.streamwright.log.LogReader;
+import io.streamwright.log.LogRecord;
+import io.streamwright.log.ReaderOptions;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.TopicPartition;
+
+/** Reads a few of the oldest and the newest records of a topic, on {@link LogClient#blockingCalls}. Thread-safe. */
+public final class TopicSamples {
+    private static final int RECORDS_AT_EACH_END = 20;
+    private static final int MAX_EMPTY_POLLS = 10;
+    private static final Duration POLL_TIMEOUT = Duration.ofMillis(200);
+
+    private final LogClient log;
+    private final ReaderOptions options;
+
+    public TopicSamples(LogClient log, ReaderOptions.Purpose purpose) {
+        this.log = log;
+        this.options = ReaderOptions.DEFAULT.with(purpose);
+    }
+
+    /** Starts to read a sample. Partitions that do not respond soon are left out. */
+    public CompletableFuture<ListMultimap<TopicPartition, LogRecord>> of(String topic) {
+        CompletableFuture<ListMultimap<TopicPartition, LogRecord>> sample = new CompletableFuture<>();
+        log.blockingCalls().execute(() -> {
+            try {
+                sample.complete(read(topic));
+            } catch (Throwable e) {
+                sample.completeExceptionally(e);
+            }
+        });
+        return sample;
+    }
+
+    private ListMultimap<TopicPartition, LogRecord> read(String topic) {
+        int count =
+                log.topics().describe(topic).map(found -> found.partitions()).orElse(0);
+        List<TopicPartition> partitions = IntStream.range(0, count)
+                .mapToObj(number -> new TopicPartition(topic, number))
+                .toList();
+        Map<TopicPartition, Long> starts = log.topics().startOffsets(partitions);
+        Map<TopicPartition, Long> ends = log.topics().stableOffsets(partitions);
+        Map<TopicPartition, Long> newest = new HashMap<>();
+        Map<TopicPartition, Long> oldest = new HashMap<>();
+        starts.forEach((partition, start) -> {
+            long end = ends.getOrDefault(partition, start);
+            if (start < end) {
+                oldest.put(partition, start);
+            }
+            if (start < end - RECORDS_AT_EACH_END) {
+                newest.put(partition, end - RECORDS_AT_EACH_END);
+            }
+        });
+        ListMultimap<TopicPartition, LogRecord> sample = ArrayListMultimap.create();
+        try (LogReader reader = log.openReader(options)) {
+            readFrom(newest, reader, sample);
+            readFrom(oldest, reader, sample);
+        }
+        return sample;
+    }
+
+    private static void readFrom(
+            Map<TopicPartition, Long> offsets, LogReader reader, ListMultimap<TopicPartition, LogRecord> sample) {
+        Set<TopicPartition> unread = new HashSet<>(offsets.keySet());
+        reader.assign(offsets.keySet());
+        offsets.forEach(reader::seek);
+        reader.resume(offsets.keySet());
+        int emptyPolls = 0;
+        while (!unread.isEmpty() && emptyPolls < MAX_EMPTY_POLLS) {
+            List<FetchedRecords> polled = reader.poll(POLL_TIMEOUT);
+            emptyPolls += polled.isEmpty() ? 1 : 0;
+            for (FetchedRecords fetched : polled) {
+                sample.putAll(fetched.partition(), Iterables.limit(fetched.records(), RECORDS_AT_EACH_END));
+                unread.remove(fetched.partition());
+                reader.pause(Set.of(fetched.partition()));
+            }
+        }
+    }
+}

@@ -1,0 +1,84 @@
+package io.streamwright.task.graph;
+
+import io.streamwright.log.LogRecord;
+import io.streamwright.processor.api.Record;
+import io.streamwright.task.fault.RecordFaults;
+import io.streamwright.task.input.InputQueue;
+import io.streamwright.task.input.InputRecord;
+import io.streamwright.task.input.InputSource;
+import io.streamwright.task.input.SavedTimes;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the {@link SkippedOffsets} of a store while its task processes the store's source topic.
+ *
+ * <p>Confined to the task's thread.
+ */
+public final class SkipRecorder implements InputSource {
+    private final String store;
+    private final String keeper;
+    private final InputQueue queue;
+    private final InputSource source;
+    private final TaskContext context;
+    private final RecordFaults faults;
+
+    private SkippedOffsets skipped = SkippedOffsets.unknown();
+    private long previousOffset;
+    private long offset;
+
+    /**
+     * Wraps the source of a queue.
+     *
+     * @param keeper the processor that writes the store
+     */
+    public SkipRecorder(String store, String keeper, InputQueue queue, TaskContext context, RecordFaults faults) {
+        this.store = store;
+        this.keeper = keeper;
+        this.queue = queue;
+        this.source = queue.source();
+        this.context = context;
+        this.faults = faults;
+    }
+
+    /** Returns to the last commit, to which the queue has been reset. */
+    public void rewind(SavedTimes committed) {
+        skipped = SkippedOffsets.read(committed, store, queue.partition(), queue.consumedOffset());
+        offset = queue.consumedOffset() - 1;
+    }
+
+    /** Adds to the metadata of an input's offset, if that is the store's source. */
+    public void save(TopicPartition input, SavedTimes saved) {
+        if (input.equals(queue.partition())) {
+            skipped.write(saved, store, input, queue.consumedOffset());
+        }
+    }
+
+    @Override
+    public @Nullable InputRecord decode(TopicPartition partition, LogRecord record, long partitionTime) {
+        previousOffset = offset;
+        offset = record.offset();
+        long undated = context.dropped(); // a restore drops records with invalid timestamps by itself
+        InputRecord decoded = source.decode(partition, record, partitionTime);
+        if (decoded == null && context.dropped() == undated) {
+            skipped.add(offset, previousOffset);
+        }
+        return decoded;
+    }
+
+    @Override
+    public void process(Record<@Nullable Object, @Nullable Object> record) {
+        long effects = context.cursor().effects();
+        try {
+            source.process(record);
+        } finally { // a record that is skipped whole ends with an exception
+            if (faults.isSkippingAt(keeper)) {
+                if (context.cursor().effects() == effects) {
+                    skipped.add(offset, previousOffset);
+                } else {
+                    skipped.forgetThrough(offset); // a restore must repeat its writes, and let it fail again
+                }
+            }
+        }
+    }
+}

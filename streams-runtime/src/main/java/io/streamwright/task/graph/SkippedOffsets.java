@@ -1,0 +1,91 @@
+package io.streamwright.task.graph;
+
+import io.streamwright.task.input.SavedTimes;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * The records that a task has kept out of a store whose changelog is its source topic. They are committed in the metadata
+ * of that partition's offset, so that a restore leaves out the same ones.
+ *
+ * <p>A record in one of the runs was skipped. Any other record from {@code knownFromOffset} on was accepted. Nothing is
+ * known of the rest: other software has processed them, or their run no longer fits into the metadata.
+ *
+ * <p>Confined to the task's thread.
+ */
+final class SkippedOffsets {
+    /** Each takes about 21 characters of the metadata. */
+    private static final int MAX_RUNS = 16;
+
+    /** A run is saved as one number: its first offset, and in these low bits the distance to its last. */
+    private static final int LENGTH_BITS = 20;
+
+    private static final long MAX_DISTANCE = (1L << LENGTH_BITS) - 1;
+
+    /** The last offset of each run by its first. */
+    private final NavigableMap<Long, Long> runs = new TreeMap<>();
+
+    private long knownFromOffset;
+
+    private SkippedOffsets(long knownFromOffset) {
+        this.knownFromOffset = knownFromOffset;
+    }
+
+    static SkippedOffsets unknown() {
+        return new SkippedOffsets(Long.MAX_VALUE);
+    }
+
+    /** Reads the entries that were committed with an offset. */
+    static SkippedOffsets read(SavedTimes saved, String store, TopicPartition partition, long offset) {
+        String name = name(store, partition, offset);
+        var skipped = new SkippedOffsets(saved.get(name, offset));
+        for (int index = 0; index < MAX_RUNS; index++) {
+            long run = saved.get(name + index);
+            if (run != SavedTimes.NONE) {
+                skipped.runs.put(run >>> LENGTH_BITS, (run >>> LENGTH_BITS) + (run & MAX_DISTANCE));
+            }
+        }
+        return skipped;
+    }
+
+    void write(SavedTimes saved, String store, TopicPartition partition, long offset) {
+        String name = name(store, partition, offset);
+        saved.put(name, knownFromOffset);
+        int index = 0;
+        for (Map.Entry<Long, Long> run : runs.entrySet()) {
+            saved.put(name + index++, (run.getKey() << LENGTH_BITS) | (run.getValue() - run.getKey()));
+        }
+    }
+
+    /** The name has the offset, so that the entries are void if a tool moves or translates it and keeps the metadata. */
+    private static String name(String store, TopicPartition partition, long offset) {
+        return "skipped " + store + " " + partition + "@" + offset + " ";
+    }
+
+    /** Adds a skipped record, given the offset of the record before it. */
+    void add(long offset, long previousOffset) {
+        Map.Entry<Long, Long> last = runs.lastEntry();
+        boolean continues = last != null && last.getValue() == previousOffset && offset - last.getKey() <= MAX_DISTANCE;
+        runs.put(continues ? runs.lastKey() : Long.valueOf(offset), offset);
+        if (runs.size() > MAX_RUNS) {
+            forgetThrough(Objects.requireNonNull(runs.pollFirstEntry()).getValue());
+        }
+    }
+
+    /** Stops claiming that the records up to an offset were accepted. */
+    void forgetThrough(long offset) {
+        knownFromOffset = Math.max(knownFromOffset, offset + 1);
+    }
+
+    boolean wasSkipped(long offset) {
+        Map.Entry<Long, Long> run = runs.isEmpty() ? null : runs.floorEntry(offset);
+        return run != null && offset <= run.getValue();
+    }
+
+    boolean wasAccepted(long offset) {
+        return offset >= knownFromOffset && !wasSkipped(offset);
+    }
+}
