@@ -8,6 +8,7 @@ import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogErrors;
 import io.streamwright.log.RecordRejectedException;
 import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.DeadLetterHeaders;
 import io.streamwright.log.client.WriterCallOrder;
 import io.streamwright.log.kafka.access.AclFailures;
 import io.streamwright.loop.Clock;
@@ -26,6 +27,7 @@ import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
@@ -167,15 +169,32 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
                     value,
                     headers.length == 0 ? null : Arrays.asList(headers));
             destination.countSent();
+            Callback callback = DeadLetterHeaders.areIn(headers)
+                    ? learningLimit(open, partition.topic(), bytes, destination)
+                    : destination;
             window.sent(
                     bytes,
                     destination.check().fingerprints()
-                            ? validation.send(producer, record, destination)
-                            : producer.send(record, destination));
+                            ? validation.send(producer, record, callback)
+                            : producer.send(record, callback));
         } catch (RuntimeException failure) {
             refused(open, partition, failure);
         }
         requireWritable(open);
+    }
+
+    /**
+     * Returns the callback of a dead letter. With compression or without DESCRIBE_CONFIGS, only the broker knows whether it fits.
+     * Only a transaction's first failure counts, since the producer fails later records with the same exception.
+     */
+    private Callback learningLimit(OpenTransaction open, String topic, long bytes, Callback next) {
+        return (written, failure) -> {
+            if (failure instanceof RecordTooLargeException && open.failure() == null) {
+                checks.deadLetterTooLarge(topic, bytes);
+                open.fail(new BatchRejectedException("a dead letter is too large for topic " + topic, failure));
+            }
+            next.onCompletion(written, failure);
+        };
     }
 
     private OpenTransaction.Destination destination(OpenTransaction open, TopicPartition partition) {

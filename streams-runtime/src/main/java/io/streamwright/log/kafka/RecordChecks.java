@@ -7,6 +7,7 @@ import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import io.streamwright.log.GroupCommitSupport;
 import io.streamwright.log.RecordRejectedException;
+import io.streamwright.log.client.DeadLetterHeaders;
 import io.streamwright.loop.Clock;
 import java.time.Duration;
 import java.util.Map;
@@ -14,6 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +52,12 @@ final class RecordChecks {
             .expireAfterWrite(Duration.ofMillis(FINGERPRINTING_MS))
             .build();
 
+    /** By topic, the size of the smallest dead letter that a broker has lately rejected as too large. */
+    private final Map<String, Long> oversizedBytes = CacheBuilder.newBuilder()
+            .expireAfterWrite(Duration.ofMillis(FINGERPRINTING_MS))
+            .<String, Long>build()
+            .asMap();
+
     RecordChecks(RecordLimits limits, Clock clock) {
         this.limits = limits;
         this.clock = clock;
@@ -73,6 +81,12 @@ final class RecordChecks {
     void batchRejected(String topic) {
         limits.forget(topic);
         fingerprintUntilMs.put(topic, clock.nowMs() + FINGERPRINTING_MS);
+    }
+
+    /** Rejects a topic's dead letters from this size on, so that their tasks shorten them. */
+    void deadLetterTooLarge(String topic, long bytes) {
+        limits.forget(topic);
+        oversizedBytes.merge(topic, bytes, Math::min);
     }
 
     /** Returns whether an identical record has failed, and may be invalid. */
@@ -128,10 +142,12 @@ final class RecordChecks {
         private final long startMs = clock.nowMs();
 
         private final boolean fingerprints;
+        private final long oversizedFrom;
 
         private PartitionCheck(TopicPartition partition) {
             this.partition = partition;
             this.limit = limits.lookUp(partition);
+            this.oversizedFrom = oversizedBytes.getOrDefault(partition.topic(), Long.MAX_VALUE);
             this.fingerprints = startMs < fingerprintUntilMs.getOrDefault(partition.topic(), Long.MIN_VALUE);
         }
 
@@ -152,6 +168,11 @@ final class RecordChecks {
                         "negative timestamp " + timestamp + " of a record for partition " + partition);
             }
             long bytes = limits.checkedSize(limit, partition, key, value, headers);
+            if (bytes >= oversizedFrom && DeadLetterHeaders.areIn(headers)) {
+                throw new RecordTooLargeException(
+                        "a dead letter takes " + bytes + " bytes, and topic " + partition.topic()
+                                + " has rejected one of " + oversizedFrom + ": raise its max.message.bytes");
+            }
             if (!limit.rules().accepts(key, timestamp, startMs)) {
                 checkCurrentRules(key, timestamp);
             }

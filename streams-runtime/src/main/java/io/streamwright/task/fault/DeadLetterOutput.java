@@ -1,46 +1,135 @@
 package io.streamwright.task.fault;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 
+import com.google.common.base.CharMatcher;
+import com.google.common.base.Utf8;
+import io.streamwright.log.LogRecord;
+import io.streamwright.log.client.DeadLetterHeaders;
 import io.streamwright.loop.Clock;
 import io.streamwright.task.output.Output;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.InvalidTimestampException;
+import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.Headers;
+import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.jspecify.annotations.Nullable;
 
-/** Writes dead letters into a task's transaction. Confined to the task's thread. */
+/**
+ * Writes dead letters into a task's transaction. One of the built-in format gets the longest {@link DeadLetterForm} that its
+ * topic accepts; any other stays as its handler made it.
+ *
+ * <p>Confined to the task's thread.
+ */
 public final class DeadLetterOutput {
+    private static final int MAX_KEY_TEXT_BYTES = 200;
+
     private final Output output;
     private final Clock clock;
+    private final String applicationId;
+    private final long history;
+    private final Map<TopicPartition, CompletableFuture<Uuid>> topicIds;
 
+    /** The topics that have rejected a null key. Without DESCRIBE_CONFIGS, each rejection costs aborts. */
+    private final Set<String> keyedTopics = new HashSet<>();
+
+    /** Creates an instance for processors outside a task, which name no application. */
     public DeadLetterOutput(Output output, Clock clock) {
-        this.output = output;
-        this.clock = clock;
+        this(output, clock, "", 0, Map.of());
     }
 
-    /** Adds the task's headers to a dead letter of the built-in format. Any other stays as its handler made it. */
+    /**
+     * Creates an instance for a task.
+     *
+     * @param history the value of {@link DeadLetterHeaders#HISTORY}
+     * @param topicIds the lookups for the task's inputs, which are never awaited
+     */
+    public DeadLetterOutput(
+            Output output,
+            Clock clock,
+            String applicationId,
+            long history,
+            Map<TopicPartition, CompletableFuture<Uuid>> topicIds) {
+        this.output = output;
+        this.clock = clock;
+        this.applicationId = applicationId;
+        this.history = history;
+        this.topicIds = topicIds;
+    }
+
+    /** Adds the task's headers to a dead letter of the built-in format. */
     ProducerRecord<byte[], byte[]> describe(
             ProducerRecord<byte[], byte[]> deadLetter, FaultContext at, DeadLetterFacts facts) {
-        if (deadLetter.headers().lastHeader("__streams.errors.exception") == null) {
+        List<Header> all = List.of(deadLetter.headers().toArray());
+        List<Header> ofInput = List.of(at.headers().toArray());
+        int inherited = Collections.indexOfSubList(all, ofInput) == 0 ? ofInput.size() : 0;
+        // The dead letter of a late record has a message, but no exception.
+        if (all.stream()
+                .skip(inherited)
+                .map(Header::key)
+                .noneMatch(Set.of(DeadLetterHeaders.EXCEPTION, DeadLetterHeaders.MESSAGE)::contains)) {
             return deadLetter;
         }
-        var copy = new ProducerRecord<>(
+        Headers headers = new RecordHeaders(all);
+        add(headers, DeadLetterHeaders.OPERATOR, at.processorNodeId());
+        add(headers, DeadLetterHeaders.FAILED, facts.isDerived() ? "derived" : "input");
+        add(headers, DeadLetterHeaders.EFFECTS, facts.hasEffects() ? "kept" : "none");
+        add(headers, DeadLetterHeaders.APPLICATION, applicationId);
+        Object key = facts.key() != null ? facts.key() : deadLetter.key();
+        if (key != null) {
+            headers.add(DeadLetterHeaders.KEY, DeadLetterForm.cut(textOf(key).getBytes(UTF_8), MAX_KEY_TEXT_BYTES));
+        }
+        Optional.ofNullable(at.source())
+                .map(topicIds::get)
+                .filter(lookup -> lookup.isDone() && !lookup.isCompletedExceptionally())
+                .map(CompletableFuture::join)
+                .filter(id -> !id.equals(Uuid.ZERO_UUID))
+                .ifPresent(id -> add(headers, DeadLetterHeaders.TOPIC_ID, id));
+        if (history > 0) {
+            add(headers, DeadLetterHeaders.HISTORY, history);
+        }
+        if (ofInput.stream().anyMatch(DeadLetterHeaders::isReserved)) {
+            add(headers, DeadLetterHeaders.INHERITED, inherited);
+        }
+        return new ProducerRecord<>(
                 deadLetter.topic(),
                 deadLetter.partition(),
                 deadLetter.timestamp(),
                 deadLetter.key(),
                 deadLetter.value(),
-                deadLetter.headers());
-        copy.headers()
-                .add("__streamwright.errors.operator", at.processorNodeId().getBytes(UTF_8))
-                .add("__streamwright.errors.failed", (facts.isDerived() ? "derived" : "input").getBytes(UTF_8))
-                .add("__streamwright.errors.effects", (facts.hasEffects() ? "kept" : "none").getBytes(UTF_8));
-        if (facts.key() != null) {
-            copy.headers()
-                    .add("__streamwright.errors.key", facts.key().toString().getBytes(UTF_8));
+                headers);
+    }
+
+    private static void add(Headers headers, String name, Object value) {
+        headers.add(name, value.toString().getBytes(UTF_8));
+    }
+
+    private static String textOf(Object key) {
+        if (key instanceof byte[] bytes) {
+            String text = new String(bytes, UTF_8);
+            return Utf8.isWellFormed(bytes) && CharMatcher.javaIsoControl().matchesNoneOf(text)
+                    ? text
+                    : "0x" + HexFormat.of().formatHex(bytes, 0, Math.min(bytes.length, MAX_KEY_TEXT_BYTES));
         }
-        return copy;
+        try {
+            return requireNonNull(key.toString());
+        } catch (RuntimeException | StackOverflowError unprintable) {
+            return key.getClass().getName();
+        }
     }
 
     /** Returns the reason for a rejection, or null if the dead letter was written. */
@@ -52,13 +141,50 @@ public final class DeadLetterOutput {
         return refusal instanceof InvalidTimestampException ? sendAt(deadLetter, clock.nowMs()) : refusal;
     }
 
-    private @Nullable KafkaException sendAt(ProducerRecord<byte[], byte[]> record, long timestamp) {
-        return output.send(
-                record.topic(),
-                record.partition(),
+    private @Nullable KafkaException sendAt(ProducerRecord<byte[], byte[]> deadLetter, long timestamp) {
+        var whole = new LogRecord(
+                -1,
                 timestamp,
+                deadLetter.key(),
+                deadLetter.value(),
+                deadLetter.headers().toArray());
+        if (applicationId.isEmpty()
+                || !new DeadLetterHeaders(whole.headers())
+                        .text(DeadLetterHeaders.APPLICATION)
+                        .equals(applicationId)) {
+            return append(deadLetter, whole);
+        }
+        KafkaException refusal = null;
+        for (DeadLetterForm form : DeadLetterForm.values()) {
+            refusal = appendKeyed(deadLetter, form.of(whole));
+            if (!(refusal instanceof RecordTooLargeException)) {
+                break;
+            }
+        }
+        return refusal;
+    }
+
+    private @Nullable KafkaException appendKeyed(ProducerRecord<byte[], byte[]> destination, LogRecord record) {
+        if (record.key() != null || !keyedTopics.contains(destination.topic())) {
+            KafkaException refusal = append(destination, record);
+            if (record.key() != null || !(refusal instanceof InvalidRecordException)) {
+                return refusal;
+            }
+            keyedTopics.add(destination.topic());
+        }
+        Headers headers = new RecordHeaders(record.headers());
+        add(headers, DeadLetterHeaders.NULL_KEY, true);
+        byte[] key = new DeadLetterHeaders(record.headers()).position().getBytes(UTF_8);
+        return append(destination, new LogRecord(-1, record.timestamp(), key, record.value(), headers.toArray()));
+    }
+
+    private @Nullable KafkaException append(ProducerRecord<byte[], byte[]> destination, LogRecord record) {
+        return output.send(
+                destination.topic(),
+                destination.partition(),
+                record.timestamp(),
                 record.key(),
                 record.value(),
-                record.headers().toArray());
+                record.headers());
     }
 }

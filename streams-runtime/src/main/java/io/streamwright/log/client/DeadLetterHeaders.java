@@ -1,0 +1,124 @@
+package io.streamwright.log.client;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.hash.HashCode;
+import com.google.common.hash.Hasher;
+import com.google.common.hash.Hashing;
+import com.google.common.primitives.Ints;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.Headers;
+import org.apache.kafka.common.header.internals.RecordHeaders;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The headers of a dead letter in the built-in format. Their names are stored, and their values are UTF-8. Immutable.
+ *
+ * <p>The input record's headers come first, then those of KIP-1034, then the task's. The input may itself be a dead letter, so
+ * a header counts as the task's only behind the last one of KIP-1034.
+ */
+public final class DeadLetterHeaders {
+    private static final String KAFKA = "__streams.errors.";
+    private static final String OWN = "__streamwright.errors.";
+
+    public static final String EXCEPTION = KAFKA + "exception";
+    public static final String MESSAGE = KAFKA + "message";
+    public static final String STACK_TRACE = KAFKA + "stacktrace";
+    public static final String TOPIC = KAFKA + "topic";
+    public static final String PARTITION = KAFKA + "partition";
+    public static final String OFFSET = KAFKA + "offset";
+    public static final String APPLICATION = OWN + "application";
+    public static final String TOPIC_ID = OWN + "topic.id";
+    public static final String OPERATOR = OWN + "operator";
+    public static final String FAILED = OWN + "failed";
+    public static final String EFFECTS = OWN + "effects";
+    public static final String KEY = OWN + "key";
+    public static final String ATTEMPT = OWN + "attempt";
+
+    /** The end offset of the application's replay ledger when the instance started; 0 if absent. */
+    public static final String HISTORY = OWN + "history";
+
+    /** How many of the first headers are the input record's, if some of them have these names. */
+    public static final String INHERITED = OWN + "inherited";
+
+    /** The part that was cut to fit the topic: {@code text} or {@code record}. */
+    public static final String SHORTENED = OWN + "shortened";
+
+    /** The {@link #inputId} of a record that was left out. */
+    public static final String INPUT_ID = OWN + "input.id";
+
+    /** Present if the dead letter's key stands in for null. */
+    public static final String NULL_KEY = OWN + "null.key";
+
+    private final List<Header> ofInput = new ArrayList<>();
+    private final Headers ofError = new RecordHeaders();
+
+    public DeadLetterHeaders(Header[] all) {
+        int ownStart = all.length;
+        while (ownStart > 0 && !all[ownStart - 1].key().startsWith(KAFKA)) {
+            ownStart--;
+        }
+        Header count = new RecordHeaders(Arrays.copyOfRange(all, ownStart, all.length)).lastHeader(INHERITED);
+        int inherited = Objects.requireNonNullElse(Ints.tryParse(textOf(count)), 0);
+        for (int index = 0; index < all.length; index++) {
+            if (index < inherited || !isReserved(all[index])) {
+                ofInput.add(all[index]);
+            } else if (index >= ownStart || all[index].key().startsWith(KAFKA)) {
+                ofError.add(all[index]);
+            }
+        }
+    }
+
+    public static boolean isReserved(Header header) {
+        return header.key().startsWith(KAFKA) || header.key().startsWith(OWN);
+    }
+
+    /** Returns whether a task has described a record as a dead letter. Allocates nothing. */
+    public static boolean areIn(Header[] headers) {
+        for (Header header : headers) {
+            if (header.key().equals(APPLICATION)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    public Header[] ofInput() {
+        return ofInput.toArray(Header[]::new);
+    }
+
+    public Header[] ofError() {
+        return ofError.toArray();
+    }
+
+    /** Returns the value of a header about the error; empty if there is none. */
+    public String text(String name) {
+        return textOf(ofError.lastHeader(name));
+    }
+
+    private static String textOf(@Nullable Header header) {
+        return header == null || header.value() == null ? "" : new String(header.value(), UTF_8);
+    }
+
+    /** Returns the input record's position, such as {@code orders-3@17}. */
+    public String position() {
+        return text(TOPIC) + "-" + text(PARTITION) + "@" + text(OFFSET);
+    }
+
+    /** Identifies the input record, also among those of a recreated topic. It is stored, so it must not change. */
+    public HashCode inputId(long timestamp, byte @Nullable [] key, byte @Nullable [] value) {
+        Hasher hash =
+                Hashing.sha256().newHasher().putString(position() + " ", UTF_8).putLong(timestamp);
+        add(hash, key);
+        add(hash, value);
+        return hash.hash();
+    }
+
+    private static void add(Hasher hash, byte @Nullable [] bytes) {
+        hash.putInt(bytes == null ? -1 : bytes.length).putBytes(bytes == null ? new byte[0] : bytes);
+    }
+}

@@ -1,0 +1,33 @@
+package io.streamwright.runtime.deployment;
+
+import static java.util.Objects.requireNonNull;
+
+import io.streamwright.StreamsConfig;
+import io.streamwright.assign.InternalTopicSettings;
+import io.streamwright.assign.Subscription;
+import io.streamwright.log.LogTopics;
+import io.streamwright.log.TopicSpec;
+import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
+
+/** The topic in which tools record an application's replays, savepoints, restores and resets. */
+public final class LedgerTopic {
+    private LedgerTopic() {}
+
+    public static TopicPartition of(String applicationId) {
+        return new TopicPartition(applicationId + Subscription.REPLAY_TOPIC_SUFFIX, 0);
+    }
+
+    public static TopicSpec specFor(String applicationId, StreamsConfig settings) {
+        return new TopicSpec(
+                of(applicationId).topic(), 1, InternalTopicSettings.of(settings).compacted());
+    }
+
+    /** Returns the offset behind the last committed entry; 0 if there is no such topic. */
+    public static long endOffset(LogTopics topics, String applicationId) {
+        TopicPartition ledger = of(applicationId);
+        return topics.names().contains(ledger.topic())
+                ? requireNonNull(topics.stableOffsets(Set.of(ledger)).get(ledger))
+                : 0;
+    }
+}
