@@ -68,6 +68,7 @@ final class Engine {
      * @param time the settings for watermarks
      * @param background runs the requests for the progress of upstream tasks, and transfers snapshots; null in the
      *     test driver, which has no threads
+     * @param history the end offset of the replay ledger, read after joining the group, which keeps tools out
      */
     Engine(
             AppServices services,
@@ -80,6 +81,7 @@ final class Engine {
             TimeSettings time,
             @Nullable Executor background,
             SharedWork work,
+            long history,
             Cleanup cleanup) {
         this.services = services;
         this.settings = services.settings();
@@ -98,7 +100,7 @@ final class Engine {
                 services.clock(),
                 membership::requestRound,
                 background);
-        this.forTasks = new InstanceServices(upstream, new MetadataLimit(log), work, definitions.tracing());
+        this.forTasks = new InstanceServices(upstream, new MetadataLimit(log), work, definitions.tracing(), history);
         this.repartitionTopics = services.topology().repartitionTopics().values().stream()
                 .map(topic -> topic.topic().resolve(settings.applicationId()))
                 .collect(Collectors.toUnmodifiableSet());

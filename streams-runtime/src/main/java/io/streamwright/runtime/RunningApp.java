@@ -18,6 +18,7 @@ import io.streamwright.loop.BlockingCalls;
 import io.streamwright.loop.LastSteps;
 import io.streamwright.loop.Pause;
 import io.streamwright.runtime.deployment.DeploymentCheck;
+import io.streamwright.runtime.deployment.LedgerTopic;
 import io.streamwright.runtime.disk.StateDirectory;
 import io.streamwright.runtime.group.LayoutTracker;
 import io.streamwright.runtime.group.RebalanceParticipant;
@@ -159,6 +160,9 @@ final class RunningApp {
                 settings.task().time(),
                 background,
                 SharedWork.withThreads(),
+                call(
+                        "look up the replay ledger",
+                        () -> LedgerTopic.endOffset(log.forBookkeeping().topics(), applicationId)),
                 cleanup);
         // After joining, because Kafka Streams would not purge them.
         var changelogs = new WindowChangelogs(log.forBookkeeping().topics(), settings.extraRetentionMs());

@@ -16,6 +16,7 @@ import io.streamwright.loop.Jitter;
 import io.streamwright.loop.LastSteps;
 import io.streamwright.metrics.AppMetrics;
 import io.streamwright.processor.StateStore;
+import io.streamwright.runtime.deployment.LedgerTopic;
 import io.streamwright.runtime.disk.StateDirectory;
 import io.streamwright.runtime.query.LocalTasks;
 import io.streamwright.runtime.reading.RunLoop;
@@ -195,6 +196,7 @@ public final class SteppedApp {
                     time,
                     null,
                     new SharedWork(Runnable::run),
+                    LedgerTopic.endOffset(log.topics(), services.settings().applicationId()),
                     cleanup);
             engine.globalLoop().ifPresent(loop -> cleanup.add(loop::close));
             var worker = new Worker(Thread.currentThread().getName(), layout.tasks(), engine);

@@ -10,6 +10,11 @@ import java.util.Optional;
  * What all tasks of an instance share.
  *
  * @param upstream reports how far in event time upstream tasks have written the repartition topics
+ * @param history the end offset of the replay ledger, which orders dead letters among restores and resets
  */
 public record InstanceServices(
-        UpstreamMonitor upstream, MetadataLimit metadataLimit, SharedWork work, Optional<Tracing> tracing) {}
+        UpstreamMonitor upstream,
+        MetadataLimit metadataLimit,
+        SharedWork work,
+        Optional<Tracing> tracing,
+        long history) {}

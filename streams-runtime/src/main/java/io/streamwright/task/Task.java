@@ -3,6 +3,7 @@ package io.streamwright.task;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.base.Throwables;
+import com.google.common.collect.Maps;
 import io.streamwright.errors.StreamsException;
 import io.streamwright.loop.Causes;
 import io.streamwright.loop.LastSteps;
@@ -15,6 +16,7 @@ import io.streamwright.processor.TaskId;
 import io.streamwright.store.view.TaskView;
 import io.streamwright.task.TaskPhase.Event;
 import io.streamwright.task.TaskStatus.Stage;
+import io.streamwright.task.fault.DeadLetterOutput;
 import io.streamwright.task.fault.RecordFault;
 import io.streamwright.task.fault.RecordFaults;
 import io.streamwright.task.fault.RecordHandlers;
@@ -165,7 +167,15 @@ public final class Task {
             Output output = new TransactionOutput(trace.map(this::tracedAppend).orElse(this::append), partitionCount);
             RecordHandlers handlers = trace.map(spans -> settings.handlers().reportingTo(spans::failed))
                     .orElse(settings.handlers());
-            this.faults = new RecordFaults(handlers, output, environment.clock());
+            this.faults = new RecordFaults(
+                    handlers,
+                    output,
+                    new DeadLetterOutput(
+                            output,
+                            environment.clock(),
+                            environment.applicationId(),
+                            instance.history(),
+                            Maps.toMap(definition.inputs().keySet(), input.lookups()::topicId)));
 
             var graph =
                     new ProcessorGraph(definition.subTopology(), context, output, faults, settings.defaultExtractor());

@@ -13,6 +13,7 @@ import io.streamwright.log.LogClient;
 import io.streamwright.loop.Clock;
 import io.streamwright.loop.Jitter;
 import io.streamwright.metrics.AppMetrics;
+import io.streamwright.runtime.deployment.LedgerTopic;
 import io.streamwright.runtime.group.LayoutTracker;
 import io.streamwright.runtime.group.RebalanceParticipant;
 import io.streamwright.runtime.query.LocalTasks;
@@ -96,6 +97,7 @@ final class SteppedMember implements AutoCloseable {
                 services.settings().task().time(),
                 background,
                 new SharedWork(blockingCalls),
+                LedgerTopic.endOffset(log.topics(), services.settings().applicationId()),
                 new Cleanup());
         var noStandbys = new Standbys(
                 "standby", log, new StandbySupport(null, null, null, null, null, null, null, services.supervisor()));

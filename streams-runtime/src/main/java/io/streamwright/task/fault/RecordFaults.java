@@ -599,7 +599,13 @@ public final class RecordFaults implements TransactionalState {
 
     /** Writes the dead letter of a late record into the transaction. Fails the task if it is refused. */
     public void writeLate(FaultContext at, ProducerRecord<byte[], byte[]> deadLetter) {
-        write(FaultKind.PROCESSING, at, new StreamsException("the record is late, see late.records.topic"), deadLetter);
+        var facts = new DeadLetterFacts(
+                at.isDerived() || (deadLetter.key() == null && deadLetter.value() == null), true, null);
+        write(
+                FaultKind.PROCESSING,
+                at,
+                new StreamsException("the record is late, see late.records.topic"),
+                deadLetterOutput.describe(deadLetter, at, facts));
     }
 
     /**
