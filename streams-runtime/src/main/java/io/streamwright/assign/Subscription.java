@@ -25,7 +25,7 @@ public final class Subscription {
      */
     public static final String DEPLOYMENT_TOPIC_SUFFIX = "-streamwright-deployment-changelog";
 
-    /** The name suffix of the topic that lists the replayed dead letters. It outlasts resets and restores, as the input does. */
+    /** The name suffix of the topic that lists replays, restores and resets. It outlasts them, as the input does. */
     public static final String REPLAY_TOPIC_SUFFIX = "-streamwright-replayed";
 
     /** The name suffix of the topic through which instances watch each other. It holds no state, so resets and savepoints ignore it. */

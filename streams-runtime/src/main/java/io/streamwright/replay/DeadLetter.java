@@ -1,54 +1,67 @@
 package io.streamwright.replay;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.google.common.hash.HashCode;
-import com.google.common.hash.Hasher;
-import com.google.common.hash.Hashing;
 import com.google.common.primitives.Ints;
 import com.google.common.primitives.Longs;
 import io.streamwright.log.LogRecord;
-import java.util.Arrays;
+import io.streamwright.log.client.DeadLetterHeaders;
+import io.streamwright.reset.stopped.Origin;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.header.Header;
-import org.apache.kafka.common.header.internals.RecordHeaders;
-import org.jspecify.annotations.Nullable;
 
 /** A record in a dead letter topic, with what the headers of the built-in handlers say about it. Immutable. */
 public final class DeadLetter {
-    private static final String KAFKA_PREFIX = "__streams.errors.";
-    private static final String OWN_PREFIX = "__streamwright.errors.";
-
     private final LogRecord record;
+    private final DeadLetterHeaders headers;
     private final Status status;
 
     /** Whether a replay would write a dead letter. */
     public enum Status {
         /** It would. */
-        WAITING,
+        WAITING(""),
         /** Its input record has been replayed, for this dead letter or another. */
-        REPLAYED,
+        REPLAYED("the record has been replayed"),
         /** Its task failed without skipping the record, so the application reads that again by itself. */
-        NOT_SKIPPED,
-        /** It names no input record, as after an error in a punctuation. */
-        NO_SOURCE
-    }
+        NOT_SKIPPED("the task failed, and reads the record again by itself"),
+        /** It names no input record, or has none of its content. */
+        NO_SOURCE("there is no input record"),
+        /** A result failed, such as a closed window, whose input records have been counted. */
+        DERIVED("a derived result failed, whose input records have been counted"),
+        /** Another application wrote it. */
+        OTHER_APPLICATION("the record failed in another application"),
+        /** A restore or reset has undone the work in which the record failed. */
+        VOID("a restore or reset has gone back to before the failure"),
+        /** The record did not fit into the dead letter, and its own topic no longer has it. */
+        UNAVAILABLE("the record did not fit into the dead letter, and its own topic no longer has it");
 
-    DeadLetter(LogRecord record, Set<HashCode> replayed) {
-        this.record = record;
-        if (source().isEmpty()) {
-            this.status = Status.NO_SOURCE;
-        } else if (!text(OWN_PREFIX + "attempt").isEmpty()) {
-            this.status = Status.NOT_SKIPPED;
-        } else {
-            this.status = replayed.contains(inputId()) ? Status.REPLAYED : Status.WAITING;
+        private final String reason;
+
+        Status(String reason) {
+            this.reason = reason;
+        }
+
+        /** Returns why a replay leaves such a dead letter out; empty if it does not. */
+        public String reason() {
+            return reason;
         }
     }
 
-    /** Returns the dead letter itself, which has the key, value and timestamp of the input record. */
+    DeadLetter(LogRecord record) {
+        this(record, new DeadLetterHeaders(record.headers()), Status.WAITING);
+    }
+
+    private DeadLetter(LogRecord record, DeadLetterHeaders headers, Status status) {
+        this.record = record;
+        this.headers = headers;
+        this.status = status;
+    }
+
+    DeadLetter with(Status other) {
+        return new DeadLetter(record, headers, other);
+    }
+
+    /** Returns the dead letter itself, which has the key, value and timestamp of the failed record if they fit its topic. */
     public LogRecord record() {
         return record;
     }
@@ -60,8 +73,8 @@ public final class DeadLetter {
 
     /** Returns the partition of the input record. */
     public Optional<TopicPartition> source() {
-        String topic = text(KAFKA_PREFIX + "topic");
-        Integer partition = Ints.tryParse(text(KAFKA_PREFIX + "partition"));
+        String topic = headers.text(DeadLetterHeaders.TOPIC);
+        Integer partition = Ints.tryParse(headers.text(DeadLetterHeaders.PARTITION));
         return topic.isEmpty() || partition == null || partition < 0 || sourceOffset() < 0
                 ? Optional.empty()
                 : Optional.of(new TopicPartition(topic, partition));
@@ -69,43 +82,56 @@ public final class DeadLetter {
 
     /** Returns the offset of the input record; -1 if there is none. */
     public long sourceOffset() {
-        return Objects.requireNonNullElse(Longs.tryParse(text(KAFKA_PREFIX + "offset")), -1L);
+        return Objects.requireNonNullElse(Longs.tryParse(headers.text(DeadLetterHeaders.OFFSET)), -1L);
     }
 
     /** Returns the class of the exception, a colon and its message. */
     public String error() {
-        return text(KAFKA_PREFIX + "exception") + ": " + text(KAFKA_PREFIX + "message");
+        return headers.text(DeadLetterHeaders.EXCEPTION) + ": " + headers.text(DeadLetterHeaders.MESSAGE);
     }
 
     /** Returns the name of the node that failed; empty in the dead letters of Kafka Streams and of earlier releases. */
     public String operator() {
-        return text(OWN_PREFIX + "operator");
+        return headers.text(DeadLetterHeaders.OPERATOR);
     }
 
-    Header[] inputHeaders() {
-        return Arrays.stream(record.headers())
-                .filter(header ->
-                        !header.key().startsWith(KAFKA_PREFIX) && !header.key().startsWith(OWN_PREFIX))
-                .toArray(Header[]::new);
+    /** Returns the id of the application that wrote it; empty in the dead letters of Kafka Streams and of earlier releases. */
+    public String application() {
+        return headers.text(DeadLetterHeaders.APPLICATION);
     }
 
-    /** Identifies the input record, also among those of a recreated topic. It is stored, so it must not change. */
+    /** Returns the key at the node that failed, as text that may be cut; empty if it is null or was not recorded. */
+    public String keyText() {
+        return headers.text(DeadLetterHeaders.KEY);
+    }
+
+    /** Returns whether work for the record may have been committed, which a replay would repeat. */
+    public boolean mayHaveEffects() {
+        return !headers.text(DeadLetterHeaders.EFFECTS).equals("none");
+    }
+
+    DeadLetterHeaders headers() {
+        return headers;
+    }
+
+    Origin origin() {
+        return new Origin(
+                source().orElseThrow(),
+                sourceOffset(),
+                headers.text(DeadLetterHeaders.TOPIC_ID),
+                Objects.requireNonNullElse(Longs.tryParse(headers.text(DeadLetterHeaders.HISTORY)), 0L));
+    }
+
+    /** Returns the input record; empty if it did not fit. */
+    Optional<LogRecord> input() {
+        byte[] key = headers.text(DeadLetterHeaders.NULL_KEY).isEmpty() ? record.key() : null;
+        return headers.text(DeadLetterHeaders.INPUT_ID).isEmpty()
+                ? Optional.of(new LogRecord(sourceOffset(), record.timestamp(), key, record.value(), headers.ofInput()))
+                : Optional.empty();
+    }
+
     HashCode inputId() {
-        Hasher hash = Hashing.sha256()
-                .newHasher()
-                .putString(source().orElseThrow() + "@" + sourceOffset() + " ", UTF_8)
-                .putLong(record.timestamp());
-        add(hash, record.key());
-        add(hash, record.value());
-        return hash.hash();
-    }
-
-    private static void add(Hasher hash, byte @Nullable [] bytes) {
-        hash.putInt(bytes == null ? -1 : bytes.length).putBytes(bytes == null ? new byte[0] : bytes);
-    }
-
-    private String text(String name) {
-        Header header = new RecordHeaders(record.headers()).lastHeader(name);
-        return header == null || header.value() == null ? "" : new String(header.value(), UTF_8);
+        return input().map(input -> headers.inputId(input.timestamp(), input.key(), input.value()))
+                .orElseGet(() -> HashCode.fromString(headers.text(DeadLetterHeaders.INPUT_ID)));
     }
 }

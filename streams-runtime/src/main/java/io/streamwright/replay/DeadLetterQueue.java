@@ -1,36 +1,36 @@
 package io.streamwright.replay;
 
-import static java.util.Objects.requireNonNull;
-
+import com.google.common.collect.EnumMultiset;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Multiset;
 import com.google.common.collect.Sets;
 import com.google.common.hash.HashCode;
 import io.streamwright.StreamsConfig;
-import io.streamwright.assign.InternalTopicSettings;
-import io.streamwright.assign.Subscription;
-import io.streamwright.log.GroupMembership;
 import io.streamwright.log.KeyPartitioner;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.Logs;
-import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TransactionalWriter;
-import io.streamwright.log.client.CommittedScan;
-import io.streamwright.loop.Clock;
+import io.streamwright.replay.DeadLetter.Status;
+import io.streamwright.reset.stopped.Origin;
+import io.streamwright.reset.stopped.ReplayLedger;
 import io.streamwright.reset.stopped.StoppedApplication;
+import io.streamwright.runtime.deployment.LedgerTopic;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.InvalidProducerEpochException;
+import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,6 +42,7 @@ import org.slf4j.LoggerFactory;
  * In the same transaction it notes that in the topic
  * {@code <application.id>-streamwright-replayed}, so no record is replayed twice, whatever the filters and however often it is
  * interrupted. The whole topology then processes the record again, and so does any other reader of that topic.
+ * {@link DeadLetter.Status} lists the dead letters that a replay leaves out.
  */
 public final class DeadLetterQueue {
     private static final Logger LOG = LoggerFactory.getLogger(DeadLetterQueue.class);
@@ -51,8 +52,9 @@ public final class DeadLetterQueue {
     private final StreamsConfig settings;
     private final String topic;
     private final Consumer<String> progress;
+    private final Consumer<String> warnings;
 
-    private DeadLetterQueue(StreamsConfig settings, Consumer<String> progress) {
+    private DeadLetterQueue(StreamsConfig settings, Consumer<String> progress, Consumer<String> warnings) {
         settings.checkApplicationId();
         String name = settings.getString(StreamsConfig.ERRORS_DEAD_LETTER_QUEUE_TOPIC_NAME_CONFIG);
         if (name == null) {
@@ -62,6 +64,7 @@ public final class DeadLetterQueue {
         this.settings = settings;
         this.topic = name;
         this.progress = progress;
+        this.warnings = warnings;
     }
 
     /**
@@ -71,193 +74,203 @@ public final class DeadLetterQueue {
      *     errors.dead.letter.queue.topic.name} and client settings
      */
     public static DeadLetterQueue of(Map<?, ?> settings) {
-        return new DeadLetterQueue(new StreamsConfig(settings), LOG::info);
+        return new DeadLetterQueue(new StreamsConfig(settings), LOG::info, LOG::warn);
     }
 
     /** Returns a copy that reports its progress in lines of text, instead of logging it. */
     public DeadLetterQueue withProgress(Consumer<String> listener) {
-        return new DeadLetterQueue(settings, listener);
+        return new DeadLetterQueue(settings, listener, warnings);
+    }
+
+    /** Returns a copy that reports the dead letters that a replay leaves out and the work that it repeats, instead of logging that. */
+    public DeadLetterQueue withWarnings(Consumer<String> listener) {
+        return new DeadLetterQueue(settings, progress, listener);
     }
 
     /** Passes all dead letters to a visitor, partition by partition. The application may run. */
     public void forEach(Consumer<DeadLetter> visitor) {
-        try (StoppedApplication application = open(false)) {
-            Set<HashCode> replayed = replayed(application);
-            scan(application, topic, record -> visitor.accept(new DeadLetter(record, replayed)));
+        try (StoppedApplication application = open()) {
+            new DeadLetterScan(application, topic).forEach((deadLetter, input) -> visitor.accept(deadLetter));
         }
     }
 
-    /** Returns how many records {@link #replay} would write, and makes its checks. */
+    /** Returns how many records {@link #replay} would write, with its checks and warnings. */
     public long countReplayable(Predicate<DeadLetter> filter) {
-        try (StoppedApplication application = open(false)) {
-            return count(application, filter);
+        try (StoppedApplication application = open()) {
+            return check(application, new DeadLetterScan(application, topic), filter);
         }
     }
 
     /**
-     * Replays the waiting dead letters that a filter accepts, and returns the number of records written.
+     * Replays the waiting dead letters that a filter accepts, and returns the number of records written. The application may run.
      *
-     * @throws org.apache.kafka.common.errors.GroupMaxSizeReachedException if the application runs
+     * @throws ProducerFencedException if another replay, a savepoint, a restore or a reset has begun; it can be repeated
      * @throws UnknownTopicOrPartitionException if the application does not read the partition of one; nothing was written
      */
-    @SuppressWarnings("try") // the membership keeps instances from starting
     public long replay(Predicate<DeadLetter> filter) {
-        // Opening the writer decides the last transaction of an interrupted replay.
-        try (StoppedApplication application = open(true);
-                GroupMembership membership = application.join("given dead letters");
-                TransactionalWriter writer = application.openWriter()) {
-            application.requireWholeState();
-            long total = count(application, filter);
-            if (total == 0) {
-                return 0;
+        try (StoppedApplication application = open()) {
+            application.requireWholeState(); // the writer would fence a running restore
+            // Opening the writer decides the last transaction of any other replay, so it precedes reading the ledger.
+            try (TransactionalWriter writer = application.openWriter()) {
+                application.requireWholeState();
+                return replay(application, writer, filter);
             }
-            application
-                    .log()
-                    .topics()
-                    .createIfMissing(new TopicSpec(
-                            ledger(application),
-                            1,
-                            InternalTopicSettings.of(settings).compacted()));
-            var batch = new Batch(
-                    writer,
-                    new TopicPartition(ledger(application), 0),
-                    targets(application),
-                    written -> progress.accept("replayed " + written + " of " + total));
-            select(application, filter, batch::add);
-            batch.commit();
-            return batch.written;
+        } catch (ProducerFencedException | InvalidProducerEpochException fenced) {
+            var explained = new ProducerFencedException(
+                    "the replay has stopped, because another command has begun for this application."
+                            + " Run it again afterwards; no record is replayed twice");
+            explained.initCause(fenced);
+            throw explained;
         }
     }
 
-    /** Returns the partition in which each dead letter meets its state. */
-    private static Function<DeadLetter, TopicPartition> targets(StoppedApplication application) {
-        Map<String, Integer> rescaled = application.rescaledInputs();
-        return deadLetter -> {
-            TopicPartition source = deadLetter.source().orElseThrow();
-            Integer partitions = rescaled.get(source.topic());
-            byte[] key = deadLetter.record().key();
-            return partitions == null || key == null
-                    ? source
-                    : new TopicPartition(source.topic(), KeyPartitioner.partition(key, partitions));
-        };
+    private long replay(StoppedApplication application, TransactionalWriter writer, Predicate<DeadLetter> filter) {
+        var scan = new DeadLetterScan(application, topic);
+        long total = check(application, scan, filter);
+        if (total == 0) {
+            return 0;
+        }
+        application.log().topics().createIfMissing(LedgerTopic.specFor(application.id(), settings));
+        if (!scan.ledger().isCurrent(application.log().topics())) {
+            throw new ProducerFencedException("the replay ledger has entries that were not read");
+        }
+        var batch = new Batch(
+                writer,
+                scan.ledger(),
+                application.rescaledInputs(),
+                written -> progress.accept("replayed " + written + " of " + total));
+        Predicate<DeadLetter> selected = filter.and(scan.firstOfEachRecord());
+        scan.forEach((deadLetter, input) -> {
+            if (input.isPresent() && selected.test(deadLetter)) {
+                batch.add(new Copy(input.get(), deadLetter.inputId(), deadLetter.origin()));
+            }
+        });
+        batch.commit();
+        return batch.written;
     }
 
-    private long count(StoppedApplication application, Predicate<DeadLetter> filter) {
+    /** Returns the number of records to replay. */
+    private long check(StoppedApplication application, DeadLetterScan scan, Predicate<DeadLetter> filter) {
+        Set<TopicPartition> read = application.offsets().keySet();
+        Set<TopicPartition> foreign = new HashSet<>();
         Multiset<TopicPartition> sources = HashMultiset.create();
-        select(
-                application,
-                filter,
-                deadLetter -> sources.add(deadLetter.source().orElseThrow()));
-        // A skipped record has committed an offset. This also keeps out the dead letters of other applications.
-        Set<TopicPartition> foreign =
-                Sets.difference(sources.elementSet(), application.offsets().keySet());
+        Multiset<Status> leftOut = EnumMultiset.create(Status.class);
+        Set<HashCode> withEffects = new HashSet<>();
+        Predicate<DeadLetter> isFirst = scan.firstOfEachRecord();
+        scan.forEach((deadLetter, input) -> {
+            if (deadLetter.status() == Status.REPLAYED || !filter.test(deadLetter)) {
+                return;
+            }
+            // A skipped record has committed an offset. That reveals a mistyped id, and the owner of an unnamed dead
+            // letter.
+            if (!deadLetter.application().equals(application.id()) && (input.isPresent() || read.isEmpty())) {
+                deadLetter.source().filter(source -> !read.contains(source)).ifPresent(foreign::add);
+            }
+            if (input.isEmpty()) {
+                leftOut.add(deadLetter.status());
+                return;
+            }
+            if (isFirst.test(deadLetter)) {
+                sources.add(deadLetter.source().orElseThrow());
+            }
+            if (deadLetter.mayHaveEffects()) {
+                withEffects.add(deadLetter.inputId());
+            }
+        });
         if (!foreign.isEmpty()) {
             throw new UnknownTopicOrPartitionException("some dead letters are from " + foreign + ", which application "
                     + application.id() + " does not read. Select the others, for example with --source-topic");
         }
+        Set<String> topics =
+                sources.elementSet().stream().map(TopicPartition::topic).collect(Collectors.toSet());
+        Set<TopicPartition> missing = Sets.difference(sources.elementSet(), application.partitionsOf(topics));
+        if (!missing.isEmpty()) {
+            throw new UnknownTopicOrPartitionException("some dead letters are from " + missing + ", which do not exist."
+                    + " After a reset, start the application first. Otherwise select the others with --source-topic");
+        }
+        leftOut.forEachEntry(
+                (status, count) -> warnings.accept(count + " left out as " + status + ": " + status.reason()));
+        if (!withEffects.isEmpty()) {
+            warnings.accept(withEffects.size()
+                    + " of the records may have left effects, such as store writes or output, which a replay repeats."
+                    + " With errors.skip.scope=record, a skipped record leaves none");
+        }
+        warnOfOtherReaders(application, scan, topics);
         return sources.size();
     }
 
-    /** Passes on one dead letter for each input record, which can have failed in several branches. */
-    private void select(StoppedApplication application, Predicate<DeadLetter> filter, Consumer<DeadLetter> visitor) {
-        Set<HashCode> replayed = replayed(application);
-        scan(application, topic, record -> {
-            var deadLetter = new DeadLetter(record, replayed);
-            if (deadLetter.status() == DeadLetter.Status.WAITING && filter.test(deadLetter)) {
-                replayed.add(deadLetter.inputId());
-                visitor.accept(deadLetter);
-            }
-        });
-    }
-
-    private static Set<HashCode> replayed(StoppedApplication application) {
-        Set<HashCode> ids = new HashSet<>();
-        if (application.log().topics().names().contains(ledger(application))) {
-            scan(application, ledger(application), record -> ids.add(HashCode.fromBytes(requireNonNull(record.key()))));
+    private void warnOfOtherReaders(StoppedApplication application, DeadLetterScan scan, Set<String> topics) {
+        Set<String> readers = new TreeSet<>();
+        try {
+            readers.addAll(application.otherReaders(topics, Set.of()).keySet());
+        } catch (AuthorizationException refused) {
+            warnings.accept("the ACLs hide which other groups get the replayed records a second time");
         }
-        return ids;
-    }
-
-    private static String ledger(StoppedApplication application) {
-        return application.id() + Subscription.REPLAY_TOPIC_SUFFIX;
-    }
-
-    private static void scan(StoppedApplication application, String name, Consumer<LogRecord> visitor) {
-        Set<TopicPartition> partitions = application.partitionsOf(Set.of(name));
-        if (partitions.isEmpty()) {
-            throw new UnknownTopicOrPartitionException("topic " + name + " does not exist; check the name");
+        topics.forEach(source -> readers.addAll(scan.otherApplications(source)));
+        if (!readers.isEmpty()) {
+            warnings.accept("groups " + readers + " read the same topics, and get the replayed records a second time");
         }
-        application.log().topics().stableOffsets(partitions).entrySet().stream()
-                .sorted(Comparator.comparingInt(end -> end.getKey().partition()))
-                .forEach(end -> CommittedScan.scan(application.log(), end.getKey(), end.getValue(), record -> {
-                    visitor.accept(record);
-                    return true;
-                }));
     }
 
-    /** The application id claims the directory of an embedded log, which only a replay may do. */
-    private StoppedApplication open(boolean claimsLog) {
+    /** Omits the application id, which would claim the directory of an embedded log. */
+    private StoppedApplication open() {
         StoppedApplication.requireLog(settings, "found");
         return StoppedApplication.open(
                 settings,
                 (address, clients) -> Logs.open(
-                        address,
-                        Maps.filterKeys(
-                                clients, name -> claimsLog || !name.equals(StreamsConfig.APPLICATION_ID_CONFIG))));
+                        address, Maps.filterKeys(clients, name -> !name.equals(StreamsConfig.APPLICATION_ID_CONFIG))));
     }
+
+    private record Copy(LogRecord record, HashCode inputId, Origin origin) {}
 
     /** Collects records before their transaction begins, so that a long scan cannot make it time out. */
     private static final class Batch {
         private final TransactionalWriter writer;
-        private final TopicPartition ledger;
-        private final Function<DeadLetter, TopicPartition> targets;
+        private final ReplayLedger ledger;
+        private final Map<String, Integer> rescaled;
         private final LongConsumer onCommit;
-        private final List<DeadLetter> deadLetters = new ArrayList<>();
+        private final List<Copy> copies = new ArrayList<>();
         private long bytes;
         private long written;
 
-        Batch(
-                TransactionalWriter writer,
-                TopicPartition ledger,
-                Function<DeadLetter, TopicPartition> targets,
-                LongConsumer onCommit) {
+        Batch(TransactionalWriter writer, ReplayLedger ledger, Map<String, Integer> rescaled, LongConsumer onCommit) {
             this.writer = writer;
             this.ledger = ledger;
-            this.targets = targets;
+            this.rescaled = rescaled;
             this.onCommit = onCommit;
         }
 
-        void add(DeadLetter deadLetter) {
-            if (deadLetters.size() == RECORDS_PER_TRANSACTION || bytes >= TRANSACTION_BYTES) {
+        void add(Copy copy) {
+            if (copies.size() == RECORDS_PER_TRANSACTION || bytes >= TRANSACTION_BYTES) {
                 commit();
             }
-            deadLetters.add(deadLetter);
-            byte[] value = deadLetter.record().value();
+            copies.add(copy);
+            byte[] value = copy.record.value();
             bytes += value == null ? 0 : value.length;
         }
 
         void commit() {
             writer.begin();
-            for (DeadLetter deadLetter : deadLetters) {
-                LogRecord record = deadLetter.record();
-                writer.append(
-                        targets.apply(deadLetter),
-                        record.timestamp(),
-                        record.key(),
-                        record.value(),
-                        deadLetter.inputHeaders());
-                writer.append(
-                        ledger,
-                        Clock.system().nowMs(),
-                        deadLetter.inputId().asBytes(),
-                        new byte[0],
-                        LogRecord.NO_HEADERS);
+            for (Copy copy : copies) {
+                LogRecord record = copy.record;
+                writer.append(targetOf(copy), record.timestamp(), record.key(), record.value(), record.headers());
+                ledger.appendCopy(writer, copy.inputId, copy.origin);
             }
             StoppedApplication.commit(writer);
-            written += deadLetters.size();
-            deadLetters.clear();
+            written += copies.size();
+            copies.clear();
             bytes = 0;
             onCommit.accept(written);
+        }
+
+        /** Returns the partition in which a record meets its state. */
+        private TopicPartition targetOf(Copy copy) {
+            TopicPartition source = copy.origin.partition();
+            Integer partitions = rescaled.get(source.topic());
+            byte[] key = copy.record.key();
+            return partitions == null || key == null
+                    ? source
+                    : new TopicPartition(source.topic(), KeyPartitioner.partition(key, partitions));
         }
     }
 }

@@ -11,6 +11,8 @@ import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.reset.stopped.Offsets;
 import io.streamwright.reset.stopped.OwnTopics;
+import io.streamwright.reset.stopped.ReplayLedger;
+import io.streamwright.reset.stopped.Rewind;
 import io.streamwright.reset.stopped.StoppedApplication;
 import io.streamwright.runtime.deployment.DeploymentTopic;
 import io.streamwright.runtime.disk.StateDirectory;
@@ -58,16 +60,19 @@ public final class ApplicationReset {
 
     private final StartingPoint from;
     private final Optional<Set<String>> internalTopics;
+    private final boolean acceptsReplayed;
 
     private ApplicationReset(
             StreamsConfig settings,
             Optional<Set<String>> inputTopics,
             StartingPoint from,
-            Optional<Set<String>> internalTopics) {
+            Optional<Set<String>> internalTopics,
+            boolean acceptsReplayed) {
         settings.checkApplicationId();
         this.settings = settings;
         this.inputTopics = inputTopics.map(Set::copyOf);
         this.from = from;
+        this.acceptsReplayed = acceptsReplayed;
         this.internalTopics = internalTopics.map(Set::copyOf);
     }
 
@@ -79,7 +84,7 @@ public final class ApplicationReset {
      */
     public static ApplicationReset of(Map<?, ?> settings) {
         return new ApplicationReset(
-                new StreamsConfig(settings), Optional.of(Set.of()), StartingPoint.earliest(), Optional.empty());
+                new StreamsConfig(settings), Optional.of(Set.of()), StartingPoint.earliest(), Optional.empty(), false);
     }
 
     /**
@@ -87,7 +92,7 @@ public final class ApplicationReset {
      * their offsets.
      */
     public ApplicationReset reading(Set<String> topics, StartingPoint start) {
-        return new ApplicationReset(settings, Optional.of(topics), start, internalTopics);
+        return new ApplicationReset(settings, Optional.of(topics), start, internalTopics, acceptsReplayed);
     }
 
     /**
@@ -95,7 +100,7 @@ public final class ApplicationReset {
      * committed offsets.
      */
     public ApplicationReset readingAllInputs(StartingPoint start) {
-        return new ApplicationReset(settings, Optional.empty(), start, internalTopics);
+        return new ApplicationReset(settings, Optional.empty(), start, internalTopics, acceptsReplayed);
     }
 
     /**
@@ -103,7 +108,12 @@ public final class ApplicationReset {
      * stores.
      */
     public ApplicationReset deletingOnly(Set<String> topics) {
-        return new ApplicationReset(settings, inputTopics, from, Optional.of(topics));
+        return new ApplicationReset(settings, inputTopics, from, Optional.of(topics), acceptsReplayed);
+    }
+
+    /** Returns a copy that may read both the original and the copy of a replayed dead letter, which then counts twice. */
+    public ApplicationReset acceptingReplayed() {
+        return new ApplicationReset(settings, inputTopics, from, internalTopics, true);
     }
 
     /**
@@ -124,11 +134,14 @@ public final class ApplicationReset {
      *
      * @throws InvalidConfigurationException if there is no log at the address
      * @throws UnknownTopicOrPartitionException if an input topic does not exist
-     * @throws IllegalArgumentException if a topic selected for deletion is not an internal topic of the application
+     * @throws IllegalArgumentException if a topic selected for deletion is not an internal topic of the application,
+     *     or replayed dead letters would count twice
      */
     public ResetPlan plan() {
         try (StoppedApplication application = open()) {
-            return plan(application);
+            ResetPlan plan = plan(application);
+            checkReplayed(application, Rewind.ofInputs(application, plan.offsets()));
+            return plan;
         }
     }
 
@@ -140,16 +153,21 @@ public final class ApplicationReset {
      * @throws GroupMaxSizeReachedException if an instance is running, or recently stopped without leaving the group
      * @throws InvalidConfigurationException if there is no log at the address
      * @throws UnknownTopicOrPartitionException if an input topic does not exist
-     * @throws IllegalArgumentException if a topic selected for deletion is not an internal topic of the application
+     * @throws IllegalArgumentException if a topic selected for deletion is not an internal topic of the application,
+     *     or replayed dead letters would count twice
      */
     public ResetPlan run() {
         try (StoppedApplication application = open();
-                GroupMembership membership = application.join("reset")) {
+                GroupMembership membership = application.join("reset");
+                TransactionalWriter writer = application.openWriter()) {
             LogClient log = application.log();
             if (!log.topics().canDelete()) { // a topic can be emptied only up to its first open transaction
                 application.awaitTransactions(plan(application).emptiedTopics());
             }
             ResetPlan plan = plan(application);
+            Rewind rewind = Rewind.ofInputs(application, plan.offsets());
+            checkReplayed(application, rewind);
+            boolean hasLedger = ReplayLedger.create(application, settings);
             plan.lines().forEach(line -> LOG.info("reset of application {}: {}", applicationId(), line));
             plan.keptLines().forEach(line -> LOG.warn("reset of application {}: {}", applicationId(), line));
             plan.state().ifPresent(directory -> new StateDirectory(directory).delete());
@@ -172,7 +190,14 @@ public final class ApplicationReset {
                 }
             });
             // Last, so that repeating a failed reset shifts offsets only once.
-            commit(application, membership, offsets);
+            writer.begin();
+            if (hasLedger) {
+                ReplayLedger.appendRewind(writer, application, rewind);
+            }
+            if (!offsets.isEmpty()) {
+                writer.addOffsets(Map.copyOf(Maps.transformValues(offsets, OffsetAndMetadata::new)), membership);
+            }
+            StoppedApplication.commit(writer);
             return plan;
         }
     }
@@ -268,19 +293,13 @@ public final class ApplicationReset {
         return partitions;
     }
 
-    private static void commit(
-            StoppedApplication application, GroupMembership membership, Map<TopicPartition, Long> offsets) {
-        if (offsets.isEmpty()) {
-            return;
-        }
-        try (TransactionalWriter writer = application.openWriter()) {
-            writer.begin();
-            writer.addOffsets(
-                    offsets.entrySet().stream()
-                            .collect(Collectors.toMap(
-                                    Map.Entry::getKey, entry -> new OffsetAndMetadata(entry.getValue()))),
-                    membership);
-            writer.commit().join();
+    private void checkReplayed(StoppedApplication application, Rewind rewind) {
+        if (!acceptsReplayed) {
+            new ReplayLedger(application.log(), applicationId())
+                    .refusalOf(rewind, Optional.empty())
+                    .ifPresent(refusal -> {
+                        throw new IllegalArgumentException(refusal);
+                    });
         }
     }
 }

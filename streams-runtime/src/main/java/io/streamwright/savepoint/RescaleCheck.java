@@ -2,7 +2,6 @@ package io.streamwright.savepoint;
 
 import static java.util.Objects.requireNonNull;
 
-import com.google.common.collect.Maps;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.client.CommittedScan;
 import io.streamwright.reset.stopped.StoppedApplication;
@@ -126,7 +125,6 @@ record RescaleCheck(Manifest manifest, TopicGrowth growth, Rescaling rescaling, 
     }
 
     private List<String> otherReaders() {
-        LogTopics topics = target.log().topics();
         Set<String> growing = new TreeSet<>();
         presentInputs().forEach((input, count) -> {
             if (count < growth.of(input.name()).after()) {
@@ -134,20 +132,10 @@ record RescaleCheck(Manifest manifest, TopicGrowth growth, Rescaling rescaling, 
             }
         });
         List<String> problems = new ArrayList<>();
-        for (String group : growing.isEmpty() ? Set.<String>of() : new TreeSet<>(topics.groupIds())) {
-            if (!group.equals(target.id()) && !rescaling.accepted.contains(group)) {
-                // A TopicWriter keeps its position at offset 0.
-                Maps.filterValues(topics.lastCommittedOffsets(group), committed -> committed.offset() > 0)
-                        .keySet()
-                        .stream()
-                        .map(TopicPartition::topic)
-                        .filter(growing::contains)
-                        .distinct()
-                        .forEach(topic -> problems.add("group " + group + " also reads topic " + topic
-                                + ". If it keeps state by key, stop it at lag 0 and rescale it next. Then, or if it keeps none, use --accept "
-                                + group));
-            }
-        }
+        target.otherReaders(growing, rescaling.accepted)
+                .forEach((group, topic) -> problems.add("group " + group + " also reads topic " + topic
+                        + ". If it keeps state by key, stop it at lag 0 and rescale it next. Then, or if it keeps none, use --accept "
+                        + group));
         return problems;
     }
 

@@ -11,6 +11,8 @@ import io.streamwright.log.LogTopics;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.loop.Clock;
+import io.streamwright.reset.stopped.ReplayLedger;
+import io.streamwright.reset.stopped.Rewind;
 import io.streamwright.reset.stopped.StoppedApplication;
 import io.streamwright.runtime.deployment.DeploymentTopic;
 import io.streamwright.savepoint.SavedTopic.Role;
@@ -57,10 +59,13 @@ record Restore(
         String marker = DeploymentTopic.restoreMarkerFor(target.id());
         target.openWriter().close(); // fails without the ACL, and ends the transaction of an earlier attempt
         target.awaitTransactions(Set.of());
+        plan.checkReplayed(); // a replay may have run until now
+        Rewind rewind = plan.rewind();
         if (topics.createIfMissing(new TopicSpec(marker, 1, Map.of()))) {
             requireAsManyReplicas(marker);
         }
 
+        boolean hasLedger = ReplayLedger.create(target, settings);
         plan.grownTopics.forEach(topics::growTo);
         // The deployment record goes last and comes first: it tells a later attempt which topics are the application's.
         var deployment = new TopicPartition(DeploymentTopic.nameFor(target.id()), 0);
@@ -95,11 +100,14 @@ record Restore(
             Map<TopicPartition, OffsetAndMetadata> offsets =
                     new HashMap<>(Maps.transformValues(plan.inputOffsets, OffsetAndMetadata::new));
             manifest.topics().forEach(topic -> restore(topic, writer, offsets));
-            if (!offsets.isEmpty()) {
-                writer.begin();
-                writer.addOffsets(offsets, membership);
-                StoppedApplication.commit(writer);
+            writer.begin();
+            if (hasLedger) {
+                ReplayLedger.appendRewind(writer, target, rewind);
             }
+            if (!offsets.isEmpty()) {
+                writer.addOffsets(offsets, membership);
+            }
+            StoppedApplication.commit(writer);
         }
         topics.delete(marker);
     }

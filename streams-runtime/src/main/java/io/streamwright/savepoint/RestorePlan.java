@@ -9,7 +9,10 @@ import io.streamwright.log.LogTopics;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.reset.StartingPoint;
 import io.streamwright.reset.stopped.Offsets;
+import io.streamwright.reset.stopped.Origin;
 import io.streamwright.reset.stopped.OwnTopics;
+import io.streamwright.reset.stopped.ReplayLedger;
+import io.streamwright.reset.stopped.Rewind;
 import io.streamwright.reset.stopped.StoppedApplication;
 import io.streamwright.runtime.deployment.DeploymentTopic;
 import io.streamwright.savepoint.SavedTopic.Role;
@@ -18,6 +21,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -61,6 +65,7 @@ final class RestorePlan {
         manifest.topics(Role.INPUT).forEach(this::planInput);
         planLaterInputs();
         manifest.topics(Role.CHANGELOG, Role.REPARTITION).forEach(this::planInternalTopic);
+        checkReplayed();
         lines.addAll(manifest.omissions());
         if (topics.areMadeByOthers() && !deletedTopics.isEmpty()) {
             lines.add("if Kafka Streams is to run this application again, call its cleanUp() on each instance first");
@@ -71,6 +76,52 @@ final class RestorePlan {
         return Maps.filterKeys(
                 topic.config(),
                 name -> isSameLog || PORTABLE_SETTING.matcher(name).matches());
+    }
+
+    /** Refuses to process replayed records twice, also those that the saved application has added to the inputs. */
+    void checkReplayed() {
+        if (options.acceptsReplayed) {
+            return;
+        }
+        Rewind inputs = Rewind.ofInputs(target, inputOffsets);
+        var own = new ReplayLedger(target.log(), target.id());
+        Optional<String> refusal = own.refusalOf(inputs, isOwnState() ? Optional.of(offsetIn(own)) : Optional.empty());
+        if (refusal.isEmpty() && isSameLog && !isOwnState()) {
+            refusal = ReplayLedger.ofOther(target.log(), manifest.applicationId())
+                    .flatMap(saved -> saved.refusalOf(inputs, Optional.of(offsetIn(saved))));
+        }
+        if (refusal.isPresent()) {
+            throw new SavepointException(refusal.get());
+        }
+    }
+
+    private boolean isOwnState() {
+        return isSameLog && target.id().equals(manifest.applicationId());
+    }
+
+    private long offsetIn(ReplayLedger ledger) {
+        return ledger.savepoint(manifest.createdMs()).orElseGet(() -> ledger.firstOffsetAfter(manifest.createdMs()));
+    }
+
+    /** Returns the work that the restore undoes. If the ledger lacks the savepoint, the saved offsets tell. */
+    Rewind rewind() {
+        var ledger = new ReplayLedger(target.log(), target.id());
+        if (ledger.savepoint(manifest.createdMs()).isPresent()) {
+            return new Rewind(offsetIn(ledger), Map.of(), false);
+        }
+        Map<TopicPartition, Rewind.Range> ranges =
+                new HashMap<>(Rewind.ofInputs(target, inputOffsets).ranges());
+        if (!isOwnState()) {
+            return new Rewind(Rewind.NO_ENTRY, ranges, true);
+        }
+        for (SavedTopic topic : manifest.topics(Role.INPUT, Role.REPARTITION)) {
+            for (int number = 0; number < topic.partitions().size(); number++) {
+                ranges.put(
+                        new TopicPartition(topic.name(), number),
+                        new Rewind.Range(Origin.textOf(topic.id()), topic.offsetOf(number), Long.MAX_VALUE));
+            }
+        }
+        return new Rewind(offsetIn(ledger), ranges, true);
     }
 
     private void planDeletion() {

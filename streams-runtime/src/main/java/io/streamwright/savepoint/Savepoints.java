@@ -4,6 +4,8 @@ import io.streamwright.StreamsConfig;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogProvider;
 import io.streamwright.log.Logs;
+import io.streamwright.log.TransactionalWriter;
+import io.streamwright.reset.stopped.ReplayLedger;
 import io.streamwright.reset.stopped.StoppedApplication;
 import java.nio.file.Path;
 import java.util.List;
@@ -11,6 +13,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,7 +58,8 @@ public final class Savepoints {
     }
 
     /**
-     * Writes the application's stores, offsets, event time and unread internal records to a new directory. It changes no topic.
+     * Writes the application's stores, offsets, event time and unread internal records to a new directory. It changes no topic
+     * but the replay ledger, where it notes which dead letters the state includes.
      *
      * @throws IllegalArgumentException if no such application has run
      * @throws SavepointException if the directory has files, or cannot be written
@@ -67,8 +72,10 @@ public final class Savepoints {
         try (var draft = new DraftDirectory(directory);
                 StoppedApplication application = open(settings.bootstrapServers())) {
             application.requireKnown(settings.bootstrapServers(), "saved");
-            try (GroupMembership membership = application.join("saved")) {
+            try (GroupMembership membership = application.join("saved");
+                    TransactionalWriter writer = writerIfAllowed(application)) {
                 Manifest manifest = new Capture(application, draft, progress).run(true);
+                noteInLedger(manifest, application, writer);
                 return new Savepoint(draft.commit(manifest), manifest);
             }
         }
@@ -154,7 +161,9 @@ public final class Savepoints {
         if (provider.isEmpty()) {
             StoppedApplication.requireLog(settings, "rescaled");
         }
-        RestoreOptions options = RestoreOptions.defaults().overwriting().rescaled(rescaling);
+        // It reads no input again.
+        RestoreOptions options =
+                RestoreOptions.defaults().overwriting().acceptingReplayed().rescaled(rescaling);
         try (StoppedApplication target = open(settings.bootstrapServers())) {
             target.requireKnown(settings.bootstrapServers(), "rescaled");
             var saved = new RescaleSavepoints(directory, target);
@@ -173,10 +182,12 @@ public final class Savepoints {
                         return List.of();
                     }
                 }
-                try (var draft = new DraftDirectory(saved.next())) {
+                try (var draft = new DraftDirectory(saved.next());
+                        TransactionalWriter writer = isDryRun ? null : target.openWriter()) {
                     Manifest manifest = new Capture(target, draft, progress).run(true);
                     return restore(new Savepoint(draft.path(), manifest), options, target, restore -> {
                         if (!isDryRun) {
+                            noteInLedger(manifest, target, writer);
                             progress.accept("the former state is in " + draft.commit(manifest)
                                     + "; keep it until the rescale has finished");
                             restore.run(membership);
@@ -190,6 +201,24 @@ public final class Savepoints {
     /** Makes the checks of {@link #rescale} and returns its changes, but changes nothing. */
     public List<String> planRescale(Rescaling rescaling, Path directory) {
         return rescale(rescaling, directory, true);
+    }
+
+    /** A savepoint needs only the ACLs to read. */
+    private static @Nullable TransactionalWriter writerIfAllowed(StoppedApplication application) {
+        try {
+            return application.openWriter();
+        } catch (AuthorizationException refused) {
+            return null;
+        }
+    }
+
+    /** The writer was opened before the capture, so this fails if a replay has run since. */
+    private void noteInLedger(Manifest manifest, StoppedApplication application, @Nullable TransactionalWriter writer) {
+        if (writer != null && ReplayLedger.create(application, settings)) {
+            writer.begin();
+            ReplayLedger.appendSavepoint(writer, application, manifest.createdMs());
+            StoppedApplication.commit(writer);
+        }
     }
 
     private StoppedApplication open(String address) {

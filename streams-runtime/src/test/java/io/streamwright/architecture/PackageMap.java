@@ -59,14 +59,14 @@ final class PackageMap {
             micrometer    : loop runtime
             reset         : . errors topology loop log runtime
             savepoint     : . errors topology loop lock log assign task.input task.time task.sink task.timer store dsl runtime reset
-            replay        : . loop log assign reset
+            replay        : . log runtime reset
             testing       : PUBLIC topology loop metrics log log.embedded store store.rocksdb transaction task task.input task.fault assign inspect runtime task.time
             cli           : PUBLIC log log.embedded reset savepoint replay
             jdbc          : PUBLIC
             opentelemetry : PUBLIC topology
             s3            : . store
             examples      : PUBLIC jdbc log runtime reset testing cli
-            harness       : PUBLIC jdbc log runtime cli examples
+            harness       : PUBLIC jdbc log runtime replay cli examples
             """;
 
     private static final Map<String, Set<String>> MAY_USE = parse();

@@ -93,7 +93,7 @@ final class DeadLetterReplayTest {
         }
 
         assertThat(queue.replay(any -> true)).isZero();
-        assertThat(statuses()).containsExactly(" NOT_SKIPPED");
+        assertThat(statuses()).containsExactly("price NOT_SKIPPED");
     }
 
     @Test

@@ -286,7 +286,7 @@ final class RescaleTest {
                 return;
             }
             assertThat(failure).hasMessage("killed");
-            if (changes > 0) {
+            if (changes > 2) { // the first two only note the savepoint in the replay ledger
                 assertThatThrownBy(() -> harness.runToEnd(texts)).hasMessageContaining("rescale");
                 assertThatThrownBy(() -> Savepoints.of(harness.settings()).rescale(TO_SIX, directory.resolve("other")))
                         .hasMessageContaining("lacks its savepoint");

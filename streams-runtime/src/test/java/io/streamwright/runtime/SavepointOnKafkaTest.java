@@ -141,8 +141,6 @@ final class SavepointOnKafkaTest {
             assertThat(app.awaitCaughtUp(Duration.ofMinutes(3)))
                     .as(() -> "caught up: " + app.failure())
                     .isTrue();
-            assertThatThrownBy(() -> DeadLetterQueue.of(settings(log)).replay(any -> true))
-                    .hasMessageContaining("while it runs");
         }
     }
 }

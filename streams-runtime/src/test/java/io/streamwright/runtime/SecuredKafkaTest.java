@@ -1,6 +1,7 @@
 package io.streamwright.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
@@ -23,6 +24,7 @@ import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.kafka.DocumentedAcls;
 import io.streamwright.log.kafka.SecuredBroker;
+import io.streamwright.replay.DeadLetterQueue;
 import io.streamwright.reset.ApplicationReset;
 import io.streamwright.reset.ResetPlan;
 import io.streamwright.reset.StartingPoint;
@@ -40,6 +42,7 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.AuthorizationException;
@@ -253,6 +256,56 @@ final class SecuredKafkaTest {
 
         assertThat(done.deletedTopics()).hasSize(3).contains(DeploymentTopic.nameFor(ID));
         assertThat(done.offsets()).containsValue(0L);
+    }
+
+    @Test
+    void deadLetterTopicHasLimitsThatMayNotBeDescribed_recordsAreSkippedAndReplayedWhole() throws InterruptedException {
+        SummingApp summing = summingWith(Map.of("max.message.bytes", "1500", "cleanup.policy", "compact"));
+        harness.write(
+                IN, "ann", "1", "ann", "100" + " ".repeat(5_000), null, "100", "ann", "100", "ann", "100", "ann", "10");
+        summing.run();
+        assertThat(summing.sum()).isEqualTo(11);
+
+        assertThat(summing.sumAfterFixAndReplay()).isEqualTo(311);
+        List<String> input = harness.read(IN);
+        assertThat(input.subList(6, input.size())).isEqualTo(input.subList(1, 5));
+    }
+
+    @Test
+    void deadLetterIsVoidAndTwoReplaysRunWithTheApplication_eachRecordCountsOnce() throws InterruptedException {
+        SummingApp summing = summingWith(Map.of());
+        harness.write(IN, "ann", "100");
+        summing.run();
+        ApplicationReset.of(harness.settings("application.id", ID))
+                .readingAllInputs(StartingPoint.earliest())
+                .run();
+        harness.write(
+                IN,
+                IntStream.range(0, 1_009)
+                        .boxed()
+                        .flatMap(any -> Stream.of("ann", "100"))
+                        .toArray(String[]::new));
+        try (StreamsApp running = summing.start()) {
+            assertThat(running.awaitCaughtUp(AppHarness.LONG)).isTrue();
+            summing.isFixed = true;
+
+            DeadLetterQueue overtaken = summing.queue()
+                    .withProgress(line -> assertThat(summing.replay()).isEqualTo(10));
+            assertThatThrownBy(() -> overtaken.replay(any -> true)).hasMessageContaining("another command");
+
+            assertThat(running.awaitCaughtUp(AppHarness.LONG)).isTrue();
+        }
+        assertThat(summing.sum()).isEqualTo(101_000);
+    }
+
+    private SummingApp summingWith(Map<String, String> deadLetterSettings) {
+        List<AclBinding> forReplays = new ArrayList<>(bindings);
+        forReplays.add(SecuredBroker.right(ResourceType.TOPIC, IN, PatternType.LITERAL, AclOperation.WRITE));
+        broker.allowOnly(forReplays);
+        harness.log().topics().create(new TopicSpec(ID + "-dead", 1, deadLetterSettings));
+        var summing = new SummingApp(harness, ID, IN, ID + "-dead", false);
+        summing.settings.putAll(settings());
+        return summing;
     }
 
     private static void runToEnd(StreamsApp app) throws InterruptedException {

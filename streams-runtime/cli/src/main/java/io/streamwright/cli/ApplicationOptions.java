@@ -16,6 +16,8 @@ import picocli.CommandLine.Option;
 
 /** The options that select an application in a log. */
 final class ApplicationOptions {
+    static final String ACCEPT_REPLAYED = "Accept that replayed dead letters count twice, as original and as copy.";
+
     @Mixin
     LogOptions log = new LogOptions();
 

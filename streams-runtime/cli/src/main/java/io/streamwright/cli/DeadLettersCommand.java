@@ -28,7 +28,9 @@ final class DeadLettersCommand {
         this.streams = streams;
     }
 
-    @Command(header = "Prints status, timestamp, source, operator, key and error of each, with tabs between them.")
+    @Command(
+            header =
+                    "Prints status, timestamp, source, operator, key, error and a note of each, with tabs between them.")
     void list(@Mixin Selection selection) {
         ApplicationOptions.explaining(() -> {
             Predicate<DeadLetter> filter = selection.filter();
@@ -49,8 +51,14 @@ final class DeadLettersCommand {
                                 .map(source -> source + "@" + deadLetter.sourceOffset())
                                 .orElse(""),
                         deadLetter.operator(),
-                        Objects.toString(DataType.AUTO.read(deadLetter.record().key()), ""),
-                        deadLetter.error())
+                        deadLetter.keyText().isEmpty()
+                                ? Objects.toString(
+                                        DataType.AUTO.read(deadLetter.record().key()), "")
+                                : deadLetter.keyText(),
+                        deadLetter.error(),
+                        deadLetter.status() == DeadLetter.Status.WAITING && deadLetter.mayHaveEffects()
+                                ? "the record may have left effects"
+                                : deadLetter.status().reason())
                 .map(cell -> cell.isEmpty() ? "-" : CharMatcher.javaIsoControl().collapseFrom(cell, ' '))
                 .collect(Collectors.joining("\t"));
     }
@@ -58,14 +66,17 @@ final class DeadLettersCommand {
     @Command(
             header = "Appends the input records of dead letters to their partitions, each at most once.",
             description = {
-                "The application must be stopped. Branches that had succeeded process a record a second time, as do other",
+                "The application may run. Effects that a record had left are repeated, and so is the work of other",
                 "readers of its topic. A window that has closed drops it as late."
             })
     void replay(
             @Mixin Selection selection,
             @Option(names = "--dry-run", description = "Count the records without writing them.") boolean isDryRun) {
         ApplicationOptions.explaining(() -> {
-            DeadLetterQueue queue = selection.queue().withProgress(streams.err()::println);
+            DeadLetterQueue queue = selection
+                    .queue()
+                    .withProgress(streams.err()::println)
+                    .withWarnings(warning -> streams.err().println("warning: " + warning));
             streams.out()
                     .println(
                             isDryRun

@@ -56,6 +56,9 @@ public class ResetCommand implements Runnable {
             description = "The internal topics to delete (default: all).")
     List<String> internalTopics = new ArrayList<>();
 
+    @Option(names = "--accept-replayed", description = ApplicationOptions.ACCEPT_REPLAYED)
+    boolean acceptsReplayed;
+
     @Option(names = "--dry-run", description = "Print the changes without making them.")
     boolean dryRun;
 
@@ -69,7 +72,7 @@ public class ResetCommand implements Runnable {
     @Override
     public void run() {
         ApplicationOptions.explaining(() -> {
-            ApplicationReset reset = reset();
+            ApplicationReset reset = acceptsReplayed ? reset().acceptingReplayed() : reset();
             ResetPlan plan = reset.plan();
             if (!isNew) {
                 reset.requireKnownApplication();

@@ -83,6 +83,8 @@ final class SavepointCommand {
             @Mixin RescalingOptions rescaling,
             @Option(names = "--overwrite", description = "Delete the state that the application has now.")
                     boolean overwrites,
+            @Option(names = "--accept-replayed", description = ApplicationOptions.ACCEPT_REPLAYED)
+                    boolean acceptsReplayed,
             @Option(names = "--dry-run", description = DRY_RUN) boolean isDryRun) {
         explaining(() -> {
             Savepoint savepoint = Savepoint.open(directory);
@@ -91,6 +93,7 @@ final class SavepointCommand {
                     start.point().map(RestoreOptions.defaults()::startingAt).orElse(RestoreOptions.defaults());
             options = rescaling.ifGiven().map(options::rescaled).orElse(options);
             options = overwrites ? options.overwriting() : options;
+            options = acceptsReplayed ? options.acceptingReplayed() : options;
             List<String> changes = Savepoints.of(settings)
                     .withProgress(streams.err()::println)
                     .restore(savepoint, isDryRun ? options.dryRun() : options);

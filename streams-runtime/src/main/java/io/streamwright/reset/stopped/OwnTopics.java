@@ -42,8 +42,7 @@ public record OwnTopics(SortedSet<String> names, Set<String> unrecorded, SortedM
         Owners owners = new Owners(log, applicationId);
         OwnTopics found = new OwnTopics(new TreeSet<>(), new TreeSet<>(), new TreeMap<>());
         for (String topic : Sets.difference(owners.topics, inputs)) {
-            if (topic.startsWith(applicationId + "-")
-                    && INTERNAL.matcher(topic.substring(applicationId.length())).matches()) {
+            if (isNamedInternal(applicationId, topic)) {
                 String owner = owners.of(topic);
                 if (owner.equals(applicationId)) {
                     found.names.add(topic);
@@ -56,6 +55,16 @@ public record OwnTopics(SortedSet<String> names, Set<String> unrecorded, SortedM
             }
         }
         return found;
+    }
+
+    /** Returns whether a topic that an application reads is named like one of its internal topics. */
+    static boolean isRepartition(String applicationId, String topic) {
+        return isNamedInternal(applicationId, topic) && !topic.endsWith("-changelog");
+    }
+
+    private static boolean isNamedInternal(String applicationId, String topic) {
+        return topic.startsWith(applicationId + "-")
+                && INTERNAL.matcher(topic.substring(applicationId.length())).matches();
     }
 
     /**

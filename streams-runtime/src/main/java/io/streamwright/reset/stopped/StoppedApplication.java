@@ -2,6 +2,8 @@ package io.streamwright.reset.stopped;
 
 import com.google.common.base.Strings;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Multimap;
+import com.google.common.collect.TreeMultimap;
 import io.streamwright.StreamsConfig;
 import io.streamwright.log.CommitResult;
 import io.streamwright.log.GroupMembership;
@@ -28,9 +30,11 @@ import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.GroupMaxSizeReachedException;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.errors.UnstableOffsetCommitException;
 
 /** A tool's connection to the log of an application. Confined to one thread. */
@@ -117,6 +121,31 @@ public record StoppedApplication(String id, LogClient log) implements AutoClosea
         }
     }
 
+    /** Returns which of some topics each other group reads, of the groups that the ACLs show. */
+    public Multimap<String, String> otherReaders(Set<String> topics, Set<String> ignoredGroups) {
+        Multimap<String, String> readers = TreeMultimap.create();
+        for (String group : topics.isEmpty() ? Set.<String>of() : log.topics().groupIds()) {
+            if (!group.equals(id) && !ignoredGroups.contains(group)) {
+                log.topics().lastCommittedOffsets(group).forEach((partition, committed) -> {
+                    // A TopicWriter keeps its position at offset 0.
+                    if (committed.offset() > 0 && topics.contains(partition.topic())) {
+                        readers.put(group, partition.topic());
+                    }
+                });
+            }
+        }
+        return readers;
+    }
+
+    /** Returns the id of a topic; empty if it has none or does not exist. */
+    public String topicId(String topic) {
+        try {
+            return Origin.textOf(log.topics().topicIds(Set.of(topic)).getOrDefault(topic, Uuid.ZERO_UUID));
+        } catch (UnknownTopicOrPartitionException missing) {
+            return "";
+        }
+    }
+
     /** Returns the partitions of those topics that exist. */
     public Set<TopicPartition> partitionsOf(Set<String> topics) {
         Set<TopicPartition> partitions = new HashSet<>();
@@ -154,7 +183,7 @@ public record StoppedApplication(String id, LogClient log) implements AutoClosea
                 || log.topics().stableOffsets(partitions).equals(log.topics().endOffsets(partitions));
     }
 
-    /** Opens the writer of all tools, which ends the transaction of one that was killed. */
+    /** Opens the writer of all tools, which fences a running replay and ends the transaction of a tool that was killed. */
     public TransactionalWriter openWriter() {
         return log.openWriter(new WriterOptions(id + "-reset", LIMIT, LIMIT));
     }

@@ -1,0 +1,23 @@
+package io.streamwright.reset.stopped;
+
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * Where and when a record failed.
+ *
+ * @param topicId empty if unknown
+ * @param history the end offset of the {@link ReplayLedger} when the instance started
+ */
+public record Origin(TopicPartition partition, long offset, String topicId, long history) {
+
+    /** Returns false if the record is known to be from another topic of the same name. */
+    public boolean mayBeIn(String otherTopicId) {
+        return topicId.isEmpty() || otherTopicId.isEmpty() || topicId.equals(otherTopicId);
+    }
+
+    /** Returns a topic id as text, which is empty for a log without ids. */
+    public static String textOf(Uuid topicId) {
+        return topicId.equals(Uuid.ZERO_UUID) ? "" : topicId.toString();
+    }
+}

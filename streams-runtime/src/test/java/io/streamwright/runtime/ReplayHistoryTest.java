@@ -1,0 +1,258 @@
+package io.streamwright.runtime;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.common.base.Splitter;
+import io.streamwright.log.TransactionalWriter;
+import io.streamwright.log.client.DeadLetterHeaders;
+import io.streamwright.replay.DeadLetter.Status;
+import io.streamwright.replay.DeadLetterQueue;
+import io.streamwright.reset.ApplicationReset;
+import io.streamwright.reset.StartingPoint;
+import io.streamwright.reset.stopped.StoppedApplication;
+import io.streamwright.savepoint.Rescaling;
+import io.streamwright.savepoint.RestoreOptions;
+import io.streamwright.savepoint.Savepoint;
+import io.streamwright.savepoint.Savepoints;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.header.Header;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** 1, 10 and 100 are summed, and the 100 fails. Whatever happens around its replay, the sum becomes 111. */
+@Tag("slow")
+final class ReplayHistoryTest {
+    private static final String LEDGER = "app-streamwright-replayed";
+
+    private Path directory;
+    private AppHarness harness;
+    private SummingApp app;
+    private int savepoints;
+
+    @BeforeEach
+    void createTopics(@TempDir(factory = InMemoryTempDir.class) Path temporary) {
+        directory = temporary;
+        harness = new AppHarness(directory);
+        List.of("in", "dead").forEach(topic -> harness.createTopic(topic, 1));
+    }
+
+    @AfterEach
+    void closeLog() {
+        harness.close();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "save fail restore run",
+        "save fail restore fix run",
+        "save fail restore",
+        "fail reset run",
+        "fail reset forgetLedger run",
+        "fail reset fix run",
+        "fail wipe reset fix run",
+        "fail reset run reset run",
+        "fail save restore",
+        "fail save fix replay run restore",
+        "fail save reset fix run restore",
+        "fail fix replay save run restore",
+        "fail save fix replay run save restoreFirst replay run restore",
+        "save fail save restoreFirst fix run restore",
+        "fail replay run replay run",
+        "fail rescale",
+        "fail fix replay run rescale",
+        "save fail restore run rescale",
+        "save forgetLedger fail restore run",
+        "save forgetLedger fail restore fix run",
+        "fail save forgetLedger restore",
+        "fail asEarlierRelease",
+        "fail asEarlierRelease rescale",
+        "fail asEarlierRelease reset run",
+        "save fail asEarlierRelease restore fix run",
+        "fail fix replay run asEarlierRelease rescale"
+    })
+    void recordFailsInAnInputOrBehindARepartition_countsOnce(String steps) throws InterruptedException {
+        play(false, steps);
+        assertThat(app.sumAfterFixAndReplay()).as("in the input").isEqualTo(111);
+
+        closeLog();
+        createTopics(directory.resolve("second"));
+        play(true, steps);
+        assertThat(app.sumAfterFixAndReplay()).as("behind the repartition").isEqualTo(111);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"save fail replay run restore run", "fail replay run reset run", "fail fix replay run reset"})
+    void replayIntoARepartitionTopicIsUndone_countsOnce(String steps) throws InterruptedException {
+        play(true, steps);
+
+        assertThat(app.sumAfterFixAndReplay()).isEqualTo(111);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"save fail replay", "save fail replay asEarlierRelease"})
+    void originalAndCopyWouldBeReadAgain_isRefusedUntilAccepted(String steps) throws InterruptedException {
+        play(false, steps);
+
+        assertThatThrownBy(() -> step("restore")).hasMessageContaining("--accept-replayed");
+        assertThatThrownBy(() -> step("reset")).hasMessageContaining("--accept-replayed");
+        assertThat(app.sumAfterFixAndReplay()).isEqualTo(111);
+
+        Savepoints.of(app.settings)
+                .restore(saved(1), RestoreOptions.defaults().overwriting().acceptingReplayed());
+        reset().acceptingReplayed().run();
+        assertThat(app.sumAfterFixAndReplay()).isEqualTo(211);
+    }
+
+    @Test
+    void recordFailsOnlyInAnotherApplication_isLeftOutWithTheReason() throws InterruptedException {
+        play(false, "fix fail");
+        new SummingApp(harness, "other", "in", "dead", false).run();
+
+        assertThat(app.sumAfterFixAndReplay()).isEqualTo(111);
+        assertThat(app.warnings).singleElement().asString().contains("another application");
+    }
+
+    @Test
+    void recordFailsInTwoApplications_oneCopyServesBoth() throws InterruptedException {
+        play(false, "fail");
+        var other = new SummingApp(harness, "other", "in", "dead", false);
+        other.run();
+
+        assertThat(app.sumAfterFixAndReplay()).isEqualTo(111);
+        assertThat(other.sumAfterFixAndReplay()).isEqualTo(111);
+        assertThat(app.warnings).anyMatch(warning -> warning.contains("[other]"));
+    }
+
+    @Test
+    void deadLetterDoesNotRuleOutEffects_replayWarns() throws InterruptedException {
+        play(false, "fail asEarlierRelease replay");
+
+        assertThat(app.warnings).singleElement().asString().contains("1 of the records may have left effects");
+    }
+
+    @Test
+    void derivedResultNamesAnInput_isNotReplayed() throws InterruptedException {
+        play(false, "fail");
+        rewrite("dead", record -> {
+            record.headers().add(DeadLetterHeaders.FAILED, "derived".getBytes(UTF_8));
+            return record.value();
+        });
+
+        assertThat(app.replay()).isZero();
+        assertThat(app.statuses()).containsExactly(Status.DERIVED);
+        assertThat(app.warnings).singleElement().asString().contains("derived result");
+    }
+
+    @Test
+    void twoReplaysIntoARunningApplication_eachRecordCountsOnce() throws InterruptedException {
+        var summing = new SummingApp(harness, "app", "in", "dead", true);
+        harness.write(
+                "in",
+                IntStream.range(0, 1_010)
+                        .boxed()
+                        .flatMap(any -> Stream.of("ann", "100"))
+                        .toArray(String[]::new));
+        try (StreamsApp running = summing.start()) {
+            assertThat(running.awaitCaughtUp(AppHarness.LONG)).isTrue();
+            summing.isFixed = true;
+
+            DeadLetterQueue overtaken = summing.queue()
+                    .withProgress(line -> assertThat(summing.replay()).isEqualTo(10));
+            assertThatThrownBy(() -> overtaken.replay(any -> true)).hasMessageContaining("another command");
+
+            assertThat(running.awaitCaughtUp(AppHarness.LONG)).isTrue();
+        }
+        assertThat(summing.sum()).isEqualTo(101_000);
+    }
+
+    private void play(boolean repartitions, String steps) throws InterruptedException {
+        savepoints = 0;
+        app = new SummingApp(harness, "app", "in", "dead", repartitions);
+        harness.write("in", "ann", "1");
+        app.run();
+        for (String step : Splitter.on(' ').split(steps)) {
+            step(step);
+        }
+    }
+
+    private void step(String name) throws InterruptedException {
+        Savepoints tool = Savepoints.of(app.settings);
+        switch (name) {
+            case "fail" -> {
+                harness.write("in", "ann", "10", "ann", "100");
+                app.run();
+            }
+            case "run" -> app.run();
+            case "fix" -> app.isFixed = true;
+            case "replay" -> app.replay();
+            case "save" -> tool.create(directory.resolve("saved-" + ++savepoints));
+            case "restore" ->
+                tool.restore(saved(savepoints), RestoreOptions.defaults().overwriting());
+            case "restoreFirst" ->
+                tool.restore(saved(1), RestoreOptions.defaults().overwriting());
+            case "reset" -> reset().run();
+            case "wipe" -> ApplicationReset.of(app.settings).run();
+            case "rescale" -> tool.rescale(Rescaling.to(5), directory);
+            case "forgetLedger" -> harness.log().topics().delete(LEDGER);
+            case "asEarlierRelease" -> asEarlierRelease();
+            default -> throw new IllegalArgumentException(name);
+        }
+    }
+
+    private Savepoint saved(int number) {
+        return Savepoint.open(directory.resolve("saved-" + number));
+    }
+
+    private ApplicationReset reset() {
+        return ApplicationReset.of(app.settings).readingAllInputs(StartingPoint.earliest());
+    }
+
+    /** Earlier releases added only the operator to a dead letter, and only input ids to the ledger. */
+    private void asEarlierRelease() {
+        rewrite("dead", record -> {
+            Stream.of(record.headers().toArray())
+                    .map(Header::key)
+                    .filter(name -> name.startsWith("__streamwright") && !name.endsWith("operator"))
+                    .forEach(record.headers()::remove);
+            return record.value();
+        });
+        if (harness.log().topics().names().contains(LEDGER)) {
+            rewrite(LEDGER, record -> new String(record.value(), UTF_8).startsWith("copy") ? new byte[0] : null);
+        }
+    }
+
+    /** Recreates a topic with other values, and without the records that get null. */
+    private void rewrite(String topic, Function<ConsumerRecord<byte[], byte[]>, byte[]> newValue) {
+        List<ConsumerRecord<byte[], byte[]>> records = harness.readBytes(topic);
+        harness.log().topics().delete(topic);
+        harness.createTopic(topic, 1);
+        try (TransactionalWriter writer = new StoppedApplication("test", harness.log()).openWriter()) {
+            writer.begin();
+            for (ConsumerRecord<byte[], byte[]> record : records) {
+                byte[] value = newValue.apply(record);
+                if (value != null) {
+                    writer.append(
+                            new TopicPartition(topic, 0),
+                            record.timestamp(),
+                            record.key(),
+                            value,
+                            record.headers().toArray());
+                }
+            }
+            writer.commit().join();
+        }
+    }
+}
