@@ -45,6 +45,7 @@ final class CountTopology {
         settings.put(StreamsConfig.STATE_DIR_CONFIG, stateDirectory.toString());
         settings.put(StreamsConfig.NUM_STREAM_THREADS_CONFIG, 2);
         settings.put(StreamsConfig.COMMIT_INTERVAL_MS_CONFIG, 20);
+        settings.put(StreamsConfig.ERRORS_SKIP_SCOPE_CONFIG, StreamsConfig.ERRORS_SKIP_SCOPE_RECORD);
         // Every count is written, so that a gap or a repetition would show.
         settings.put(StreamsConfig.STATESTORE_CACHE_MAX_BYTES_CONFIG, 0);
         return settings;

@@ -16,6 +16,13 @@ final class Debit implements Processor<Integer, Payment, Integer, Payment> {
     @SuppressWarnings("NullAway.Init") // init() comes first
     private Balances balances;
 
+    private final int failingPercent;
+
+    /** Takes the share of the payments that meet a deliberate bug, between their debit and their credit. */
+    Debit(int failingPercent) {
+        this.failingPercent = failingPercent;
+    }
+
     @Override
     public void init(ProcessorContext<Integer, Payment> newContext) {
         context = newContext;
@@ -31,6 +38,9 @@ final class Debit implements Processor<Integer, Payment, Integer, Payment> {
             return;
         }
         balances.add(payment.payer(), -payment.cents());
+        if (payment.id() % 100 < failingPercent && payment.payer() != Payments.ISSUER) {
+            throw new IllegalStateException("payment " + payment.id() + " fails after its debit");
+        }
         context.forward(record, LedgerTopology.ACCEPTED);
         context.forward(record.withKey(payment.payee()), LedgerTopology.CREDITS);
     }

@@ -1,5 +1,7 @@
 package io.streamwright.examples.ledger;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
 import io.streamwright.log.LogClient;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -24,6 +26,10 @@ final class LedgerAudit {
     private final Tally rejected;
     private final Tally credited;
     private final long[] computed;
+
+    /** The ids of the dead letters, less those of the copies that a replay has added to the payments. */
+    private final Multiset<Long> awaitingReplay = HashMultiset.create();
+
     private final Map<Integer, Long> stored = new TreeMap<>();
 
     LedgerAudit(LedgerPosition position) {
@@ -45,6 +51,12 @@ final class LedgerAudit {
             return List.of(new Finding(false, "payments: none was ever written"));
         }
         LedgerAudit audit = new LedgerAudit(position.get());
+        if (log.topics().names().contains(LedgerJob.FAILED_TOPIC)) {
+            readPayments(
+                    CommittedRecords.on(log),
+                    LedgerJob.FAILED_TOPIC,
+                    payment -> audit.awaitingReplay.add(payment.id()));
+        }
         audit.read(records);
         List<Finding> findings = new ArrayList<>(audit.findings());
         if (database != null) {
@@ -73,7 +85,11 @@ final class LedgerAudit {
     }
 
     void requested(Payment payment) {
-        requested.add(payment);
+        if (awaitingReplay.contains(payment.id()) && requested.seen().get(Math.toIntExact(payment.id()))) {
+            awaitingReplay.remove(payment.id());
+        } else {
+            requested.add(payment);
+        }
     }
 
     /** Applies an accepted payment to the expected balances, even if it is a duplicate. */
@@ -116,15 +132,19 @@ final class LedgerAudit {
         decided.or(rejected.seen());
         BitSet both = (BitSet) accepted.seen().clone();
         both.and(rejected.seen());
+        for (long id : awaitingReplay) {
+            (decided.get(Math.toIntExact(id)) ? both : decided).set(Math.toIntExact(id));
+        }
         return finding(
                 decided.cardinality() == written && both.isEmpty() && accepted.isClean() && rejected.isClean(),
-                "outcome: every payment once, %,d accepted%s, %,d rejected%s, %,d both, %,d neither",
+                "outcome: every payment once, %,d accepted%s, %,d rejected%s, %,d both, %,d neither%s",
                 accepted.count(),
                 accepted.flaws(),
                 rejected.count(),
                 rejected.flaws(),
                 both.cardinality(),
-                written - decided.cardinality());
+                written - decided.cardinality(),
+                awaitingReplay.isEmpty() ? "" : ", " + awaitingReplay.size() + " awaiting a replay");
     }
 
     private Finding credits() {

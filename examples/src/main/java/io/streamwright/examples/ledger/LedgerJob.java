@@ -1,7 +1,9 @@
 package io.streamwright.examples.ledger;
 
+import io.streamwright.StreamsConfig;
 import io.streamwright.cli.launch.Between;
 import io.streamwright.cli.launch.UsageException;
+import io.streamwright.errors.LogAndContinueProcessingExceptionHandler;
 import io.streamwright.examples.AppOptions;
 import io.streamwright.examples.Console;
 import io.streamwright.examples.DataDirectory;
@@ -11,6 +13,7 @@ import io.streamwright.examples.Progress;
 import io.streamwright.examples.StopSignal;
 import io.streamwright.examples.WatchedApp;
 import io.streamwright.log.LogClient;
+import io.streamwright.log.TopicSpec;
 import io.streamwright.runtime.AppProgress;
 import java.io.IOException;
 import java.util.LinkedHashMap;
@@ -43,6 +46,11 @@ public final class LedgerJob extends Job {
 
     /** The topic that receives most of the ledger's results. */
     public static final String OUTPUT_TOPIC = LedgerTopology.ACCEPTED;
+
+    public static final String APPLICATION_ID = LedgerTopology.APPLICATION_ID;
+
+    /** The dead letter topic, which exists only with {@code --failing-percent}. */
+    public static final String FAILED_TOPIC = "failed-payments";
 
     /** The last line printed after a clean shutdown on a stop signal. */
     public static final String STOPPED = "stopped; run it again to resume";
@@ -79,6 +87,14 @@ public final class LedgerJob extends Job {
             description = "Only share the work of a ledger on the same brokers, until Ctrl-C. Use a separate --data.")
     boolean join;
 
+    @Option(
+            names = "--failing-percent",
+            paramLabel = "N",
+            description =
+                    "Let this share of the payments fail after their debit, and skip them whole to 'failed-payments'.")
+    @Between(min = 0, max = 100)
+    int failingPercent;
+
     @Option(names = "--set", paramLabel = "NAME=VALUE", description = "A setting of the application; repeatable.")
     Map<String, String> overrides = new LinkedHashMap<>();
 
@@ -111,9 +127,17 @@ public final class LedgerJob extends Job {
                 LedgerDatabase database = databaseUrl.map(LedgerDatabase::open).orElse(null);
                 LogClient log = data.openLog("ledger")) {
             Properties settings = data.settings(LedgerTopology.APPLICATION_ID, options.workers());
+            if (failingPercent > 0) {
+                log.topics().createIfMissing(new TopicSpec(FAILED_TOPIC, 1, Map.of()));
+                settings.put(StreamsConfig.ERRORS_DEAD_LETTER_QUEUE_TOPIC_NAME_CONFIG, FAILED_TOPIC);
+                settings.put(
+                        StreamsConfig.PROCESSING_EXCEPTION_HANDLER_CLASS_CONFIG,
+                        LogAndContinueProcessingExceptionHandler.class);
+                settings.put(StreamsConfig.ERRORS_SKIP_SCOPE_CONFIG, StreamsConfig.ERRORS_SKIP_SCOPE_RECORD);
+            }
             settings.putAll(overrides);
-            Supplier<WatchedApp> start =
-                    () -> WatchedApp.start(LedgerTopology.topology(database), settings, progress, inspection);
+            Supplier<WatchedApp> start = () ->
+                    WatchedApp.start(LedgerTopology.topology(database, failingPercent), settings, progress, inspection);
             if (join) {
                 share(log, data, start, progress, stop);
                 console.printLine(STOPPED);

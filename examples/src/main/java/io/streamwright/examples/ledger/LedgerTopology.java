@@ -36,11 +36,11 @@ final class LedgerTopology {
 
     private LedgerTopology() {}
 
-    static Topology topology(@Nullable LedgerDatabase database) {
-        return addTo(new StreamsBuilder(), database);
+    static Topology topology(@Nullable LedgerDatabase database, int failingPercent) {
+        return addTo(new StreamsBuilder(), database, failingPercent);
     }
 
-    static Topology addTo(StreamsBuilder builder, @Nullable LedgerDatabase database) {
+    static Topology addTo(StreamsBuilder builder, @Nullable LedgerDatabase database, int failingPercent) {
         if (database != null) {
             database.addTo(builder);
         }
@@ -48,7 +48,7 @@ final class LedgerTopology {
         var accountOut = new IntegerSerializer();
         return builder.build()
                 .addSource("requested", account, new PaymentDeserializer(), PAYMENTS)
-                .addProcessor("debit", Debit::new, "requested")
+                .addProcessor("debit", () -> new Debit(failingPercent), "requested")
                 .addSource("credited", account, new PaymentDeserializer(), CREDITS)
                 .addProcessor("credit", Credit::new, "credited")
                 .addStateStore(

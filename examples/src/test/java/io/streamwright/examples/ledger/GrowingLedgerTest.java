@@ -122,7 +122,7 @@ final class GrowingLedgerTest {
                 .windowedBy(TimeWindows.ofSizeAndGrace(Duration.ofHours(1), Duration.ofHours(1)))
                 .emitStrategy(EmitStrategy.onWindowClose())
                 .reduce(Long::sum, Materialized.as(INCOME.name()));
-        try (var app = new StreamsApp(LedgerTopology.addTo(builder, database), settings(address))) {
+        try (var app = new StreamsApp(LedgerTopology.addTo(builder, database, 0), settings(address))) {
             app.start();
             assertThat(app.awaitCaughtUp(Duration.ofMinutes(5))).isTrue();
         }

@@ -11,10 +11,13 @@ import io.streamwright.examples.Console;
 import io.streamwright.examples.DataDirectory;
 import io.streamwright.examples.InspectOptions;
 import io.streamwright.examples.Job;
+import io.streamwright.examples.ledger.CommittedRecords;
 import io.streamwright.examples.ledger.LedgerJob;
 import io.streamwright.harness.broker.KafkaLauncher;
 import io.streamwright.harness.database.LocalDatabase;
 import io.streamwright.harness.database.LocalPostgres;
+import io.streamwright.log.LogClient;
+import io.streamwright.log.Logs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -133,6 +136,15 @@ public final class ChaosJob extends Job {
             description = "Kills of a ledger that stays down until the others have taken its tasks (default: 0).")
     @Between(min = 0, max = MAX_KILLS)
     long failovers;
+
+    @Option(
+            names = "--failing-percent",
+            paramLabel = "N",
+            description =
+                    "Let this share of the payments fail after their debit. After the faults, audit, fix the ledgers,"
+                            + " and replay into them while they run; the replay is killed once (default: 0).")
+    @Between(min = 0, max = 100)
+    int failingPercent;
 
     @Option(names = "--calm-seconds", paramLabel = "N", description = "The time before each fault (default: 0).")
     @Between(min = 0, max = 86_400)
@@ -265,13 +277,16 @@ public final class ChaosJob extends Job {
             LedgerInspectors inspectors = LedgerInspectors.of(inspect, ledgerLog.ledgers());
             inspectors.printUrls(console);
             long start = System.nanoTime();
-            try (Ledgers ledgers =
-                    new Ledgers(console, ledgerLog, commands(ledgerLog, databaseUrl), inspectors, data.path())) {
+            try (Ledgers ledgers = new Ledgers(
+                    console, ledgerLog, commands(ledgerLog, databaseUrl, failingPercent), inspectors, data.path())) {
                 ledgers.startMissing();
                 injectFaults(ledgerLog, ledgers, postgres);
                 ledgers.stopAll();
                 passed = ledgers.finish();
                 passed &= !usesKafka() || checkRemovals(ledgers.removals());
+            }
+            if (passed && failingPercent > 0) {
+                passed = fixAndReplay(ledgerLog, databaseUrl, inspectors, data.path());
             }
             passed &= ledgerLog.audit(databaseUrl, console);
             console.printLine(
@@ -282,6 +297,24 @@ public final class ChaosJob extends Job {
             }
         }
         return passed;
+    }
+
+    /** Nothing ever corrects half a payment, so the first audit finds one that any earlier commit has included. */
+    private boolean fixAndReplay(
+            LedgerLog ledgerLog, Optional<String> databaseUrl, LedgerInspectors inspectors, Path directory)
+            throws IOException, InterruptedException {
+        String address = ledgerLog.bootstrapServers().orElseThrow();
+        try (LogClient log = Logs.open(address, Map.of());
+                var fixed =
+                        new Ledgers(console, ledgerLog, commands(ledgerLog, databaseUrl, 0), inspectors, directory)) {
+            console.printLine("before the fix:");
+            boolean passed = LedgerJob.audit(log, CommittedRecords.on(log), databaseUrl, console);
+            fixed.startMissing();
+            fixed.awaitWork();
+            passed &= new KilledReplay(console, address, directory).run();
+            fixed.stopAll();
+            return fixed.finish() && passed;
+        }
     }
 
     /** Neither load nor a fault of the brokers may make a ledger look dead. */
@@ -303,6 +336,9 @@ public final class ChaosJob extends Job {
         }
         if (database.isPresent() && otherBuild.isPresent()) {
             throw new UsageException("specify only one of --database and --upgrade-from");
+        }
+        if (failingPercent > 0 && (!usesKafka() || otherBuild.isPresent())) {
+            throw new UsageException("--failing-percent needs --kafka or --bootstrap-server, and no --upgrade-from");
         }
         if (restarts.isPresent() && !kafka) {
             throw new UsageException("--restarts needs --kafka: no other broker can be restarted");
@@ -402,13 +438,16 @@ public final class ChaosJob extends Job {
         return data;
     }
 
-    private Ledgers.Commands commands(LedgerLog ledgerLog, Optional<String> databaseUrl) {
+    private Ledgers.Commands commands(LedgerLog ledgerLog, Optional<String> databaseUrl, int failing) {
         List<String> options = new ArrayList<>(
                 List.of("--seed=" + seed, "--accounts=" + accounts, "--workers=" + workers, "--progress-ms=100"));
         partitions
                 .map(Object::toString)
                 .or(ledgerLog::partitionsOfNewTopics)
                 .ifPresent(count -> options.add("--partitions=" + count));
+        if (failing > 0) {
+            options.add("--failing-percent=" + failing);
+        }
         if (Launcher.isVerbose()) {
             options.add("--verbose");
         }
