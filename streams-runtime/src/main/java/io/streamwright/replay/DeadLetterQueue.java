@@ -8,6 +8,7 @@ import com.google.common.collect.Sets;
 import com.google.common.hash.HashCode;
 import io.streamwright.StreamsConfig;
 import io.streamwright.log.KeyPartitioner;
+import io.streamwright.log.LogClient;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.Logs;
 import io.streamwright.log.TransactionalWriter;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
@@ -50,11 +52,16 @@ public final class DeadLetterQueue {
     private static final int TRANSACTION_BYTES = 8 << 20;
 
     private final StreamsConfig settings;
+    private final BiFunction<String, Map<String, ?>, LogClient> logs;
     private final String topic;
     private final Consumer<String> progress;
     private final Consumer<String> warnings;
 
-    private DeadLetterQueue(StreamsConfig settings, Consumer<String> progress, Consumer<String> warnings) {
+    DeadLetterQueue(
+            StreamsConfig settings,
+            BiFunction<String, Map<String, ?>, LogClient> logs,
+            Consumer<String> progress,
+            Consumer<String> warnings) {
         settings.checkApplicationId();
         String name = settings.getString(StreamsConfig.ERRORS_DEAD_LETTER_QUEUE_TOPIC_NAME_CONFIG);
         if (name == null) {
@@ -62,6 +69,7 @@ public final class DeadLetterQueue {
                     "name the dead letter topic in " + StreamsConfig.ERRORS_DEAD_LETTER_QUEUE_TOPIC_NAME_CONFIG);
         }
         this.settings = settings;
+        this.logs = logs;
         this.topic = name;
         this.progress = progress;
         this.warnings = warnings;
@@ -74,17 +82,17 @@ public final class DeadLetterQueue {
      *     errors.dead.letter.queue.topic.name} and client settings
      */
     public static DeadLetterQueue of(Map<?, ?> settings) {
-        return new DeadLetterQueue(new StreamsConfig(settings), LOG::info, LOG::warn);
+        return new DeadLetterQueue(new StreamsConfig(settings), Logs::open, LOG::info, LOG::warn);
     }
 
     /** Returns a copy that reports its progress in lines of text, instead of logging it. */
     public DeadLetterQueue withProgress(Consumer<String> listener) {
-        return new DeadLetterQueue(settings, listener, warnings);
+        return new DeadLetterQueue(settings, logs, listener, warnings);
     }
 
     /** Returns a copy that reports the dead letters that a replay leaves out and the work that it repeats, instead of logging that. */
     public DeadLetterQueue withWarnings(Consumer<String> listener) {
-        return new DeadLetterQueue(settings, progress, listener);
+        return new DeadLetterQueue(settings, logs, progress, listener);
     }
 
     /** Passes all dead letters to a visitor, partition by partition. The application may run. */
@@ -217,7 +225,7 @@ public final class DeadLetterQueue {
         StoppedApplication.requireLog(settings, "found");
         return StoppedApplication.open(
                 settings,
-                (address, clients) -> Logs.open(
+                (address, clients) -> logs.apply(
                         address, Maps.filterKeys(clients, name -> !name.equals(StreamsConfig.APPLICATION_ID_CONFIG))));
     }
 

@@ -26,6 +26,8 @@ import io.streamwright.log.simulated.SimulatedCluster;
 import io.streamwright.log.simulated.Timeline;
 import io.streamwright.log.simulated.Transaction;
 import io.streamwright.processor.TaskId;
+import io.streamwright.replay.DeadLetterQueue;
+import io.streamwright.replay.SimulatedReplay;
 import io.streamwright.runtime.deployment.DeploymentCheck;
 import io.streamwright.runtime.disk.StateDirectory;
 import io.streamwright.runtime.topics.TopicSetup;
@@ -198,7 +200,15 @@ public final class SimulatedApp implements AutoCloseable {
 
     /** Returns the tool for savepoints. Time passes while it waits for the cluster. */
     public Savepoints savepoints() {
-        return Savepoints.of(application.config().originals(), new LogProvider() {
+        return Savepoints.of(application.config().originals(), logOfTools());
+    }
+
+    public DeadLetterQueue deadLetters() {
+        return SimulatedReplay.of(application.config(), logOfTools(), timeline::note);
+    }
+
+    private LogProvider logOfTools() {
+        return new LogProvider() {
             @Override
             public boolean accepts(String address) {
                 return true;
@@ -214,7 +224,7 @@ public final class SimulatedApp implements AutoCloseable {
                     default -> call.get();
                 });
             }
-        });
+        };
     }
 
     private static LogTopics withoutOtherGroups(LogTopics topics) {

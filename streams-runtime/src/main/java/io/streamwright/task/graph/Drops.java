@@ -94,9 +94,6 @@ public final class Drops implements TransactionalState {
         Headers headers = new RecordHeaders(input == null ? LogRecord.NO_HEADERS : input.headers());
         add(headers, "message", "late at " + node + ": " + detail);
         Optional<HeldResult> held = Optional.ofNullable(cursor.held()).map(Supplier::get);
-        if (input == null) {
-            headers.add("__streamwright.errors.failed", "derived".getBytes(UTF_8));
-        }
         held.map(HeldResult::origin).orElseGet(cursor::recordMetadata).ifPresent(origin -> {
             add(headers, "topic", origin.topic());
             add(headers, "partition", origin.partition());

@@ -53,6 +53,11 @@ public final class Network {
         planned.computeIfAbsent(kind, any -> new ArrayDeque<>()).add(fault);
     }
 
+    /** Forgets the faults that no request has met. */
+    public void dropFaults() {
+        planned.clear();
+    }
+
     Fault send(Request kind, Supplier<Sent> request) {
         Deque<Function<Sent, Fault>> faults = planned.get(kind);
         return faults == null || faults.isEmpty() ? Fault.NONE : faults.remove().apply(request.get());

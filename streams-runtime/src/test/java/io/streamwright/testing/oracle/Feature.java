@@ -47,7 +47,7 @@ enum Feature {
     FLOOD(4),
     /** The input of an unrelated pipeline is deleted. */
     DELETED_TOPIC(8),
-    /** See {@link FailingRecords}. They are replayed at the end, and again after a restore. */
+    /** See {@link FailingRecords}. They are replayed at the end. */
     FAILING_RECORDS(3),
 
     // ---- disturbances
@@ -96,6 +96,8 @@ enum Feature {
     REDEPLOYMENT(4),
     /** The topology runs once more, with a savepoint and its restore in the middle. */
     SAVEPOINT(2),
+    /** With failing records it runs once more, in which an earlier savepoint is restored before the replay. */
+    GOING_BACK(4),
     /** Instead of all other runs, the topology gets more partitions in the middle, once or twice. It is not among {@code all}. */
     RESCALE(1);
 
@@ -116,7 +118,8 @@ enum Feature {
 
     /** Returns those of a cheap trial, which runs its topology once and has no flood. */
     static Set<Feature> withoutComparisons() {
-        return parse("all,-FLOOD,-SAME_WITHOUT_PROCESSORS,-SAME_IN_DRIVER,-PLAIN_DRIVER,-REDEPLOYMENT,-SAVEPOINT");
+        return parse(
+                "all,-FLOOD,-SAME_WITHOUT_PROCESSORS,-SAME_IN_DRIVER,-PLAIN_DRIVER,-REDEPLOYMENT,-SAVEPOINT,-GOING_BACK");
     }
 
     /** Parses a list such as {@code all,-FLOOD} or {@code PAUSES,SKEW}. */

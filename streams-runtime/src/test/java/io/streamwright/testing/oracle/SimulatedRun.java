@@ -122,8 +122,12 @@ final class SimulatedRun implements AutoCloseable {
         awaitCommit();
     }
 
-    /** The same, but the application is stopped at a random moment, and continues from a savepoint. The producers go on. */
-    void writeInputAcrossASavepoint(Path directory) throws IOException {
+    /**
+     * The same, but the application is stopped at a random moment, and continues from a savepoint. The producers go on.
+     *
+     * @param goesBack whether it first processes the rest of the input, which the restore then makes it repeat
+     */
+    void writeInputAcrossASavepoint(Path directory, boolean goesBack) throws IOException {
         Dice dice = choices.dice("savepoint");
         long endMs = scheduleInput(workload);
         app.deploy(generated.topology());
@@ -138,6 +142,12 @@ final class SimulatedRun implements AutoCloseable {
             app.stop(crashes);
             note(app.savepoints().create(directory).describe());
             try {
+                if (goesBack) {
+                    app.deploy(generated.topology());
+                    app.runFor(endMs - app.elapsedMs());
+                    awaitCommit();
+                    app.stop(crashes);
+                }
                 app.savepoints()
                         .restore(
                                 Savepoint.open(directory),
@@ -284,6 +294,18 @@ final class SimulatedRun implements AutoCloseable {
     void auditSinks() {
         app.runUntil("the sinks have their records", generated.database()::isFilled);
         generated.database().checkEnd();
+    }
+
+    /** Replays all dead letters into the running application, twice, and checks the totals. */
+    void fixAndReplay() {
+        app.cluster().network().dropFaults();
+        generated.failures().setFixed(true);
+        for (int round = 0; round < 2; round++) {
+            app.deadLetters().replay(any -> true);
+        }
+        settle();
+        generated.failures().checkTotals(output());
+        generated.failures().setFixed(false);
     }
 
     List<LogRecord> deadLetters() {

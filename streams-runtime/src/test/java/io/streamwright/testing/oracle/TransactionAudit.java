@@ -2,6 +2,7 @@ package io.streamwright.testing.oracle;
 
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
+import io.streamwright.assign.Subscription;
 import io.streamwright.assign.TaskSpec;
 import io.streamwright.log.simulated.Partition;
 import io.streamwright.log.simulated.Transaction;
@@ -38,6 +39,10 @@ final class TransactionAudit {
     }
 
     private void check(Transaction transaction) {
+        if (transaction.partitions().stream()
+                .anyMatch(written -> written.topic().endsWith(Subscription.REPLAY_TOPIC_SUFFIX))) {
+            return; // a replay belongs to no task
+        }
         List<TaskSpec> tasks = app.tasksIn(transaction);
         Set<TopicPartition> changelogs =
                 tasks.stream().flatMap(task -> app.changelogsOf(task).stream()).collect(Collectors.toSet());

@@ -124,6 +124,9 @@ final class Trial {
             checkSavepoint(false);
         }
 
+        if (choices.has(Feature.FAILING_RECORDS) && choices.has(Feature.GOING_BACK)) {
+            checkReplayAfterGoingBack();
+        }
         if (choices.has(Feature.REDEPLOYMENT)) {
             property = Redeployment.PENDING_WORK;
             history.clear();
@@ -163,6 +166,7 @@ final class Trial {
                 property = "idle partitions hold no window open behind a repartition";
                 generated.compare(withIdlePartitions, this::closesWithoutOwnRecords);
             }
+            checkReplay(run);
             return emitted;
         }
     }
@@ -178,13 +182,36 @@ final class Trial {
             if (rescales) {
                 run.writeInputAcrossRescales(directory.resolve("savepoint"));
             } else {
-                run.writeInputAcrossASavepoint(directory.resolve("savepoint"));
+                run.writeInputAcrossASavepoint(directory.resolve("savepoint"), false);
             }
             run.closeWindows(false);
             assertThat(run.lateDrops()).isEmpty();
             generated.compare(run.output(), any -> true);
             generated.service().checkEnd();
             run.auditSinks();
+            checkReplay(run);
+        }
+    }
+
+    private void checkReplay(SimulatedRun run) {
+        if (choices.has(Feature.FAILING_RECORDS)) {
+            property = FailingRecords.REPLAYED;
+            run.fixAndReplay();
+        }
+    }
+
+    /** Going back repeats output, so only the totals are compared. A sink would refuse it. */
+    private void checkReplayAfterGoingBack() throws IOException {
+        property = FailingRecords.REPLAYED;
+        history.clear();
+        Choices others = choices.without(Sets.union(
+                Feature.disturbances(),
+                Set.of(Feature.DELETED_TOPIC, Feature.FLOOD, Feature.SINKS, Feature.SERVICE_CALLS)));
+        generated = new RandomTopology(others);
+        try (var run = new SimulatedRun(others, generated, directory.resolve("runtime"), history)) {
+            run.writeInputAcrossASavepoint(directory.resolve("savepoint"), true);
+            run.closeWindows(false);
+            run.fixAndReplay();
         }
     }
 
