@@ -307,7 +307,7 @@ public final class TopologyGraph {
         add(new ProcessorNode(
                 processor,
                 List.of(source.name()),
-                new ProcessorNode.FreeKey(supplier, false, false, Optional.empty()),
+                new ProcessorNode.FreeKey(supplier, isBuiltIn(supplier), false, Optional.empty()),
                 Set.of()));
         stores.put(builder.name(), builder);
         noteCaller(storeCallSites, builder.name());
