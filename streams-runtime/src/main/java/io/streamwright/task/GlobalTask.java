@@ -185,7 +185,9 @@ public final class GlobalTask implements TaskDefinition.GlobalStores, AutoClosea
             consumed.put(partition, position == null ? 0 : position);
             hasPosition |= position != null;
         }
-        if (!hasPosition) {
+        if (hasPosition) {
+            feed(store).resumed();
+        } else {
             empty(store); // it may hold rows of another topic, or be a custom store that outlived its positions
         }
         return new GlobalReplica(store, partitions);

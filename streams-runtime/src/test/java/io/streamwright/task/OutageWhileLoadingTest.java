@@ -34,6 +34,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.errors.SerializationException;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -43,6 +44,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Stores that are loaded from their source topics keep their rows through an outage, though all handlers would skip. */
+@Tag("slow")
 final class OutageWhileLoadingTest extends GlobalStoresFixture {
     /** The fixture gives the topic {@code global} several partitions. */
     private String topic = "rows";
@@ -53,6 +55,7 @@ final class OutageWhileLoadingTest extends GlobalStoresFixture {
     private Predicate<String> concerns = any -> true;
     private Supplier<RuntimeException> error = () -> new SerializationException("the registry is down");
     private int failuresLeft;
+    private KeyValueBytesStoreSupplier supplier = Stores.inMemoryKeyValueStore("kept");
     private String scope = StreamsConfig.ERRORS_SKIP_SCOPE_STEP;
 
     private enum Kind {
@@ -96,6 +99,7 @@ final class OutageWhileLoadingTest extends GlobalStoresFixture {
         @Override
         public void process(Record<String, String> record) {
             KeyValueStore<String, String> store = context().getStateStore("kept");
+            seen.add(record.key());
             store.put(record.key(), pass(Step.PROCESSOR, record.value()));
             if ("half".equals(record.value())) {
                 throw new IllegalArgumentException("after the write");
@@ -122,7 +126,6 @@ final class OutageWhileLoadingTest extends GlobalStoresFixture {
             return record.timestamp();
         };
         Consumed<String, String> consumed = Consumed.with(strings, both).withTimestampExtractor(extractor);
-        KeyValueBytesStoreSupplier supplier = Stores.inMemoryKeyValueStore("kept");
         StoreBuilder<?> store = Stores.keyValueStoreBuilder(supplier, strings, stored);
         var builder = new StreamsBuilder();
         switch (kind) {
@@ -265,8 +268,10 @@ final class OutageWhileLoadingTest extends GlobalStoresFixture {
         }
     }
 
-    @Test
-    void networkErrorOfOneGlobalRow_isWaitedFor() {
+    @ParameterizedTest
+    @EnumSource(names = {"DESERIALIZER", "SERIALIZER"})
+    void networkErrorOfOneGlobalRow_isWaitedFor(Step step) {
+        failingStep = step;
         error = () -> new SerializationException("no schema", new ConnectException());
         concerns = "3"::equals;
         try (TopologyTestDriver driver = start(Kind.GLOBAL_TABLE)) {
@@ -408,7 +413,54 @@ final class OutageWhileLoadingTest extends GlobalStoresFixture {
     }
 
     @Test
-    void outageWhileAGlobalTableIsFollowed_costsNoRow() {
+    void badRecordInALiveGlobalProcessor_repeatsNoRecord() {
+        try (TopologyTestDriver driver = start(Kind.GLOBAL_STORE)) {
+            addRow(driver, "a", "1");
+
+            pipe(driver, topic, "b", Step.PROCESSOR.name());
+
+            assertThat(seen).containsExactly("a", "b");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"step", "record"})
+    void networkErrorInALiveGlobalProcessor_isWaitedFor(String skipScope) {
+        scope = skipScope;
+        failingStep = Step.PROCESSOR;
+        error = () -> new IllegalStateException(new ConnectException());
+        try (TopologyTestDriver driver = start(Kind.GLOBAL_STORE)) {
+            failuresLeft = 5;
+
+            addRow(driver, "a", "1");
+
+            assertThat(content(driver, "kept")).isEqualTo(expected);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"DESERIALIZER", "SERIALIZER"})
+    void restartWithAnUpToDateGlobalTable_tellsAnOutageFromABadRecord(Step step) {
+        failingStep = step;
+        supplier = Stores.persistentKeyValueStore("kept");
+        try (TopologyTestDriver driver = start(Kind.GLOBAL_TABLE)) {
+            addRow(driver, "a", "1");
+            assertRestoredDespite(0, driver);
+            pipe(driver, topic, "a", step.name());
+            assertRestoredDespite(0, driver);
+            failuresLeft = 20;
+
+            addRow(driver, "b", "2");
+
+            failuresLeft = 0;
+            assertThat(content(driver, "kept")).isEqualTo(expected);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"DESERIALIZER", "SERIALIZER"})
+    void outageWhileAGlobalTableIsFollowed_costsNoRow(Step step) {
+        failingStep = step;
         try (TopologyTestDriver driver = start(Kind.GLOBAL_TABLE)) {
             addRow(driver, "a", "1");
             failuresLeft = 20;

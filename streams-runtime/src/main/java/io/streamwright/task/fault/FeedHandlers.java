@@ -5,13 +5,19 @@ import static java.util.Objects.requireNonNull;
 import io.streamwright.errors.DeserializationExceptionHandler;
 import io.streamwright.errors.ErrorHandlerContext;
 import io.streamwright.errors.ProcessingExceptionHandler;
+import io.streamwright.loop.Causes;
 import io.streamwright.loop.Clock;
 import io.streamwright.processor.api.Record;
 import io.streamwright.task.output.Output;
+import java.net.SocketException;
+import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.errors.DisconnectException;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -72,12 +78,27 @@ public final class FeedHandlers {
     private boolean resumes(Exception error, BooleanSupplier handlerResumes) {
         return switch (mode) {
             case OBEY -> handlerResumes.getAsBoolean();
+            case ASK -> {
+                boolean skips = handlerResumes.getAsBoolean();
+                held = skips && isOfNetwork(error) ? error : null;
+                yield skips && held == null;
+            }
             case SKIP -> true;
             case ASK_AND_HOLD, HOLD -> {
                 held = mode == Mode.HOLD || handlerResumes.getAsBoolean() ? error : null;
                 yield false;
             }
         };
+    }
+
+    /** Returns whether an error comes from the network. Another record proves nothing then, since its schema may be cached. */
+    public static boolean isOfNetwork(Exception error) {
+        return Causes.of(error)
+                .anyMatch(cause -> cause instanceof SocketException
+                        || cause instanceof SocketTimeoutException
+                        || cause instanceof UnknownHostException
+                        || cause instanceof TimeoutException
+                        || cause instanceof DisconnectException);
     }
 
     /** Returns the application's handler inside {@code handler} if that is an adapter; otherwise {@code handler}. */
@@ -105,6 +126,8 @@ public final class FeedHandlers {
     public enum Mode {
         /** The handler decides. */
         OBEY,
+        /** The handler decides, but a network error that it would skip is held back. */
+        ASK,
         /** The handler may fail the store. If it would skip the record, the error is held back. */
         ASK_AND_HOLD,
         /** The error is held back, and the handler is not asked. */

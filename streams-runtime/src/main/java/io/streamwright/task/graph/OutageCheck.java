@@ -7,12 +7,8 @@ import io.streamwright.log.FetchedRecords;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.client.PartitionLookups;
 import io.streamwright.log.client.TopicSamples;
-import io.streamwright.loop.Causes;
 import io.streamwright.loop.Clock;
 import io.streamwright.transaction.LogCallFailedException;
-import java.net.SocketException;
-import java.net.SocketTimeoutException;
-import java.net.UnknownHostException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
@@ -20,8 +16,6 @@ import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.DisconnectException;
-import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,16 +45,6 @@ final class OutageCheck {
     OutageCheck(TopicSamples samples, Clock clock) {
         this.samples = samples;
         this.clock = clock;
-    }
-
-    /** Returns whether an error comes from the network. A control proves nothing then, since its schema may be cached. */
-    static boolean isOfNetwork(Exception error) {
-        return Causes.of(error)
-                .anyMatch(cause -> cause instanceof SocketException
-                        || cause instanceof SocketTimeoutException
-                        || cause instanceof UnknownHostException
-                        || cause instanceof TimeoutException
-                        || cause instanceof DisconnectException);
     }
 
     void accepted(TopicPartition partition, LogRecord record) {

@@ -14,6 +14,7 @@ import io.streamwright.task.input.InputRecord;
 import io.streamwright.task.input.InputSource;
 import io.streamwright.task.input.TaskTime;
 import io.streamwright.task.output.NoOutput;
+import io.streamwright.topology.ProcessorNode;
 import io.streamwright.topology.SubTopology;
 import io.streamwright.transaction.LogCallFailedException;
 import java.util.HashMap;
@@ -32,7 +33,8 @@ import org.slf4j.LoggerFactory;
  * stores, and restores the stores whose changelog is a source topic.
  *
  * <p>An outage must not cost a row, so a handler's wish to skip a record is not enough. If the task has noted the record's
- * fate in its {@link SkippedOffsets}, that fate is repeated. Otherwise the record must be at fault by an {@link OutageCheck}.
+ * fate in its {@link SkippedOffsets}, that fate is repeated. Otherwise, in source and processor alike, the error must not be
+ * one of the network, and the record must be at fault by an {@link OutageCheck} wherever one can be made.
  * A record that can neither be applied nor skipped causes a retriable error, and the store's position stays before it.
  *
  * <p>Owner: the thread that owns the store.
@@ -45,6 +47,7 @@ public final class StoreFeed {
     private final TaskContext context;
     private final FeedHandlers handlers;
     private final boolean skipsWholeRecords;
+    private final boolean hasBuiltInProcessor;
     private final ProcessorGraph graph;
     private final InputSource source;
     private final OutageCheck outages;
@@ -52,6 +55,7 @@ public final class StoreFeed {
 
     private SkippedOffsets history = SkippedOffsets.unknown();
     private boolean isLoading = true;
+    private boolean isResumed;
     private boolean open;
     private long records;
 
@@ -83,6 +87,9 @@ public final class StoreFeed {
         NoOutput output = new NoOutput(part.id());
         this.store = store;
         this.skipsWholeRecords = skipsWholeRecords;
+        this.hasBuiltInProcessor = part.nodes().stream()
+                .anyMatch(node -> node instanceof ProcessorNode processor
+                        && processor.work().isBuiltIn());
         this.context = context;
         this.handlers = new FeedHandlers(handlers, output, context.environment().clock());
         this.graph = new ProcessorGraph(part, context, output, faults(), defaultExtractor);
@@ -97,6 +104,11 @@ public final class StoreFeed {
     /** Returns how many records were processed, those that were repeated included. */
     public long records() {
         return records;
+    }
+
+    /** Notes that a global store continues at a saved position, so its topic has records that this feed has not seen. */
+    public void resumed() {
+        isResumed = true;
     }
 
     /** Notes that a global store is complete. Further records are new, so none of them has been a row before. */
@@ -129,8 +141,9 @@ public final class StoreFeed {
         }
     }
 
-    /** Forgets the partition times of a global store that has been emptied. */
+    /** Forgets the past of a global store that has been emptied. */
     public void emptied() {
+        isResumed = false;
         partitionTimes.clear();
     }
 
@@ -200,7 +213,7 @@ public final class StoreFeed {
         if (held == null) {
             outages.accepted(partition, raw);
         } else {
-            requireNeverAccepted(partition, raw, held);
+            requireSkippable(partition, raw, held);
         }
         return held;
     }
@@ -211,8 +224,14 @@ public final class StoreFeed {
             return Mode.HOLD;
         }
         boolean checks = history.wasAccepted(raw.offset())
-                || ((isLoading || skipsWholeRecords) && !context.stores().isCustom(store));
-        return checks ? Mode.ASK_AND_HOLD : Mode.OBEY;
+                || ((mayTryProcessor() || skipsWholeRecords)
+                        && !context.stores().isCustom(store));
+        return checks ? Mode.ASK_AND_HOLD : Mode.ASK;
+    }
+
+    /** A user's processor can have external effects, and expects old records only while its store loads. */
+    private boolean mayTryProcessor() {
+        return isLoading || hasBuiltInProcessor;
     }
 
     private @Nullable Exception decode(TopicPartition partition, LogRecord raw, Mode mode) {
@@ -231,18 +250,13 @@ public final class StoreFeed {
     }
 
     private void skipInSource(FetchedRecords batch, LogRecord raw, Exception error) {
-        requireNeverAccepted(batch.partition(), raw, error);
-        if (OutageCheck.isOfNetwork(error)) {
-            throw waiting(batch.partition(), raw, "the error is one of the network", error);
-        }
-        if (isLoading || outages.hasControl()) {
-            requireFault(batch, raw, error, (partition, other) -> decode(partition, other, Mode.HOLD) == null);
-        }
+        requireSkippable(batch.partition(), raw, error);
+        requireFault(batch, raw, error, (partition, other) -> decode(partition, other, Mode.HOLD) == null);
         decode(batch.partition(), raw, Mode.SKIP);
     }
 
     private void skipInProcessor(FetchedRecords batch, LogRecord raw, Exception error) {
-        if (isLoading) {
+        if (mayTryProcessor()) {
             requireFault(batch, raw, error, this::tryOut);
         }
         if (decode(batch.partition(), raw, Mode.HOLD) != null || decoded == null) {
@@ -268,15 +282,20 @@ public final class StoreFeed {
         open();
     }
 
-    private void requireNeverAccepted(TopicPartition partition, LogRecord raw, Exception error) {
+    private void requireSkippable(TopicPartition partition, LogRecord raw, Exception error) {
         if (history.wasAccepted(raw.offset())) {
             throw waiting(partition, raw, "it was accepted when it was first processed", error);
+        }
+        if (FeedHandlers.isOfNetwork(error)) {
+            throw waiting(partition, raw, "the error is one of the network", error);
         }
     }
 
     private void requireFault(
             FetchedRecords batch, LogRecord raw, Exception error, BiPredicate<TopicPartition, LogRecord> accepts) {
-        if (!outages.isAtFault(batch, raw, accepts)) {
+        // A global store that started on an empty topic has nothing to compare with until a record passes.
+        boolean mayHaveControl = isLoading || isResumed || outages.hasControl();
+        if (mayHaveControl && !outages.isAtFault(batch, raw, accepts)) {
             throw waiting(
                     batch.partition(),
                     raw,
