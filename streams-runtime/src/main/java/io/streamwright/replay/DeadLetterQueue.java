@@ -117,7 +117,9 @@ public final class DeadLetterQueue {
      */
     public long replay(Predicate<DeadLetter> filter) {
         try (StoppedApplication application = open()) {
-            application.requireWholeState(); // the writer would fence a running restore
+            // The writer would fence a running reset or restore.
+            new ReplayLedger(application.log(), application.id()).requireNoReset();
+            application.requireWholeState();
             // Opening the writer decides the last transaction of any other replay, so it precedes reading the ledger.
             try (TransactionalWriter writer = application.openWriter()) {
                 application.requireWholeState();
@@ -159,6 +161,7 @@ public final class DeadLetterQueue {
 
     /** Returns the number of records to replay. */
     private long check(StoppedApplication application, DeadLetterScan scan, Predicate<DeadLetter> filter) {
+        scan.ledger().requireNoReset();
         Set<TopicPartition> read = application.offsets().keySet();
         Set<TopicPartition> foreign = new HashSet<>();
         Multiset<TopicPartition> sources = HashMultiset.create();
@@ -201,7 +204,8 @@ public final class DeadLetterQueue {
         if (!withEffects.isEmpty()) {
             warnings.accept(withEffects.size()
                     + " of the records may have left effects, such as store writes or output, which a replay repeats."
-                    + " With errors.skip.scope=record, a skipped record leaves none");
+                    + " errors.skip.scope=record prevents that, except for a late record, and for an asynchronous call"
+                    + " and the steps before it");
         }
         warnOfOtherReaders(application, scan, topics);
         return sources.size();

@@ -35,6 +35,8 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupMaxSizeReachedException;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
+import org.apache.kafka.common.errors.InvalidProducerEpochException;
+import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -157,8 +159,13 @@ public final class ApplicationReset {
      *     or replayed dead letters would count twice
      */
     public ResetPlan run() {
-        try (StoppedApplication application = open();
-                GroupMembership membership = application.join("reset");
+        try (StoppedApplication application = open()) {
+            return run(application);
+        }
+    }
+
+    ResetPlan run(StoppedApplication application) {
+        try (GroupMembership membership = application.join("reset");
                 TransactionalWriter writer = application.openWriter()) {
             LogClient log = application.log();
             if (!log.topics().canDelete()) { // a topic can be emptied only up to its first open transaction
@@ -168,6 +175,11 @@ public final class ApplicationReset {
             Rewind rewind = Rewind.ofInputs(application, plan.offsets());
             checkReplayed(application, rewind);
             boolean hasLedger = ReplayLedger.create(application, settings);
+            if (hasLedger) { // fails if a replay has begun since the check, and keeps later ones out
+                writer.begin();
+                ReplayLedger.appendResetting(writer, application);
+                StoppedApplication.commit(writer);
+            }
             plan.lines().forEach(line -> LOG.info("reset of application {}: {}", applicationId(), line));
             plan.keptLines().forEach(line -> LOG.warn("reset of application {}: {}", applicationId(), line));
             plan.state().ifPresent(directory -> new StateDirectory(directory).delete());
@@ -199,6 +211,12 @@ public final class ApplicationReset {
             }
             StoppedApplication.commit(writer);
             return plan;
+        } catch (ProducerFencedException | InvalidProducerEpochException fenced) {
+            var explained = new ProducerFencedException("the reset of application " + applicationId()
+                    + " has stopped, because another command has begun. It may have deleted state without moving the"
+                    + " offsets. Run the reset again before you start the application");
+            explained.initCause(fenced);
+            throw explained;
         }
     }
 
@@ -297,6 +315,7 @@ public final class ApplicationReset {
         if (!acceptsReplayed) {
             new ReplayLedger(application.log(), applicationId())
                     .refusalOf(rewind, Optional.empty())
+                    .or(() -> ReplayLedger.refusalByOthers(application, rewind))
                     .ifPresent(refusal -> {
                         throw new IllegalArgumentException(refusal);
                     });

@@ -59,10 +59,19 @@ record Restore(
         String marker = DeploymentTopic.restoreMarkerFor(target.id());
         target.openWriter().close(); // fails without the ACL, and ends the transaction of an earlier attempt
         target.awaitTransactions(Set.of());
-        plan.checkReplayed(); // a replay may have run until now
         Rewind rewind = plan.rewind();
-        if (topics.createIfMissing(new TopicSpec(marker, 1, Map.of()))) {
-            requireAsManyReplicas(marker);
+        boolean isFirstAttempt = topics.createIfMissing(new TopicSpec(marker, 1, Map.of()));
+        try {
+            if (isFirstAttempt) {
+                requireAsManyReplicas(marker);
+            }
+            target.openWriter().close(); // stops a replay that began before the marker existed
+            plan.checkReplayed();
+        } catch (SavepointException refusal) {
+            if (isFirstAttempt) {
+                topics.delete(marker);
+            }
+            throw refusal;
         }
 
         boolean hasLedger = ReplayLedger.create(target, settings);
@@ -121,7 +130,6 @@ record Restore(
                 .orElse(0);
         int now = topics.replicationFactor(marker);
         if (now < before && !settings.originals().containsKey(StreamsConfig.REPLICATION_FACTOR_CONFIG)) {
-            topics.delete(marker);
             throw new SavepointException("the internal topics have " + before + " replicas, and would get " + now
                     + ". Set replication.factor, for example with the application's --config-file");
         }

@@ -78,7 +78,7 @@ final class RestorePlan {
                 name -> isSameLog || PORTABLE_SETTING.matcher(name).matches());
     }
 
-    /** Refuses to process replayed records twice, also those that the saved application has added to the inputs. */
+    /** Refuses to process replayed records twice, also those that other applications have added to the inputs. */
     void checkReplayed() {
         if (options.acceptsReplayed) {
             return;
@@ -90,6 +90,7 @@ final class RestorePlan {
             refusal = ReplayLedger.ofOther(target.log(), manifest.applicationId())
                     .flatMap(saved -> saved.refusalOf(inputs, Optional.of(offsetIn(saved))));
         }
+        refusal = refusal.or(() -> ReplayLedger.refusalByOthers(target, inputs));
         if (refusal.isPresent()) {
             throw new SavepointException(refusal.get());
         }

@@ -10,6 +10,7 @@ import io.streamwright.log.client.DeadLetterHeaders;
 import io.streamwright.replay.DeadLetter.Status;
 import io.streamwright.replay.DeadLetterQueue;
 import io.streamwright.reset.ApplicationReset;
+import io.streamwright.reset.DisturbedReset;
 import io.streamwright.reset.StartingPoint;
 import io.streamwright.reset.stopped.StoppedApplication;
 import io.streamwright.savepoint.Rescaling;
@@ -137,10 +138,52 @@ final class ReplayHistoryTest {
     }
 
     @Test
+    void rewindWouldReadTheCopyOfAnotherApplication_isRefused() throws InterruptedException {
+        play(false, "save fail save");
+        var other = new SummingApp(harness, "other", "in", "dead", false);
+        other.run();
+        other.replay();
+
+        assertThatThrownBy(() -> step("reset")).hasMessageContainingAll("application other", "--accept-replayed");
+        assertThatThrownBy(() -> step("restoreFirst")).hasMessageContaining("application other");
+        step("restore");
+        assertThat(app.sumAfterFixAndReplay()).isEqualTo(111);
+    }
+
+    @Test
+    void replayDuringAReset_isRefused() throws InterruptedException {
+        play(false, "fail");
+
+        DisturbedReset.run(reset(), "app", harness.log(), this::assertReplayAwaitsReset);
+
+        assertThat(app.sumAfterFixAndReplay()).isEqualTo(111);
+    }
+
+    @Test
+    void fencedReset_saysHowToFinish() throws InterruptedException {
+        play(false, "fail");
+        Runnable fence =
+                () -> new StoppedApplication("app", harness.log()).openWriter().close();
+
+        assertThatThrownBy(() -> DisturbedReset.run(reset(), "app", harness.log(), fence))
+                .hasMessageContaining("Run the reset again");
+        assertReplayAwaitsReset();
+        step("reset");
+        assertThat(app.sumAfterFixAndReplay()).isEqualTo(111);
+    }
+
+    private void assertReplayAwaitsReset() {
+        assertThatThrownBy(app::replay).hasMessageContaining("a reset of application app has not finished");
+    }
+
+    @Test
     void deadLetterDoesNotRuleOutEffects_replayWarns() throws InterruptedException {
         play(false, "fail asEarlierRelease replay");
 
-        assertThat(app.warnings).singleElement().asString().contains("1 of the records may have left effects");
+        assertThat(app.warnings)
+                .singleElement()
+                .asString()
+                .contains("1 of the records may have left effects", "asynchronous call");
     }
 
     @Test

@@ -31,6 +31,7 @@ import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,6 +52,7 @@ import org.slf4j.LoggerFactory;
  *   <li>{@code copy TOPIC PARTITION OFFSET TOPIC_ID HISTORY}, for a replayed record; empty in earlier releases. The key is the
  *       record's input id, followed in an internal topic by the offset of the last rewind, if any, to survive compaction.
  *   <li>{@code savepoint CREATED_MS}. The key is the end offset before the entry.
+ *   <li>{@code resetting}, with such a key, before a reset deletes anything. While it is the last entry, replays are refused.
  *   <li>{@code rewind BACK_TO REPEATS_INTERNAL}, and {@code TOPIC PARTITION TOPIC_ID START END} for each range, with such a key.
  * </ul>
  */
@@ -58,6 +60,7 @@ public final class ReplayLedger {
     private static final Logger LOG = LoggerFactory.getLogger(ReplayLedger.class);
     private static final String COPY = "copy";
     private static final String SAVEPOINT = "savepoint";
+    private static final String RESETTING = "resetting";
     private static final int INPUT_ID_BYTES = 32;
 
     private final String applicationId;
@@ -66,6 +69,7 @@ public final class ReplayLedger {
     private final NavigableMap<Long, Rewind> rewinds = new TreeMap<>();
     private final Map<Long, Long> savepointsByCreatedMs = new HashMap<>();
     private final NavigableMap<Long, Long> firstOffsetsByTimeMs = new TreeMap<>();
+    private boolean isResetting;
 
     /** A replayed record, at an offset of the ledger. Earlier releases did not record its origin. */
     public record Copy(long offset, HashCode inputId, Optional<Origin> origin) {}
@@ -92,7 +96,9 @@ public final class ReplayLedger {
     private void add(LogRecord entry) {
         List<String> fields = Splitter.on(' ').splitToList(new String(requireNonNull(entry.value()), UTF_8));
         firstOffsetsByTimeMs.putIfAbsent(entry.timestamp(), entry.offset());
+        isResetting = false;
         switch (fields.get(0)) {
+            case RESETTING -> isResetting = true;
             case SAVEPOINT -> savepointsByCreatedMs.put(Long.parseLong(fields.get(1)), entry.offset());
             case Rewind.KIND -> rewinds.put(entry.offset(), Rewind.fromFields(fields));
             case "" -> addCopy(entry, Optional.empty());
@@ -121,6 +127,15 @@ public final class ReplayLedger {
     public boolean isCurrent(LogTopics topics) {
         return endOffset > 0
                 || topics.stableOffsets(Set.of(LedgerTopic.of(applicationId))).containsValue(0L);
+    }
+
+    /** Refuses a replay while it is unknown which dead letters a reset makes void. */
+    public void requireNoReset() {
+        if (isResetting) {
+            throw new InvalidConfigurationException("a reset of application " + applicationId
+                    + " has not finished. Wait for it, or run it again if it was interrupted."
+                    + " To keep the present state instead, create a savepoint");
+        }
     }
 
     public List<Copy> copies() {
@@ -190,6 +205,29 @@ public final class ReplayLedger {
                                         || (origin.history() > savepoint.orElse(Rewind.NO_ENTRY) && !isUndone(origin))))
                         .orElseGet(() -> inputs.repeatsInternal() && copy.offset >= savepoint.orElse(0L)))
                 .count();
+        return refusalFor(count);
+    }
+
+    /** Returns a refusal if another application has replayed records that are read again, as far as the ACLs show. */
+    public static Optional<String> refusalByOthers(StoppedApplication application, Rewind inputs) {
+        if (inputs.ranges().isEmpty()) {
+            return Optional.empty();
+        }
+        return LedgerTopic.applicationIds(application.log().topics()).stream()
+                .filter(id -> !id.equals(application.id()))
+                .flatMap(id -> ofOther(application.log(), id).stream())
+                .flatMap(other -> other.refusalFor(other.countOriginalsIn(inputs)).stream())
+                .findFirst();
+    }
+
+    private long countOriginalsIn(Rewind inputs) {
+        return copies.stream()
+                .flatMap(copy -> copy.origin.stream())
+                .filter(origin -> inputs.repeats(origin, false))
+                .count();
+    }
+
+    private Optional<String> refusalFor(long count) {
         return count == 0
                 ? Optional.empty()
                 : Optional.of("up to " + count + " replayed dead letters of application " + applicationId
@@ -215,6 +253,10 @@ public final class ReplayLedger {
 
     public static void appendSavepoint(TransactionalWriter writer, StoppedApplication application, long createdMs) {
         append(writer, application.id(), unusedKey(application), List.of(SAVEPOINT, createdMs));
+    }
+
+    public static void appendResetting(TransactionalWriter writer, StoppedApplication application) {
+        append(writer, application.id(), unusedKey(application), List.of(RESETTING));
     }
 
     public static void appendRewind(TransactionalWriter writer, StoppedApplication application, Rewind rewind) {

@@ -7,6 +7,7 @@ import io.streamwright.assign.InternalTopicSettings;
 import io.streamwright.assign.Subscription;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.TopicSpec;
+import java.util.List;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 
@@ -21,6 +22,15 @@ public final class LedgerTopic {
     public static TopicSpec specFor(String applicationId, StreamsConfig settings) {
         return new TopicSpec(
                 of(applicationId).topic(), 1, InternalTopicSettings.of(settings).compacted());
+    }
+
+    /** Returns the applications whose ledgers the ACLs show. */
+    public static List<String> applicationIds(LogTopics topics) {
+        return topics.names().stream()
+                .filter(name -> name.endsWith(Subscription.REPLAY_TOPIC_SUFFIX))
+                .map(name -> name.substring(0, name.length() - Subscription.REPLAY_TOPIC_SUFFIX.length()))
+                .sorted()
+                .toList();
     }
 
     /** Returns the offset behind the last committed entry; 0 if there is no such topic. */
