@@ -230,7 +230,11 @@ final class Lowering implements PlanNode.Cases {
     public void suppression(Suppression node) {
         List<StoreBuilder<?>> buffer = List.of(node.buffer().get());
         UpstreamWindows upstream = WindowLineage.of(plan, node.parents().get(0));
-        addStored(node.name(), SuppressTable.by(node.rule(), upstream), buffer, plan.parentNames(node));
+        addStored(
+                node.name(),
+                SuppressTable.by(node.rule(), upstream, roles.isAskedForOldValues(node)),
+                buffer,
+                plan.parentNames(node));
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.streamwright.topology;
 
 import io.streamwright.processor.api.RecordMetadata;
 import java.util.Optional;
+import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,8 +13,13 @@ import org.jspecify.annotations.Nullable;
  * @param origin the last input record that contributed to it, if the operator knows that
  */
 public record HeldResult(
-        byte[] id, byte @Nullable [] key, byte @Nullable [] value, long timestamp, Optional<RecordMetadata> origin) {
+        byte[] id,
+        byte @Nullable [] key,
+        byte @Nullable [] value,
+        long timestamp,
+        Header[] headers,
+        Optional<RecordMetadata> origin) {
     public HeldResult(byte[] id, byte @Nullable [] key, byte @Nullable [] value, long timestamp) {
-        this(id, key, value, timestamp, Optional.empty());
+        this(id, key, value, timestamp, new Header[0], Optional.empty());
     }
 }

@@ -50,7 +50,17 @@ public interface OperatorNotes extends ProcessingContext, OriginContext, CacheAc
      * @param work reads and forwards the result. It is not run for a skipped one, so the operator must have removed the
      *     result before
      */
-    void emit(Supplier<HeldResult> result, Runnable work);
+    default void emit(Supplier<HeldResult> result, Runnable work) {
+        emit(result, false, work);
+    }
+
+    /**
+     * Emits a table's update as {@link #emit(Supplier, Runnable)} does.
+     *
+     * @param isRetractedLater whether the row's next update has this one as its old value. Only a failing step is skipped
+     *     then, since an aggregation on another branch would subtract a value that it has never added
+     */
+    void emit(Supplier<HeldResult> result, boolean isRetractedLater, Runnable work);
 
     /** Notes that the current record may change an object on the heap, which only a rewind would undo. */
     void noteEffect();

@@ -122,6 +122,9 @@ public interface OperatorWork {
         /** Makes the task call {@link OperatorWork#untilDueMs} soon. Thread-safe. */
         void wake();
 
+        /** Returns whether {@code errors.skip.scope} is {@code record}. */
+        boolean skipsWholeRecords();
+
         /** Returns monotonic time. */
         long nanoTime();
 

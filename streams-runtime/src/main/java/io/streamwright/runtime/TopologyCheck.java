@@ -10,6 +10,7 @@ import io.streamwright.Strictness;
 import io.streamwright.Topology;
 import io.streamwright.errors.TopologyException;
 import io.streamwright.state.SpecifiedStoreBuilder;
+import io.streamwright.store.TaskStore;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.DefaultSerdesAware;
 import io.streamwright.topology.SinkNode;
@@ -56,6 +57,7 @@ final class TopologyCheck {
         }
         if (settings.task().skipsWholeRecords()) {
             for (StoreNode store : blueprint.stores().values()) {
+                refuseLossAtRewinds(store, blueprint);
                 store.restoredThrough()
                         .ifPresent(keeper -> blueprint
                                 .subTopologies()
@@ -100,6 +102,19 @@ final class TopologyCheck {
                             + ". Name them where the topology reads, writes, groups or stores (Consumed.with,"
                             + " Produced.with, Grouped.with, Materialized.with, StreamJoined.with, Repartitioned.with,"
                             + " which writeTo takes too), or set default.key.serde and default.value.serde"));
+        }
+    }
+
+    private static void refuseLossAtRewinds(StoreNode store, Blueprint blueprint) {
+        if (TaskStore.isUserDefined(store.builder())
+                && !store.builder().loggingEnabled()
+                && store.sourceAsChangelog().isEmpty()
+                && blueprint.subTopologies().stream()
+                        .anyMatch(part -> part.stores().contains(store.name()))) {
+            throw new TopologyException(
+                    "store " + store.name() + " is user-defined and has no changelog, so it could lose its"
+                            + " rows whenever errors.skip.scope=record rewinds its task. Enable its logging, use a built-in"
+                            + " store, or keep errors.skip.scope=step");
         }
     }
 

@@ -248,7 +248,13 @@ final class SuppressionBuffer<K, V> extends TypedStore<K, V>
         }
         Optional<RecordMetadata> origin = takeOrigin(stored, first.cause());
         Unread<Update<K, V>> update = new Unread<>(
-                () -> new HeldResult(key, key, first.now(), first.cause().timestamp(), origin),
+                () -> new HeldResult(
+                        key,
+                        key,
+                        first.now(),
+                        first.cause().timestamp(),
+                        first.cause().headers(),
+                        origin),
                 () -> new Update<>(
                         binding.serdes().readKey(Bytes.wrap(key)),
                         value(binding, first.now()),

@@ -33,6 +33,10 @@ public record TaskStore(
 
     /** Returns whether the user's builder or supplier provides the store. */
     boolean isUserDefined() {
+        return isUserDefined(builder);
+    }
+
+    public static boolean isUserDefined(StoreBuilder<?> builder) {
         return !(builder instanceof SpecifiedStoreBuilder<?> specified)
                 || specified.spec().location().isEmpty();
     }

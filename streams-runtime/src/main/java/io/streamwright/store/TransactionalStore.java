@@ -166,7 +166,7 @@ public class TransactionalStore implements StoreBytes {
         }
         boolean undoesInsert = value == null && open.scansVisit(key) && valueBeforeOpen(key) == null;
         open.put(key, value, current.timestamp(), headersOfDeletion);
-        current.noteEffect();
+        current.noteWrite(key.get().length + (value == null ? 0 : value.length));
         if (view != null) {
             view.written(name, key);
         }
@@ -458,6 +458,7 @@ public class TransactionalStore implements StoreBytes {
             byte[] value = super.get(key);
             if (value != null) {
                 recency.use(key);
+                super.current.noteEffect();
             }
             return value;
         }

@@ -1,5 +1,6 @@
 package io.streamwright.task;
 
+import com.google.common.base.Throwables;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import com.google.common.primitives.Longs;
@@ -62,6 +63,7 @@ import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -393,7 +395,9 @@ final class RecordPipeline implements TransactionParticipant {
                 }
                 checkedQueues = nonEmptyQueues;
                 InputQueue queue = tables.next();
-                if (queue == null || skips.hasLeftOut()) {
+                if (queue == null
+                        || skips.mustCommit()
+                        || search.isFull()) { // looking for the next may leave records out
                     return false;
                 }
                 if (faults.skipsWholeRecords()) {
@@ -441,7 +445,7 @@ final class RecordPipeline implements TransactionParticipant {
         size.taken();
         faults.check();
         search.stepEnded();
-        skips.unitFinished();
+        skips.stepFinished();
         clearInterrupt();
         return true;
     }
@@ -461,6 +465,7 @@ final class RecordPipeline implements TransactionParticipant {
      * Returns false if a commit cannot wait.
      */
     private boolean fireTimers() {
+        skips.approachingRecord();
         long deadlineMs = context.environment().monotonicMs() + MAX_TIMERS_MS;
         while (runStep()) {
             if (limits.isFull() || limits.endsBatch() || context.environment().monotonicMs() >= deadlineMs) {
@@ -505,7 +510,7 @@ final class RecordPipeline implements TransactionParticipant {
             punctuateStreamTime();
         }
         isInRecord = false;
-        skips.unitFinished();
+        skips.recordFinished();
     }
 
     private void deliver(InputQueue queue, long offset, Record<@Nullable Object, @Nullable Object> record) {
@@ -661,6 +666,9 @@ final class RecordPipeline implements TransactionParticipant {
 
     @Override
     public boolean narrow(Throwable cause) {
+        if (Throwables.getCausalChain(cause).stream().anyMatch(RecordTooLargeException.class::isInstance)) {
+            context.cursor().largestWrite().unit().ifPresent(search::failedIn);
+        }
         // A sink finds its own rejected records, and those from memory return through the topic in another order.
         return !sink.isPresent() && !handed.isUncommitted() && search.refused(cause);
     }

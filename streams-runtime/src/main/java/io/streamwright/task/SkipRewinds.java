@@ -24,23 +24,47 @@ final class SkipRewinds implements TransactionalState {
 
     private long commitAt = Long.MAX_VALUE;
     private int rewindsSinceCommit;
+    private long leftOutInputsBefore;
+
+    /** Whether the timers before a record are firing. They count as part of it, so that no commit comes between. */
+    private boolean isApproaching;
 
     SkipRewinds(Verdicts verdicts, TransactionSize size) {
         this.verdicts = verdicts;
         this.size = size;
     }
 
-    void unitFinished() {
+    void approachingRecord() {
+        isApproaching = true;
+    }
+
+    void recordFinished() {
+        isApproaching = false;
         finished++;
     }
 
-    /** Returns whether the transaction has left out a record or result, so that it should commit before more can fail. */
+    void stepFinished() {
+        if (!isApproaching) {
+            finished++;
+        }
+    }
+
+    private long leftOutInputs() {
+        return verdicts.leftOutInputs() - leftOutInputsBefore;
+    }
+
+    /** A record is left out when it heads its queue, which may be long before its turn. So it only counts as done. */
+    private long done() {
+        return finished + leftOutInputs();
+    }
+
+    /** Returns whether the transaction has left out a result, so that it should commit before more can fail. */
     boolean hasLeftOut() {
-        return verdicts.appliedCount() > 0;
+        return !isApproaching && verdicts.appliedCount() > leftOutInputs();
     }
 
     boolean mustCommit() {
-        return finished >= commitAt || hasLeftOut();
+        return done() >= commitAt || hasLeftOut();
     }
 
     /**
@@ -51,7 +75,7 @@ final class SkipRewinds implements TransactionalState {
      * @throws StreamsException if the units that fail never come again
      */
     void rewinding(boolean isInRecord) {
-        commitAt = Math.max(1, isInRecord ? finished + 1 : finished);
+        commitAt = Math.max(1, isInRecord ? done() + 1 : done());
         if (++rewindsSinceCommit > REWINDS_BEFORE_SHRINKING) {
             size.halve();
         }
@@ -65,13 +89,15 @@ final class SkipRewinds implements TransactionalState {
 
     @Override
     public void sealed() {
-        finished = 0;
-        commitAt = Long.MAX_VALUE;
+        commitAt = commitAt > done() ? commitAt - done() : Long.MAX_VALUE;
         rewindsSinceCommit = 0;
+        rewound();
     }
 
     @Override
     public void rewound() {
         finished = 0;
+        isApproaching = false;
+        leftOutInputsBefore = verdicts.leftOutInputs();
     }
 }

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.header.Headers;
+import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -129,7 +130,7 @@ final class PendingUpdates<K, V> {
         if (!pending.after.exists() && !pending.before.exists()) {
             return;
         }
-        context.emit(pending, () -> {
+        context.emit(pending, sendsOldValues, () -> {
             Change<V> change = new Change<>(pending.after.value(), sendsOldValues ? pending.before.value() : null);
             context.forward(
                     new Record<>(pending.readKey(), change, pending.timestamp, pending.headers),
@@ -169,7 +170,12 @@ final class PendingUpdates<K, V> {
         @Override
         public HeldResult get() {
             return new HeldResult(
-                    after.id(), after.serializedKey(), after.serializedValue(), timestamp, Optional.ofNullable(origin));
+                    after.id(),
+                    after.serializedKey(),
+                    after.serializedValue(),
+                    timestamp,
+                    new RecordHeaders(headers).toArray(),
+                    Optional.ofNullable(origin));
         }
 
         @Override

@@ -1,6 +1,7 @@
 package io.streamwright.dsl.operator;
 
 import com.google.common.math.LongMath;
+import io.streamwright.errors.ProcessorStateException;
 import io.streamwright.processor.api.ProcessingContext;
 import io.streamwright.topology.OperatorNotes;
 import io.streamwright.topology.RowsByTime;
@@ -39,7 +40,11 @@ final class RowExpiry<K> {
 
     /** Returns the keys of expired rows, oldest first. */
     List<K> over(int maxKeys) {
-        return rows.keysNotAfter(context.currentStreamTimeMs() - timeToLiveMs, maxKeys);
+        try {
+            return rows.keysNotAfter(context.currentStreamTimeMs() - timeToLiveMs, maxKeys);
+        } catch (Exception e) { // a handler would skip each record that meets this row, and never the row
+            throw new ProcessorStateException("the key of an expired row cannot be read: " + e, e);
+        }
     }
 
     /** Returns the stream time at which a row with this timestamp expires. */

@@ -216,6 +216,7 @@ public final class StoredTable<K, V> {
             OperatorNotes.of(context)
                     .emit(
                             () -> new HeldResult(before.id(), before.serializedKey(), null, endMs),
+                            updates.usesOldValue(),
                             () -> updates.send(new Record<K, @Nullable Object>(key, null, endMs), deletion));
         }
     }

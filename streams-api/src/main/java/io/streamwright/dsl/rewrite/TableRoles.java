@@ -91,6 +91,11 @@ public final class TableRoles {
                 store.storeName(), store.timeToLiveMs(), finalWindowStores.contains(store.storeName()));
     }
 
+    /** Returns whether an operator behind a table uses its old values. */
+    public boolean isAskedForOldValues(TableNode table) {
+        return sending.contains(table.id());
+    }
+
     /** Returns the registry of cached updates that tables have not yet emitted. */
     public UnforwardedUpdates unforwarded() {
         return unforwarded;

@@ -87,8 +87,8 @@ public final class WaitingRecords<K, V> extends TypedStore<K, V> implements Reco
         Optional<RecordMetadata> origin = cause.topic().isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Origin(cause.topic(), cause.partition(), cause.offset()));
-        Unread<Record<K, V>> record =
-                new Unread<>(() -> new HeldResult(first.key.get(), key, bytes, cause.timestamp(), origin), () -> {
+        Unread<Record<K, V>> record = new Unread<>(
+                () -> new HeldResult(first.key.get(), key, bytes, cause.timestamp(), cause.headers(), origin), () -> {
                     V value = bytes == null ? null : binding.serdes().readValue(bytes);
                     if (value == null) {
                         throw new IllegalStateException(

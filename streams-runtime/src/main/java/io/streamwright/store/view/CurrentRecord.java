@@ -15,8 +15,11 @@ public interface CurrentRecord {
         return new RecordHeaders();
     }
 
-    /** Notes that the record has changed something, such as a store. */
+    /** Notes that the record has changed something that only a rewind would undo. */
     default void noteEffect() {}
+
+    /** Notes that the record has written a key and value of this size, which is an effect. */
+    default void noteWrite(int sizeBytes) {}
 
     /** Returns the time beyond which a store must not advance when it expires state that lagging inputs may need. */
     default long expiryLimitMs() {

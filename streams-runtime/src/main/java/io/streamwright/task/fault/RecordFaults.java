@@ -26,6 +26,7 @@ import io.streamwright.task.rollback.TransactionalState;
 import io.streamwright.transaction.HandOverFailedException;
 import io.streamwright.transaction.LogCallFailedException;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -96,6 +97,9 @@ public final class RecordFaults implements TransactionalState {
     private int runningUnits;
     private boolean skipsWholeRecords;
 
+    /** For each running unit, outermost first: whether a skip ends it. */
+    private final BitSet wholeUnits = new BitSet();
+
     /**
      * Creates an instance for one task.
      *
@@ -130,8 +134,8 @@ public final class RecordFaults implements TransactionalState {
     }
 
     /** Starts a unit of work, and returns the argument for {@link #takeSkips}. Its dead letters wait for its end. */
-    public int unitStarted() {
-        runningUnits++;
+    public int unitStarted(boolean isSkippedWhole) {
+        wholeUnits.set(runningUnits++, isSkippedWhole);
         return skips.size();
     }
 
@@ -549,7 +553,7 @@ public final class RecordFaults implements TransactionalState {
             return;
         }
         skips.add(skip);
-        if (skipsWholeRecords) {
+        if (wholeUnits.get(runningUnits - 1)) {
             throw unwind(new RecordSkippedException(false));
         }
     }
@@ -674,7 +678,7 @@ public final class RecordFaults implements TransactionalState {
                 withAttempt(Lists.transform(
                         deadLetters,
                         deadLetter -> deadLetterOutput.describe(
-                                deadLetter, at, new DeadLetterFacts(at.isDerived(), false, null)))));
+                                deadLetter, at, new DeadLetterFacts(at.isDerived(), at.isDerived(), null)))));
         fatal = fault;
         return fault;
     }

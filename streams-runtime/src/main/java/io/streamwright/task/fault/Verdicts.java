@@ -27,10 +27,11 @@ public final class Verdicts implements TransactionalState {
     private final List<Verdict> applied = new ArrayList<>();
     private List<Verdict> committing = List.of();
     private int commitsSinceVerdict;
+    private long leftOutInputs;
 
     /** Returns the id of an input record. */
     public static Object idOf(TopicPartition partition, long offset) {
-        return List.of(partition, offset);
+        return new InputId(partition, offset);
     }
 
     public boolean isEmpty() {
@@ -40,17 +41,41 @@ public final class Verdicts implements TransactionalState {
     /** Adds a verdict, unless one waits for that unit. Returns whether it did. */
     public boolean add(Verdict verdict) {
         commitsSinceVerdict = 0;
-        return !waiting.containsKey(verdict.unit) && waiting.put(verdict.unit, verdict);
+        if (waiting.containsKey(keyOf(verdict.unit))) {
+            return false;
+        }
+        if (verdict.unit instanceof ResultId failed
+                && waiting.values()
+                        .removeIf(earlier -> earlier.unit instanceof ResultId missed
+                                && missed.withoutValue.equals(failed.withoutValue))) {
+            return add(new Verdict(failed.withoutValue, verdict.error, verdict.skips, verdict.hasEffects));
+        }
+        return waiting.put(keyOf(verdict.unit), verdict);
+    }
+
+    private static Object keyOf(Object unit) {
+        return unit instanceof ResultId result ? result.withValue : unit;
     }
 
     /** Removes and returns the verdict on a unit; null if the unit may run. */
     public @Nullable Verdict take(Object unit) {
+        if (unit instanceof ResultId result) {
+            return take(waiting.containsKey(result.withValue) ? result.withValue : result.withoutValue);
+        }
         return waiting.containsKey(unit) ? waiting.get(unit).remove(0) : null;
     }
 
     /** Notes that the open transaction has left a unit out. After a rewind, the verdict waits again. */
     public void applied(Verdict verdict) {
         applied.add(verdict);
+        if (verdict.unit instanceof InputId) {
+            leftOutInputs++;
+        }
+    }
+
+    /** Returns how often an input record was left out, in any transaction. */
+    public long leftOutInputs() {
+        return leftOutInputs;
     }
 
     /** Returns how many units the open transaction has left out. */
@@ -76,10 +101,18 @@ public final class Verdicts implements TransactionalState {
     @Override
     public void rewound() {
         applied.addAll(0, committing);
-        applied.forEach(verdict -> waiting.put(verdict.unit, verdict));
+        applied.forEach(verdict -> waiting.put(keyOf(verdict.unit), verdict));
         applied.clear();
         committing = List.of();
     }
+
+    private record InputId(TopicPartition partition, long offset) {}
+
+    /**
+     * Identifies a derived result. Its value tells it from its other versions, which may be good. If it fails again with
+     * another value while its verdict waits, the value is not deterministic, and {@code withoutValue} applies from then on.
+     */
+    public record ResultId(Object withValue, Object withoutValue) {}
 
     /**
      * Why a unit is left out.

@@ -39,6 +39,7 @@ public final class Cursor implements CurrentRecord {
 
     private boolean hasDecoratedNodes;
     private long effects;
+    private final LargestWrite largestWrite = new LargestWrite();
     private @Nullable TaskTrace trace;
 
     /** Returns the task's spans; null if it is not traced. */
@@ -168,6 +169,16 @@ public final class Cursor implements CurrentRecord {
     @Override
     public void noteEffect() {
         effects++;
+    }
+
+    @Override
+    public void noteWrite(int sizeBytes) {
+        effects++;
+        largestWrite.written(sizeBytes);
+    }
+
+    public LargestWrite largestWrite() {
+        return largestWrite;
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.streamwright.task.graph;
 
+import com.google.common.hash.Hashing;
 import io.streamwright.Dialect;
 import io.streamwright.StreamsConfig;
 import io.streamwright.Strictness;
@@ -21,6 +22,7 @@ import io.streamwright.state.TimerStore;
 import io.streamwright.store.EmissionKeeper;
 import io.streamwright.task.fault.RecordFault;
 import io.streamwright.task.fault.RecordFaults;
+import io.streamwright.task.fault.Verdicts;
 import io.streamwright.task.timer.StoredTimers;
 import io.streamwright.topology.CacheAccounting;
 import io.streamwright.topology.DropReason;
@@ -33,7 +35,6 @@ import io.streamwright.topology.RawInput;
 import io.streamwright.topology.SerializedOrigin;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -365,7 +366,7 @@ public final class NodeContext extends TaskWideContext
     }
 
     @Override
-    public void emit(Supplier<HeldResult> result, Runnable work) {
+    public void emit(Supplier<HeldResult> result, boolean isRetractedLater, Runnable work) {
         Cursor cursor = task.cursor();
         Supplier<HeldResult> outer = cursor.held();
         Record<?, ?> record = cursor.record();
@@ -373,7 +374,7 @@ public final class NodeContext extends TaskWideContext
         cursor.noteEffect(); // of the record that has triggered it
         cursor.held(result);
         try {
-            units.runAt(node, () -> idOf(result.get()), null, work);
+            units.runAt(node, () -> idOf(result.get()), null, !isRetractedLater, work);
         } finally {
             cursor.held(outer);
         }
@@ -382,12 +383,13 @@ public final class NodeContext extends TaskWideContext
         cursor.timestamp(timestamp);
     }
 
-    /** Tells the versions of a result apart by their last input if possible, since a value need not be deterministic. */
     private Object idOf(HeldResult result) {
-        Object version = result.origin()
-                .<Object>map(origin -> List.of(origin.topic(), origin.offset()))
-                .orElseGet(() -> Arrays.hashCode(result.value()));
-        return List.of(node.name(), Bytes.wrap(result.id()), version);
+        Object source = List.of(
+                node.name(),
+                Bytes.wrap(result.id()),
+                result.origin().map(origin -> List.of(origin.topic(), origin.offset())));
+        Object value = Optional.ofNullable(result.value()).map(Hashing.murmur3_128()::hashBytes);
+        return new Verdicts.ResultId(List.of(source, value), List.of(source, result.timestamp()));
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.streamwright.topology.OperatorWork;
 import io.streamwright.topology.RawInput;
 import io.streamwright.transaction.LogCallFailedException;
 import java.util.List;
+import java.util.Optional;
 
 /** Runs the steps of a task's {@link BackgroundWork}, each like an input record. Confined to the task's thread. */
 public final class OperatorSteps {
@@ -56,7 +57,14 @@ public final class OperatorSteps {
             task.work().countResult();
             task.cursor().enterRecord(input.partition(), TaskContext.asRecord(input), step.timestamp());
             if (input.isDerived()) {
-                task.cursor().held(() -> new HeldResult(new byte[0], input.key(), input.value(), step.timestamp()));
+                task.cursor()
+                        .held(() -> new HeldResult(
+                                new byte[0],
+                                input.key(),
+                                input.value(),
+                                step.timestamp(),
+                                input.headers(),
+                                Optional.empty()));
             }
         }
         Derivation continued = step.derivation();
@@ -71,6 +79,6 @@ public final class OperatorSteps {
         Runnable action = failure == null
                 ? step.action()
                 : () -> faults.askProcessingHandler(task.faultContext(node), step.record(), failure);
-        units.runAt(node, () -> id, step.record(), action);
+        units.runAt(node, () -> id, step.record(), true, action);
     }
 }

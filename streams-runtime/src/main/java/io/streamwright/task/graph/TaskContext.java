@@ -100,6 +100,7 @@ public final class TaskContext implements TransactionalState {
                 cursor,
                 new TaskWideContext(this),
                 memoryMaxBytes));
+        rollback.register(cursor.largestWrite());
         rollback.register(this);
     }
 
@@ -267,7 +268,7 @@ public final class TaskContext implements TransactionalState {
                     true,
                     Optional.empty());
         }
-        var raw = new LogRecord(-1, result.timestamp(), result.key(), result.value(), LogRecord.NO_HEADERS);
+        var raw = new LogRecord(-1, result.timestamp(), result.key(), result.value(), result.headers());
         return new FaultContext(id, node, label, result.timestamp(), null, raw);
     }
 

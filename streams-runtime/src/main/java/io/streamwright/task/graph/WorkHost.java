@@ -150,6 +150,11 @@ final class WorkHost implements SinkDelivery.Services, StoredTimers.Times {
     }
 
     @Override
+    public boolean skipsWholeRecords() {
+        return faults.skipsWholeRecords();
+    }
+
+    @Override
     public long nanoTime() {
         return task.environment().clock().nanoTime();
     }

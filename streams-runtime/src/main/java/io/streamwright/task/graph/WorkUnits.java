@@ -31,16 +31,22 @@ public final class WorkUnits {
 
     /** Runs a unit, and returns false if it was skipped whole. */
     public boolean run(Supplier<Object> id, EarlierEffects earlier, Runnable work) {
-        long effectsBefore = task.cursor().effects();
-        if (faults.skipsWholeRecords()) {
-            task.clocks().mark();
-        }
-        List<Skip> skips = attempt(id, work);
-        return skips.isEmpty() || settle(id, skips, earlier, task.cursor().effects() != effectsBefore);
+        return run(id, earlier, faults.skipsWholeRecords(), work);
     }
 
-    private List<Skip> attempt(Supplier<Object> id, Runnable work) {
-        int first = faults.unitStarted();
+    private boolean run(Supplier<Object> id, EarlierEffects earlier, boolean isWhole, Runnable work) {
+        long effectsBefore = task.cursor().effects();
+        if (isWhole) {
+            task.clocks().mark();
+            task.time().markClosings();
+        }
+        List<Skip> skips = attempt(id, isWhole, work);
+        return skips.isEmpty()
+                || settle(id, skips, earlier, isWhole, task.cursor().effects() != effectsBefore);
+    }
+
+    private List<Skip> attempt(Supplier<Object> id, boolean isWhole, Runnable work) {
+        int first = faults.unitStarted(isWhole);
         try {
             work.run();
         } catch (RecordSkippedException skipped) {
@@ -58,34 +64,41 @@ public final class WorkUnits {
         return skips;
     }
 
-    private boolean settle(Supplier<Object> id, List<Skip> skips, EarlierEffects earlier, boolean hasEffects) {
-        boolean isWhole = faults.skipsWholeRecords();
+    private boolean settle(
+            Supplier<Object> id, List<Skip> skips, EarlierEffects earlier, boolean isWhole, boolean hasEffects) {
         if (isWhole && (hasEffects || earlier == EarlierEffects.UNCOMMITTED)) {
             task.verdicts().add(new Verdict(id.get(), skips.get(0).error(), skips, earlier == EarlierEffects.LASTING));
             throw faults.rewindToSkip();
         }
         if (isWhole) {
             task.clocks().resetToMark();
+            task.time().resetClosingsToMark();
         }
         skips.forEach(skip -> faults.write(skip, hasEffects || earlier != EarlierEffects.NONE));
         return !isWhole;
     }
 
     /** Runs a unit that an operator starts, or leaves it out if it has a verdict. Its input has been processed before. */
-    void runAt(GraphNode node, Supplier<Object> id, @Nullable Record<?, ?> record, Runnable work) {
+    void runAt(
+            GraphNode node, Supplier<Object> id, @Nullable Record<?, ?> record, boolean maySkipWhole, Runnable work) {
         faults.check();
         Verdict verdict = task.verdicts().isEmpty() ? null : task.verdicts().take(id.get());
         if (verdict != null) {
             leaveOut(verdict, node, record, true);
             return;
         }
-        run(id, EarlierEffects.LASTING, () -> {
+        LargestWrite largest = task.cursor().largestWrite();
+        int largestBefore = largest.sizeBytes();
+        run(id, EarlierEffects.LASTING, maySkipWhole && faults.skipsWholeRecords(), () -> {
             try {
                 work.run();
             } catch (Exception e) { // also checked ones, which other languages throw undeclared
                 faults.unprocessed(task.faultContext(node), record, e);
             }
         });
+        if (largest.sizeBytes() > largestBefore && task.search().isActive()) {
+            largest.madeIn(id.get());
+        }
     }
 
     /** Writes a unit's dead letters in place of its work. The processing handler is asked now about a poison record. */
@@ -93,6 +106,7 @@ public final class WorkUnits {
         List<Skip> skips = verdict.skips().isEmpty()
                 ? attempt(
                         verdict::unit,
+                        false,
                         () -> faults.askProcessingHandler(task.faultContext(node), record, verdict.error()))
                 : verdict.skips();
         skips.forEach(skip -> faults.write(skip, hasEffects));

@@ -78,12 +78,19 @@ public final class TaskTime implements TransactionalState {
     public void mark() {
         markedStreamTime = streamTime;
         markedInOrderTime = inOrderTime;
+    }
+
+    /** Remembers the closings for {@link #resetClosingsToMark}. Unlike the times, a derived result can advance them too. */
+    public void markClosings() {
         markedClosings.clear();
     }
 
     public void resetToMark() {
         streamTime = markedStreamTime;
         inOrderTime = markedInOrderTime;
+    }
+
+    public void resetClosingsToMark() {
         closings.putAll(markedClosings);
         closings.values().removeIf(closeMs -> closeMs == UNKNOWN);
     }

@@ -87,7 +87,9 @@ final class CallScheduler<K extends @Nullable Object, V extends @Nullable Object
     void add(Record<K, V> record) {
         long nowNanos = host.nanoTime();
         becomeReady(pending.add(codec.write(record, host, pending.nextSequence()), nowNanos), nowNanos);
-        startCalls(nowNanos);
+        if (!host.skipsWholeRecords()) { // otherwise the next poll does, when no other branch can fail any more
+            startCalls(nowNanos);
+        }
     }
 
     private void becomeReady(@Nullable Entry entry, long nowNanos) {
@@ -172,7 +174,7 @@ final class CallScheduler<K extends @Nullable Object, V extends @Nullable Object
         Call.Starter starter;
         try {
             starter = starterOf(batch);
-        } catch (RuntimeException e) {
+        } catch (Throwable e) { // also checked ones, which other languages throw undeclared
             limits.release();
             throw e;
         }

@@ -36,6 +36,7 @@ public final class SuppressTable<K, V> extends ContextualProcessor<K, Change<V>,
 
     private final Rule rule;
     private final UpstreamWindows upstream;
+    private final boolean sendsOldValues;
     private @Nullable TimeOrderedBuffer<K, V> buffer;
     private @Nullable OperatorClock clock;
 
@@ -45,9 +46,10 @@ public final class SuppressTable<K, V> extends ContextualProcessor<K, Change<V>,
      */
     private @Nullable SlowestInput slowest;
 
-    private SuppressTable(Rule rule, UpstreamWindows upstream) {
+    private SuppressTable(Rule rule, UpstreamWindows upstream, boolean sendsOldValues) {
         this.rule = rule;
         this.upstream = upstream;
+        this.sendsOldValues = sendsOldValues;
     }
 
     /**
@@ -59,8 +61,9 @@ public final class SuppressTable<K, V> extends ContextualProcessor<K, Change<V>,
      */
     public record Rule(String node, String store, boolean untilWindowCloses, long waitMs, BufferLimits limits) {}
 
-    public static <K, V> ProcessorSupplier<K, Change<V>, K, Change<V>> by(Rule rule, UpstreamWindows upstream) {
-        return () -> new SuppressTable<>(rule, upstream);
+    public static <K, V> ProcessorSupplier<K, Change<V>, K, Change<V>> by(
+            Rule rule, UpstreamWindows upstream, boolean sendsOldValues) {
+        return () -> new SuppressTable<>(rule, upstream, sendsOldValues);
     }
 
     @Override
@@ -189,7 +192,8 @@ public final class SuppressTable<K, V> extends ContextualProcessor<K, Change<V>,
     private void emitFirst(TimeOrderedBuffer<K, V> waiting) {
         // Remove before forwarding, so that downstream lookups see the new value.
         Unread<TimeOrderedBuffer.Update<K, V>> first = waiting.takeFirst();
-        OperatorNotes.of(context()).emit(first.held(), () -> forward(first.read()));
+        OperatorNotes.of(context())
+                .emit(first.held(), sendsOldValues && !rule.untilWindowCloses, () -> forward(first.read()));
     }
 
     private void forward(TimeOrderedBuffer.Update<K, V> update) {

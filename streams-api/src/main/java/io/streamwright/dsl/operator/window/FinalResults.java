@@ -6,6 +6,7 @@ import static io.streamwright.topology.FormerProgress.ROWS_DONE;
 import io.streamwright.KeyValue;
 import io.streamwright.dsl.operator.TableRole;
 import io.streamwright.dsl.operator.UnforwardedUpdates;
+import io.streamwright.errors.ProcessorStateException;
 import io.streamwright.kstream.Window;
 import io.streamwright.kstream.Windowed;
 import io.streamwright.processor.StateStore;
@@ -171,8 +172,12 @@ final class FinalResults<K, S> implements AutoCloseable, UnforwardedUpdates.Emis
     }
 
     private boolean isDue(KeyValueIterator<Windowed<K>, S> range, long toMs) {
-        return rows.closes(range, fromMs, toMs)
-                && (formerlyClosed.highest() <= fromMs || !wasEmittedElsewhere(range.peekNextKey()));
+        try {
+            return rows.closes(range, fromMs, toMs)
+                    && (formerlyClosed.highest() <= fromMs || !wasEmittedElsewhere(range.peekNextKey()));
+        } catch (Exception e) { // a handler would skip each record that meets this window, and never the window
+            throw new ProcessorStateException("a key of store " + store.name() + " cannot be read: " + e, e);
+        }
     }
 
     private boolean wasEmittedElsewhere(Windowed<K> key) {

@@ -1,0 +1,50 @@
+package io.streamwright.task.graph;
+
+import io.streamwright.task.rollback.TransactionalState;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The largest store write since the last commit. Changelogs are written at the commit, when no unit of work is running, so
+ * this tells whose record was too large for one.
+ *
+ * <p>Confined to the task's thread.
+ */
+public final class LargestWrite implements TransactionalState {
+    private int sizeBytes;
+    private @Nullable Object unit;
+
+    void written(int bytes) {
+        if (bytes > sizeBytes) {
+            sizeBytes = bytes;
+            unit = null;
+        }
+    }
+
+    int sizeBytes() {
+        return sizeBytes;
+    }
+
+    /** Notes a unit during which the write was made. The first is the innermost. */
+    void madeIn(Object id) {
+        if (unit == null) {
+            unit = id;
+        }
+    }
+
+    /** Returns the id of the result or timer that made the write; empty for an input record. */
+    public Optional<Object> unit() {
+        return Optional.ofNullable(unit);
+    }
+
+    @Override
+    public void committed() {
+        rewound();
+    }
+
+    @Override
+    public void rewound() {
+        sizeBytes = 0;
+        unit = null;
+    }
+}
