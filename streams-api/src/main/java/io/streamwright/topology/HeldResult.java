@@ -1,5 +1,6 @@
 package io.streamwright.topology;
 
+import com.google.common.hash.Hashing;
 import io.streamwright.processor.api.RecordMetadata;
 import java.util.Optional;
 import org.apache.kafka.common.header.Header;
@@ -21,5 +22,12 @@ public record HeldResult(
         Optional<RecordMetadata> origin) {
     public HeldResult(byte[] id, byte @Nullable [] key, byte @Nullable [] value, long timestamp) {
         this(id, key, value, timestamp, new Header[0], Optional.empty());
+    }
+
+    /** Returns a hash that is wide enough to stand for the value in an id. */
+    public long valueHash() {
+        return value == null
+                ? 0
+                : Hashing.farmHashFingerprint64().hashBytes(value).asLong();
     }
 }

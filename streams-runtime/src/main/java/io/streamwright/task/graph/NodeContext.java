@@ -1,6 +1,5 @@
 package io.streamwright.task.graph;
 
-import com.google.common.hash.Hashing;
 import io.streamwright.Dialect;
 import io.streamwright.StreamsConfig;
 import io.streamwright.Strictness;
@@ -388,8 +387,8 @@ public final class NodeContext extends TaskWideContext
                 node.name(),
                 Bytes.wrap(result.id()),
                 result.origin().map(origin -> List.of(origin.topic(), origin.offset())));
-        Object value = Optional.ofNullable(result.value()).map(Hashing.murmur3_128()::hashBytes);
-        return new Verdicts.ResultId(List.of(source, value), List.of(source, result.timestamp()));
+
+        return new Verdicts.ResultId(List.of(source, result.valueHash()), List.of(source, result.timestamp()));
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.streamwright.topology.RawInput;
 import io.streamwright.transaction.LogCallFailedException;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Runs the steps of a task's {@link BackgroundWork}, each like an input record. Confined to the task's thread. */
 public final class OperatorSteps {
@@ -73,7 +74,10 @@ public final class OperatorSteps {
                         continued != null
                                 ? continued
                                 : new Derivation(Nonces.next(), step.id().hashCode()));
-        Object id = List.of(node.name(), step.id());
+        // After a rewind, the name of an uncommitted timer may go to another one.
+        Supplier<HeldResult> timer = step.held();
+        Object id =
+                List.of(node.name(), step.id(), timer == null ? 0L : timer.get().valueHash());
         task.search().takeStep(id, input != null);
         Exception failure = step.failure();
         Runnable action = failure == null
