@@ -30,8 +30,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.AuthorizationException;
-import org.apache.kafka.common.errors.InvalidProducerEpochException;
 import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.slf4j.Logger;
@@ -125,7 +125,10 @@ public final class DeadLetterQueue {
                 application.requireWholeState();
                 return replay(application, writer, filter);
             }
-        } catch (ProducerFencedException | InvalidProducerEpochException fenced) {
+        } catch (ApiException fenced) {
+            if (!StoppedApplication.isFencing(fenced)) {
+                throw fenced;
+            }
             var explained = new ProducerFencedException(
                     "the replay has stopped, because another command has begun for this application."
                             + " Run it again afterwards; no record is replayed twice");

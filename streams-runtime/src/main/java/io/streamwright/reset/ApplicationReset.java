@@ -33,9 +33,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.GroupMaxSizeReachedException;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
-import org.apache.kafka.common.errors.InvalidProducerEpochException;
 import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.slf4j.Logger;
@@ -211,7 +211,10 @@ public final class ApplicationReset {
             }
             StoppedApplication.commit(writer);
             return plan;
-        } catch (ProducerFencedException | InvalidProducerEpochException fenced) {
+        } catch (ApiException fenced) {
+            if (!StoppedApplication.isFencing(fenced)) {
+                throw fenced;
+            }
             var explained = new ProducerFencedException("the reset of application " + applicationId()
                     + " has stopped, because another command has begun. It may have deleted state without moving the"
                     + " offsets. Run the reset again before you start the application");

@@ -162,7 +162,7 @@ final class RunningApp {
                 SharedWork.withThreads(),
                 call(
                         "look up the replay ledger",
-                        () -> LedgerTopic.endOffset(log.forBookkeeping().topics(), applicationId)),
+                        () -> LedgerTopic.highWatermark(log.forBookkeeping().topics(), applicationId)),
                 cleanup);
         // After joining, because Kafka Streams would not purge them.
         var changelogs = new WindowChangelogs(log.forBookkeeping().topics(), settings.extraRetentionMs());

@@ -196,7 +196,7 @@ public final class SteppedApp {
                     time,
                     null,
                     new SharedWork(Runnable::run),
-                    LedgerTopic.endOffset(log.topics(), services.settings().applicationId()),
+                    LedgerTopic.highWatermark(log.topics(), services.settings().applicationId()),
                     cleanup);
             engine.globalLoop().ifPresent(loop -> cleanup.add(loop::close));
             var worker = new Worker(Thread.currentThread().getName(), layout.tasks(), engine);

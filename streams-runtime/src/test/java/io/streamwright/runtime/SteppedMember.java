@@ -97,7 +97,7 @@ final class SteppedMember implements AutoCloseable {
                 services.settings().task().time(),
                 background,
                 new SharedWork(blockingCalls),
-                LedgerTopic.endOffset(log.topics(), services.settings().applicationId()),
+                LedgerTopic.highWatermark(log.topics(), services.settings().applicationId()),
                 new Cleanup());
         var noStandbys = new Standbys(
                 "standby", log, new StandbySupport(null, null, null, null, null, null, null, services.supervisor()));

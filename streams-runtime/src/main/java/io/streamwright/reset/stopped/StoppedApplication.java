@@ -33,6 +33,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.GroupMaxSizeReachedException;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
+import org.apache.kafka.common.errors.InvalidProducerEpochException;
+import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.errors.UnstableOffsetCommitException;
@@ -200,5 +202,10 @@ public record StoppedApplication(String id, LogClient log) implements AutoClosea
     @Override
     public void close() {
         log.close();
+    }
+
+    /** Returns whether another tool has taken over the writer. A multi-catch would link a superclass that old clients lack. */
+    public static boolean isFencing(Exception error) {
+        return error instanceof ProducerFencedException || error instanceof InvalidProducerEpochException;
     }
 }

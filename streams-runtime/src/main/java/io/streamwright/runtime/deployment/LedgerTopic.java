@@ -8,7 +8,9 @@ import io.streamwright.assign.Subscription;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.TopicSpec;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 
 /** The topic in which tools record an application's replays, savepoints, restores and resets. */
@@ -35,9 +37,19 @@ public final class LedgerTopic {
 
     /** Returns the offset behind the last committed entry; 0 if there is no such topic. */
     public static long endOffset(LogTopics topics, String applicationId) {
+        return offset(topics, applicationId, topics::stableOffsets);
+    }
+
+    /** Returns an offset behind all entries, also one that a tool has just committed and whose marker is not written yet. */
+    public static long highWatermark(LogTopics topics, String applicationId) {
+        return offset(topics, applicationId, topics::endOffsets);
+    }
+
+    private static long offset(
+            LogTopics topics, String applicationId, Function<Set<TopicPartition>, Map<TopicPartition, Long>> offsets) {
         TopicPartition ledger = of(applicationId);
         return topics.names().contains(ledger.topic())
-                ? requireNonNull(topics.stableOffsets(Set.of(ledger)).get(ledger))
+                ? requireNonNull(offsets.apply(Set.of(ledger)).get(ledger))
                 : 0;
     }
 }
