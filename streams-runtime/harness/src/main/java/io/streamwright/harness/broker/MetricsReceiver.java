@@ -1,4 +1,4 @@
-package io.streamwright.log.kafka;
+package io.streamwright.harness.broker;
 
 import java.util.List;
 import java.util.Map;
