@@ -93,6 +93,20 @@ final class BatchOracleTest {
                 .isEmpty();
     }
 
+    /** In 7, two timers get one name across a rewind. In 103, an instance starts before a savepoint's marker is written. */
+    @ParameterizedTest(name = "seed={0}")
+    @Tag("slow")
+    @ValueSource(longs = {7, 103})
+    void seedThatFoundAnErrorWithFailingRecords_passes(
+            long seed, @TempDir(factory = InMemoryTempDir.class) Path directory) throws IOException {
+        Set<Feature> allowed = Feature.withoutComparisons();
+        allowed.add(Feature.GOING_BACK);
+        var choices =
+                new Choices(seed, allowed, Set.of(Feature.FAILING_RECORDS, Feature.REGISTRY_OUTAGES), any -> true);
+
+        assertThat(Trial.run(choices, directory)).isEmpty();
+    }
+
     @Test
     @Tag("slow")
     void sameSeed_repeatsItsEventsAndOutput(@TempDir(factory = InMemoryTempDir.class) Path directory) {

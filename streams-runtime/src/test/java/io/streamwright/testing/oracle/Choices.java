@@ -17,15 +17,21 @@ final class Choices {
     private static final Set<Feature> ALWAYS = Feature.parse(System.getProperty("oracle.always", ""));
 
     private final long seed;
+    private final Set<Feature> always;
     private final Predicate<String> keeps;
     private final Set<String> taken = new LinkedHashSet<>();
     private final Set<Feature> features = EnumSet.noneOf(Feature.class);
 
     Choices(long seed, Set<Feature> allowed, Predicate<String> keeps) {
+        this(seed, allowed, ALWAYS, keeps);
+    }
+
+    Choices(long seed, Set<Feature> allowed, Set<Feature> always, Predicate<String> keeps) {
         this.seed = seed;
+        this.always = always;
         this.keeps = keeps;
         for (Feature feature : allowed) {
-            if ((ALWAYS.contains(feature) || dice(feature.name()).oneIn(feature.oneSeedIn()))
+            if ((always.contains(feature) || dice(feature.name()).oneIn(feature.oneSeedIn()))
                     && takes(feature.name())) {
                 features.add(feature);
             }
@@ -59,10 +65,10 @@ final class Choices {
     }
 
     Choices only(Collection<String> steps) {
-        return new Choices(seed, features, Set.copyOf(steps)::contains);
+        return new Choices(seed, features, always, Set.copyOf(steps)::contains);
     }
 
     Choices without(Set<Feature> omitted) {
-        return new Choices(seed, Sets.difference(features, omitted), keeps);
+        return new Choices(seed, Sets.difference(features, omitted), always, keeps);
     }
 }
