@@ -14,10 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.IsolationLevel;
-import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Watches the written partitions in which a marker may have been skipped. That takes no more than the WRITE ACL.
@@ -28,8 +25,6 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe: a race at worst repeats a request.
  */
 final class BlockedPartitions {
-    private static final Logger LOG = LoggerFactory.getLogger(BlockedPartitions.class);
-
     /** How often brokers look for transactions that have timed out, by default. */
     private static final long ABORT_INTERVAL_MS = 10_000;
 
@@ -155,21 +150,6 @@ final class BlockedPartitions {
                     }
                 });
         return blocked;
-    }
-
-    /** Waits briefly until readers can see all that the partitions hold now. For clusters that describe no transactions. */
-    void awaitStable(Set<TopicPartition> written) {
-        long endMs = clock.monotonicMs() + OpenPartitions.TIMEOUT_MS;
-        try {
-            Map<TopicPartition, Long> ends = partitions.availableOffsets(written, IsolationLevel.READ_UNCOMMITTED);
-            while (clock.monotonicMs() < endMs
-                    && partitions.availableOffsets(ends.keySet(), IsolationLevel.READ_COMMITTED).entrySet().stream()
-                            .anyMatch(stable -> stable.getValue() < ends.getOrDefault(stable.getKey(), 0L))) {
-                Pause.forMs(POLL_MS);
-            }
-        } catch (KafkaException unknown) {
-            LOG.warn("transactions in {} are decided; when readers see them is not known", written, unknown);
-        }
     }
 
     /**

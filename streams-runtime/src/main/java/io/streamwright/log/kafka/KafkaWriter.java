@@ -402,8 +402,10 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
             throwFailureOf(open); // a send failure is more informative
             throw refusedId(KafkaFailures.of(failure));
         }
+        CommitResult result = open.result();
+        ends.missingMarkers().committed(open.targets(), result);
         ended(open);
-        return open.result();
+        return result;
     }
 
     private void ended(OpenTransaction open) {

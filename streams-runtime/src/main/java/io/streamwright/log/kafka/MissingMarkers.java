@@ -9,6 +9,7 @@ import com.google.common.cache.CacheBuilder;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import com.google.common.primitives.Ints;
+import io.streamwright.log.CommitResult;
 import io.streamwright.log.WriterOptions;
 import io.streamwright.log.client.CommitterIds;
 import io.streamwright.log.client.Refusals;
@@ -47,13 +48,21 @@ import org.slf4j.LoggerFactory;
 /**
  * Makes sure that the last transaction of a transactional id is closed in all of its partitions.
  *
- * <p>A coordinator that ends a transaction while a partition has no leader can skip the marker there (KAFKA-20734). The
- * transaction then stays open in that partition, and takes the outcome of the producer's next one: committed records are
- * lost, or aborted ones shown.
+ * <p>A coordinator that finds no leader for a partition while it writes markers takes the partition for deleted, and
+ * completes the transaction without that marker (KAFKA-20734). No response shows this. The transaction stays open in
+ * that partition, and takes the outcome of the producer's next one: committed records are lost, or aborted ones shown.
  *
- * <p><b>Invariant: no id is opened, and none begins a transaction, before it has been {@link #settle}d.</b> A transaction
- * that is open in a partition is therefore the id's last, and the coordinator still has its outcome. Only a fence makes
- * the coordinator forget it, and that is used only to abort.
+ * <p><b>Invariant: no id is opened, and none begins a transaction, before it has been {@link #settle}d:</b> the leaders
+ * have shown that its last transaction is closed. A transaction that is open in a partition is therefore the id's last,
+ * and the coordinator still has its outcome. Only a fence makes the coordinator forget it, and that is used only to
+ * abort. There are two proofs:
+ *
+ * <ul>
+ *   <li>After a commit of a writer that still has the id, each last stable offset has passed the committed records. A
+ *       leader moves it only once the marker is replicated, so the coordinator need not be asked.
+ *   <li>Otherwise the coordinator has completed the transaction, and after that no leader lists it as open. A marker that
+ *       is missing then is written.
+ * </ul>
  *
  * <p>Thread-safe.
  */
@@ -73,6 +82,7 @@ final class MissingMarkers {
     private final Clock clock;
     private final OpenPartitions partitions;
     private final BlockedPartitions blocked;
+    private final StableOffsets stable;
 
     /** The shared ids that this client has opened, so that their earlier transactions were settled. */
     private final Set<String> opened = ConcurrentHashMap.newKeySet();
@@ -101,6 +111,7 @@ final class MissingMarkers {
         this.clock = clock;
         this.partitions = new OpenPartitions(admin);
         this.blocked = new BlockedPartitions(partitions, new MarkerRepair(admin), clock);
+        this.stable = new StableOffsets(admin, clock);
     }
 
     BlockedPartitions blocked() {
@@ -121,6 +132,25 @@ final class MissingMarkers {
     /** Notes a writer's transaction, so that only its partitions have to be checked. */
     void begun(String transactionalId, TransactionTargets transaction) {
         written.put(transactionalId, transaction);
+    }
+
+    /** Notes a commit. Its proof is requested when it is first needed, and only once. */
+    void committed(TransactionTargets transaction, CommitResult result) {
+        long endedMs = clock.monotonicMs();
+        transaction.committed(Suppliers.memoize(() -> {
+            try {
+                return stable.awaitPassed(
+                        partitions.of(transaction), result.nextOffsets(), endedMs, StableOffsets.MARKER_WAIT_MS);
+            } catch (ApiException unknown) {
+                LOG.debug("the partition of the group's offsets is not known", unknown);
+                return false;
+            }
+        }));
+    }
+
+    /** Waits briefly until readers can see all that the partitions hold now. For clusters that describe no transactions. */
+    boolean awaitStable(Set<TopicPartition> ended) {
+        return stable.awaitPassed(ended, Map.of(), clock.monotonicMs(), OpenPartitions.TIMEOUT_MS);
     }
 
     synchronized void writerClosed(String transactionalId, TransactionTargets last) {
@@ -193,7 +223,9 @@ final class MissingMarkers {
     Map<String, Set<TopicPartition>> settle(Set<String> ids, WriterOptions like, Optional<String> group) {
         Map<String, TransactionTargets> own = Map.copyOf(Maps.filterKeys(written, ids::contains));
         blocked.writtenBy(like);
-        Ends ends = awaitEnds(ids, like.openTimeout(), own);
+        Set<String> proven = Set.copyOf(Maps.filterValues(own, last -> !last.isAbandoned() && last.isStable())
+                .keySet());
+        Ends ends = awaitEnds(Sets.difference(ids, proven), like.openTimeout(), own);
         Map<String, Set<TopicPartition>> unsettled = new HashMap<>(ends.waiting());
         Supplier<Set<TopicPartition>> anywhere = Suppliers.memoize(() -> partitions.of(like.load(), group));
         Map<String, Set<TopicPartition>> candidates = new HashMap<>();

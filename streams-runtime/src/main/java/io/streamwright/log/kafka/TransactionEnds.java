@@ -89,7 +89,9 @@ final class TransactionEnds {
      * which makes them visible to readers.
      */
     void awaitDeferred() {
-        awaitDeferredFor(LIMIT);
+        if (!deferred.values().stream().allMatch(TransactionTargets::isStable)) {
+            awaitDeferredFor(LIMIT);
+        }
     }
 
     /**
@@ -125,11 +127,12 @@ final class TransactionEnds {
             LOG.warn("transactions of {} are decided, but readers cannot see them yet", pending);
         } catch (RuntimeException unknown) {
             if (Refusals.isRefusal(unknown)) {
-                missingMarkers
-                        .blocked()
-                        .awaitStable(ended.values().stream()
-                                .flatMap(last -> last.partitions().stream())
-                                .collect(Collectors.toSet()));
+                Set<TopicPartition> written = ended.values().stream()
+                        .flatMap(last -> last.partitions().stream())
+                        .collect(Collectors.toSet());
+                if (!missingMarkers.awaitStable(written)) {
+                    LOG.debug("transactions of {} are decided, but {} are not stable yet", pending, written);
+                }
                 return true;
             }
             LOG.warn("transactions of {} are decided; when readers see them is not known", pending, unknown);

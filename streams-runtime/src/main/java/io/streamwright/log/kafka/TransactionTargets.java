@@ -3,6 +3,7 @@ package io.streamwright.log.kafka;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -15,6 +16,7 @@ final class TransactionTargets {
     private final Set<TopicPartition> partitions = ConcurrentHashMap.newKeySet();
     private volatile Optional<String> group = Optional.empty();
     private volatile boolean abandoned;
+    private volatile Supplier<Boolean> stability = () -> false;
 
     void add(TopicPartition partition) {
         partitions.add(partition);
@@ -31,6 +33,15 @@ final class TransactionTargets {
     /** Returns the group whose offsets the transaction carries. */
     Optional<String> group() {
         return group;
+    }
+
+    void committed(Supplier<Boolean> becomesStable) {
+        stability = becomesStable;
+    }
+
+    /** Returns whether it was committed, and last stable offsets have soon passed its records. May block briefly. */
+    boolean isStable() {
+        return stability.get();
     }
 
     /** Notes that the writer will neither end nor settle the transaction. */

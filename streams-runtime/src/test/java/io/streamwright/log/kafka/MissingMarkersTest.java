@@ -8,8 +8,10 @@ import static org.awaitility.Awaitility.await;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import com.google.common.collect.Streams;
+import io.streamwright.DefaultKafkaClientSupplier;
 import io.streamwright.harness.broker.KafkaBroker;
 import io.streamwright.log.GroupCommitSupport;
+import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.Logs;
@@ -27,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.clients.admin.AbortTransactionOptions;
 import org.apache.kafka.clients.admin.AbortTransactionResult;
@@ -56,6 +59,7 @@ final class MissingMarkersTest {
     private final KafkaBroker broker = KafkaBroker.shared();
     private final LogClient log = Logs.open(broker.address(), Map.of());
     private final Admin admin = Admin.create(Map.of(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, broker.address()));
+    private final List<String> calls = new CopyOnWriteArrayList<>();
 
     @AfterEach
     void close() {
@@ -177,6 +181,91 @@ final class MissingMarkersTest {
             KafkaFailures.await(admin.deleteTopics(ids).all());
             KafkaFailures.await(admin.unregisterBroker(PEER).all());
         }
+    }
+
+    /** The leader is back when the id is first checked, so only its last stable offset shows the missing marker. */
+    @Test
+    void markerSkippedInAnOutageThatIsOver_isWrittenBeforeTheIdIsUsedAgain() {
+        WriterOptions options = options("markers-brief", LONG);
+        TransactionalWriter writer = log.openWriter(options);
+        try (KafkaBroker peer = broker.startPeer(PEER, Map.of())) {
+            KafkaFailures.await(admin.createTopics(Set.of(new NewTopic("markers-brief", Map.of(0, List.of(PEER)))))
+                    .all());
+            await().atMost(LONG).ignoreExceptions().until(() -> stableOffset(writer) == 0);
+            begin(writer, "first");
+            writer.flush().join();
+            peer.stop();
+            writer.commit().join();
+            peer.start();
+            await().atMost(LONG).ignoreExceptions().until(() -> stableOffset(writer) == 0);
+
+            begin(writer, "second");
+            writer.flush().join();
+            writer.abort().join();
+
+            assertThat(committedValues(writer)).containsExactly("first");
+        } finally {
+            KafkaFailures.await(admin.deleteTopics(Set.of("markers-brief")).all());
+            KafkaFailures.await(admin.unregisterBroker(PEER).all());
+        }
+    }
+
+    @Test
+    void commitWhoseMarkersAreWritten_isSettledByOffsetsAlone() {
+        WriterOptions options = createTopic("markers-cheap", LONG);
+        try (LogClient noting = openNoting()) {
+            TransactionalWriter writer = noting.openWriter(options);
+            GroupMembership member = noting.join("markers-cheap");
+            commitWithOffsets(writer, member);
+            commitWithOffsets(writer, member); // its start has looked up the partition of the offsets
+            calls.clear();
+
+            assertThat(GroupCommitSupport.of(noting).settle(Set.of("markers-cheap"), options, "markers-cheap"))
+                    .isEmpty();
+
+            assertThat(calls).containsExactly("listOffsets", "listOffsets");
+        }
+    }
+
+    /** Offsets cannot tell the other producer's transaction from one that lacks its marker. */
+    @Test
+    void transactionOpenInThePartitionOfTheOffsets_isLookedUp() {
+        WriterOptions options = createTopic("markers-held", LONG);
+        try (LogClient noting = openNoting()) {
+            GroupMembership member = noting.join("markers-held");
+            TransactionalWriter other = log.openWriter(options("markers-holding", LONG));
+            other.begin();
+            other.addOffsets(Map.of(new TopicPartition("markers-held", 0), new OffsetAndMetadata(0)), member);
+            other.flush().join();
+            commitWithOffsets(noting.openWriter(options), member);
+            calls.clear();
+
+            assertThat(GroupCommitSupport.of(noting).settle(Set.of("markers-held"), options, "markers-held"))
+                    .isEmpty();
+
+            assertThat(calls).contains("describeTransactions", "describeProducers");
+            other.abort().join();
+        }
+    }
+
+    /** Opens a client whose admin client adds the name of each method that is called to {@link #calls}. */
+    private LogClient openNoting() {
+        var clients = new DefaultKafkaClientSupplier() {
+            @Override
+            public Admin getAdmin(Map<String, Object> config) {
+                return Proxies.around(Admin.class, Admin.create(config), (method, arguments, call) -> {
+                    calls.add(method);
+                    return call.get();
+                });
+            }
+        };
+        return Logs.open(broker.address(), Map.of("default.client.supplier", clients));
+    }
+
+    private static void commitWithOffsets(TransactionalWriter writer, GroupMembership member) {
+        begin(writer, "committed");
+        writer.addOffsets(Map.of(partitionOf(writer), new OffsetAndMetadata(1)), member);
+        writer.commit().join();
     }
 
     /** Also cannot send a commit marker, as it is not Kafka's own implementation. */
