@@ -49,7 +49,7 @@ final class AdaptedTests {
             "AbstractStoreBuilder",
             "OffsetCheckpoint");
 
-    /** The lines whose call is left out, as {@code File.java:line}. */
+    /** The lines whose call is left out, or whose {@code String.contains} is taken as true, as {@code File.java:line}. */
     private final Set<String> waived;
 
     private final Set<String> unusedWaivers;
@@ -69,7 +69,7 @@ final class AdaptedTests {
             classes.put(test.name, test);
         }
         if (!unusedWaivers.isEmpty()) {
-            throw new IllegalArgumentException("no call without a result is at " + unusedWaivers);
+            throw new IllegalArgumentException("no call that can be waived is at " + unusedWaivers);
         }
         try (var out = new ZipOutputStream(Files.newOutputStream(jar))) {
             for (ClassNode type : classes.values()) {
@@ -133,6 +133,12 @@ final class AdaptedTests {
                 if (waived.contains(place) && call.desc.endsWith(")V") && !call.name.equals("<init>")) {
                     unusedWaivers.remove(place);
                     leaveOut(method.instructions, call);
+                } else if (waived.contains(place)
+                        && call.owner.equals("java/lang/String")
+                        && call.name.equals("contains")) {
+                    unusedWaivers.remove(place);
+                    method.instructions.insert(call, new InsnNode(Opcodes.ICONST_1));
+                    method.instructions.set(call, new InsnNode(Opcodes.POP2));
                 } else if (!call.owner.equals(test.name) || call.getOpcode() == Opcodes.INVOKESTATIC) {
                     redirect(method.instructions, call);
                 }

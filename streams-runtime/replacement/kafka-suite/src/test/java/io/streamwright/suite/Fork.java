@@ -2,9 +2,15 @@ package io.streamwright.suite;
 
 import java.io.IOException;
 import java.io.PrintStream;
+import java.lang.reflect.Method;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.platform.commons.support.HierarchyTraversalMode;
+import org.junit.platform.commons.support.ReflectionSupport;
+import org.junit.platform.engine.DiscoverySelector;
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.engine.UniqueId;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
@@ -16,6 +22,7 @@ import org.junit.platform.launcher.core.LauncherFactory;
 /** The JVM that runs tests of one class, and writes their outcomes. */
 public final class Fork implements TestExecutionListener {
     private static final int MAX_FAILURE_CHARS = 400;
+    private static final Pattern TEST_NAME = Pattern.compile("(\\w+)#(\\w+)(?:\\[(\\d+)])?");
 
     private final String className;
     private final PrintStream outcomes;
@@ -25,13 +32,10 @@ public final class Fork implements TestExecutionListener {
         this.outcomes = outcomes;
     }
 
-    /** Takes the file for the outcomes, the simple name of the class, and the unique ids to run. */
+    /** Takes the file for the outcomes, the simple name of the class, and the tests to run: unique ids, or their names. */
     public static void main(String[] arguments) throws IOException {
         var request = LauncherDiscoveryRequestBuilder.request()
-                .selectors(Arrays.stream(arguments)
-                        .skip(2)
-                        .map(DiscoverySelectors::selectUniqueId)
-                        .toList())
+                .selectors(Arrays.stream(arguments).skip(2).map(Fork::selector).toList())
                 .configurationParameter("junit.jupiter.extensions.autodetection.enabled", "true")
                 .configurationParameter("junit.jupiter.execution.timeout.default", "10m")
                 .build();
@@ -44,6 +48,23 @@ public final class Fork implements TestExecutionListener {
             LauncherFactory.create().execute(request, new Fork(arguments[1], outcomes));
         }
         Runtime.getRuntime().halt(0);
+    }
+
+    private static DiscoverySelector selector(String test) {
+        Matcher name = TEST_NAME.matcher(test);
+        if (!name.matches()) {
+            return DiscoverySelectors.selectUniqueId(test);
+        }
+        Class<?> type =
+                DiscoverySelectors.selectClass(Library.PACKAGE + name.group(1)).getJavaClass();
+        Method method = ReflectionSupport.streamMethods(
+                        type, candidate -> candidate.getName().equals(name.group(2)), HierarchyTraversalMode.BOTTOM_UP)
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("there is no test " + test));
+        DiscoverySelector all = DiscoverySelectors.selectMethod(type, method);
+        return name.group(3) == null
+                ? all
+                : DiscoverySelectors.selectIteration(all, Integer.parseInt(name.group(3)) - 1);
     }
 
     @Override

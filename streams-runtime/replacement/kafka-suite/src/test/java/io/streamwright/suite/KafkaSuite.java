@@ -49,18 +49,24 @@ public final class KafkaSuite {
         List<Path> tests = jars(work.resolve("tests"));
         List<String> classes = testClasses(tests);
         classes.removeAll(expectations.omittedClasses());
-        if (!classes.containsAll(names)) {
+        List<String> selected =
+                names.stream().filter(name -> name.contains("#")).toList();
+        List<String> named = names.stream().map(KafkaSuite::classOf).distinct().toList();
+        if (!classes.containsAll(named)) {
             throw new IllegalArgumentException("expected some of " + classes + ", found " + names);
         }
-        List<String> chosen = names.isEmpty() ? classes : names;
+        List<String> chosen = names.isEmpty() ? classes : named;
 
         List<Path> original = jars(work.resolve("kafka-streams"));
         List<Path> ours = jars(run.resolve("replacement"));
         Path adapted = run.resolve("adapted.jar");
         List<Path> shared = concat(jars(work.resolve("shared")), List.of(run.resolve("runner")));
+        // Apart, so that the outcomes of single tests are never taken for those of a whole class.
+        Path results = work.resolve(selected.isEmpty() ? "results" : "selected");
         var suite = new KafkaSuite(
-                new Library(concat(shared, concat(original, tests)), work.resolve("results/kafka-streams"), run),
-                new Library(concat(shared, concat(ours, List.of(adapted))), work.resolve("results/replacement"), run),
+                new Library(concat(shared, concat(original, tests)), results.resolve("kafka-streams"), run, selected),
+                new Library(
+                        concat(shared, concat(ours, List.of(adapted))), results.resolve("replacement"), run, selected),
                 expectations);
         if (onlyBaseline) {
             forEach(chosen, suite::runOnKafkaStreams);
@@ -75,6 +81,10 @@ public final class KafkaSuite {
             }
         }
         System.exit(suite.report(chosen) ? 0 : 1);
+    }
+
+    private static String classOf(String test) {
+        return test.replaceFirst("#.*", "");
     }
 
     private static List<Path> jars(Path directory) throws IOException {
@@ -166,7 +176,8 @@ public final class KafkaSuite {
         List<String> surprises = new ArrayList<>();
         Map<String, Integer> totals = new TreeMap<>();
         Set<String> unseen = new HashSet<>(expectations.listedTests());
-        unseen.removeIf(test -> !classes.contains(test.replaceFirst("#.*", "")));
+        unseen.removeIf(test -> !classes.contains(classOf(test))
+                || !replacement.selectedOf(classOf(test)).isEmpty());
         for (String name : classes) {
             Map<String, Outcome> baseline = kafkaStreams.outcomes(name);
             Collection<Outcome> outcomes = replacement.outcomes(name).values();

@@ -17,8 +17,9 @@ import java.util.concurrent.TimeUnit;
  *
  * @param results   the directory with each class's outcomes and log
  * @param temporary the directory for the brokers' data and the local state
+ * @param selected  single tests, as {@code Class#method} or {@code Class#method[n]}, to which their classes are limited
  */
-record Library(List<Path> classPath, Path results, Path temporary) {
+record Library(List<Path> classPath, Path results, Path temporary, List<String> selected) {
     static final String PACKAGE = "org.apache.kafka.streams.integration.";
 
     private static final long MAX_CLASS_MINUTES = 45;
@@ -27,11 +28,21 @@ record Library(List<Path> classPath, Path results, Path temporary) {
         return Outcome.read(file(className));
     }
 
-    /** Runs all tests of a class, and replaces its outcomes. */
+    /** Runs the selected tests of a class, or else all, and replaces its outcomes. */
     void run(String className) throws IOException, InterruptedException {
         Files.deleteIfExists(file(className));
         Files.deleteIfExists(log(className));
-        Outcome.write(file(className), fork(className, List.of(id(className))).values());
+        List<String> tests = selectedOf(className);
+        Outcome.write(
+                file(className),
+                fork(className, tests.isEmpty() ? List.of(id(className)) : tests)
+                        .values());
+    }
+
+    List<String> selectedOf(String className) {
+        return selected.stream()
+                .filter(test -> test.startsWith(className + "#"))
+                .toList();
     }
 
     /** Runs some tests of a class, and replaces only their outcomes. */
