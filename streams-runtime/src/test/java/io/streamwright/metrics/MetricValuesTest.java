@@ -162,6 +162,19 @@ final class MetricValuesTest {
     }
 
     @Test
+    void storeWasFlushed_itsFileCountsAsOpen() {
+        builder.table("in", Materialized.as("rows"));
+        start();
+        assertThat(number(STATE, "number-open-files", "rows")).isZero();
+        in.pipeInput("a", "1");
+
+        driver.crash();
+        driver.restart();
+
+        assertThat(number(STATE, "number-open-files", "rows")).isEqualTo(1);
+    }
+
+    @Test
     void globalStore_hasTheMetricsOfAStore() {
         builder.globalTable("in", Materialized.as("rows"));
         start();

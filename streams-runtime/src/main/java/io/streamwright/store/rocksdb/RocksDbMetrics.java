@@ -70,7 +70,13 @@ final class RocksDbMetrics implements AutoCloseable {
             // BigInteger, because applications written for Kafka Streams cast to it.
             store.gauge(name, "The RocksDB property " + name, () -> BigInteger.valueOf(property(family, name)));
         }
+        store.value("number-open-files", "The number of open SST files", () -> openFiles(family));
         publishStatistics(store);
+    }
+
+    /** The database has no limit on open files, so it keeps all of its live SST files open. */
+    private synchronized long openFiles(ColumnFamilyHandle family) {
+        return closed ? 0 : database.getColumnFamilyMetaData(family).fileCount();
     }
 
     /** Returns a numeric property, named without the prefix {@code rocksdb.}; 0 once the database is closed. */
