@@ -62,6 +62,16 @@ public class Dialect {
         return false;
     }
 
+    /** Returns whether queries leave out the timestamps and headers that a store's supplier is not meant for. */
+    public boolean queriesFollowSupplierFormat() {
+        return false;
+    }
+
+    /** Returns whether a store whose format changes keeps its local rows, even if a changelog could restore it. */
+    public boolean keepsRowsOnFormatChange() {
+        return false;
+    }
+
     /** Returns whether the metadata of the local threads has standby tasks with the workers, and no standby thread. */
     public boolean listsStandbysWithWorkers() {
         return false;
@@ -200,6 +210,16 @@ public class Dialect {
 
         @Override
         public boolean queriesTreatOpeningAsAbsent() {
+            return true;
+        }
+
+        @Override
+        public boolean queriesFollowSupplierFormat() {
+            return true;
+        }
+
+        @Override
+        public boolean keepsRowsOnFormatChange() {
             return true;
         }
 

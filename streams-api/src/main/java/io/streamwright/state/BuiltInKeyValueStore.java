@@ -1,5 +1,6 @@
 package io.streamwright.state;
 
+import io.streamwright.DslStoreFormat;
 import org.apache.kafka.common.utils.Bytes;
 
 /**
@@ -7,9 +8,15 @@ import org.apache.kafka.common.utils.Bytes;
  *
  * @param rowsByTime whether timestamped values are also indexed by time, see {@link
  *     io.streamwright.topology.RowsByTime}
+ * @param format the format that the supplier is meant for, see {@link StoreSpec#supplierFormat}
  */
-public record BuiltInKeyValueStore(String name, StoreLocation location, boolean rowsByTime)
+public record BuiltInKeyValueStore(String name, StoreLocation location, boolean rowsByTime, DslStoreFormat format)
         implements KeyValueBytesStoreSupplier {
+
+    /** Creates a supplier that is meant for any format. */
+    public BuiltInKeyValueStore(String name, StoreLocation location, boolean rowsByTime) {
+        this(name, location, rowsByTime, DslStoreFormat.HEADERS);
+    }
 
     /** Creates a supplier whose store has no secondary index by record timestamp. */
     BuiltInKeyValueStore(String name, StoreLocation location) {
@@ -18,7 +25,7 @@ public record BuiltInKeyValueStore(String name, StoreLocation location, boolean 
 
     /** Returns a copy whose store also indexes values by timestamp. */
     public BuiltInKeyValueStore withRowsByTime() {
-        return new BuiltInKeyValueStore(name, location, true);
+        return new BuiltInKeyValueStore(name, location, true, format);
     }
 
     @Override

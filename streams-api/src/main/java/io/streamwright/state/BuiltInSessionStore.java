@@ -1,5 +1,6 @@
 package io.streamwright.state;
 
+import io.streamwright.DslStoreFormat;
 import org.apache.kafka.common.utils.Bytes;
 
 /**
@@ -7,8 +8,10 @@ import org.apache.kafka.common.utils.Bytes;
  *
  * @param retentionPeriod how long sessions are kept after their end, in ms of stream time
  * @param timeOrdered whether sessions are indexed by end time as well as by key, for fast time-range scans
+ * @param format the format that the supplier is meant for, see {@link StoreSpec#supplierFormat}
  */
-public record BuiltInSessionStore(String name, StoreLocation location, long retentionPeriod, boolean timeOrdered)
+public record BuiltInSessionStore(
+        String name, StoreLocation location, long retentionPeriod, boolean timeOrdered, DslStoreFormat format)
         implements SessionBytesStoreSupplier {
     private static final long MIN_SEGMENT_INTERVAL_MS = 60_000;
 
@@ -18,6 +21,15 @@ public record BuiltInSessionStore(String name, StoreLocation location, long rete
             throw new IllegalArgumentException(
                     "session store " + name + ": a retention cannot be negative: " + retentionPeriod + " ms");
         }
+    }
+
+    /** Creates a supplier that is meant for any format. */
+    public BuiltInSessionStore(String name, StoreLocation location, long retentionPeriod, boolean timeOrdered) {
+        this(name, location, retentionPeriod, timeOrdered, DslStoreFormat.HEADERS);
+    }
+
+    BuiltInSessionStore meantFor(DslStoreFormat newFormat) {
+        return new BuiltInSessionStore(name, location, retentionPeriod, timeOrdered, newFormat);
     }
 
     @Override

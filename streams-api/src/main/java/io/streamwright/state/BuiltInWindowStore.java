@@ -1,5 +1,6 @@
 package io.streamwright.state;
 
+import io.streamwright.DslStoreFormat;
 import org.apache.kafka.common.utils.Bytes;
 
 /**
@@ -10,6 +11,7 @@ import org.apache.kafka.common.utils.Bytes;
  * @param retainDuplicates whether a key can have multiple values in one window
  * @param timeOrdered whether entries are indexed by time, for fast time-range scans across keys
  * @param keyOrdered whether entries are indexed by key, for fast scans of one key
+ * @param format the format that the supplier is meant for, see {@link StoreSpec#supplierFormat}
  */
 public record BuiltInWindowStore(
         String name,
@@ -18,7 +20,8 @@ public record BuiltInWindowStore(
         long windowSize,
         boolean retainDuplicates,
         boolean timeOrdered,
-        boolean keyOrdered)
+        boolean keyOrdered,
+        DslStoreFormat format)
         implements WindowBytesStoreSupplier {
     private static final long MIN_SEGMENT_INTERVAL_MS = 60_000;
 
@@ -41,6 +44,26 @@ public record BuiltInWindowStore(
         }
     }
 
+    /** Creates a supplier that is meant for any format. */
+    public BuiltInWindowStore(
+            String name,
+            StoreLocation location,
+            long retentionPeriod,
+            long windowSize,
+            boolean retainDuplicates,
+            boolean timeOrdered,
+            boolean keyOrdered) {
+        this(
+                name,
+                location,
+                retentionPeriod,
+                windowSize,
+                retainDuplicates,
+                timeOrdered,
+                keyOrdered,
+                DslStoreFormat.HEADERS);
+    }
+
     /** Creates a supplier with a single index: by time if {@code timeOrdered}, otherwise by key. */
     public BuiltInWindowStore(
             String name,
@@ -50,6 +73,11 @@ public record BuiltInWindowStore(
             boolean retainDuplicates,
             boolean timeOrdered) {
         this(name, location, retentionPeriod, windowSize, retainDuplicates, timeOrdered, !timeOrdered);
+    }
+
+    BuiltInWindowStore meantFor(DslStoreFormat newFormat) {
+        return new BuiltInWindowStore(
+                name, location, retentionPeriod, windowSize, retainDuplicates, timeOrdered, keyOrdered, newFormat);
     }
 
     @Override

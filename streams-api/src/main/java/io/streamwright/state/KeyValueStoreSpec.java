@@ -49,6 +49,11 @@ public record KeyValueStoreSpec<K, V>(
     }
 
     @Override
+    public DslStoreFormat supplierFormat() {
+        return supplier instanceof BuiltInKeyValueStore ours ? ours.format() : DslStoreFormat.HEADERS;
+    }
+
+    @Override
     public Optional<StoreLocation> location() {
         if (supplier instanceof BuiltInLruStore) {
             return Optional.of(StoreLocation.IN_MEMORY);

@@ -56,6 +56,11 @@ public record SessionStoreSpec<K, V>(
     }
 
     @Override
+    public DslStoreFormat supplierFormat() {
+        return supplier instanceof BuiltInSessionStore ours ? ours.format() : DslStoreFormat.HEADERS;
+    }
+
+    @Override
     public Optional<StoreLocation> location() {
         return builtIn().map(BuiltInSessionStore::location);
     }

@@ -36,6 +36,14 @@ public sealed interface StoreSpec<S extends StoreSpec<S>>
         return DslStoreFormat.PLAIN;
     }
 
+    /**
+     * Returns the richest format that the supplier is meant for: {@code HEADERS} unless it is a plain or timestamped
+     * persistent supplier of {@link Stores}. It affects only the results of queries. Values are stored in {@link #format}.
+     */
+    default DslStoreFormat supplierFormat() {
+        return DslStoreFormat.HEADERS;
+    }
+
     /** Returns whether values are stored with timestamps but without headers. */
     default boolean timestamped() {
         return format() == DslStoreFormat.TIMESTAMPED;

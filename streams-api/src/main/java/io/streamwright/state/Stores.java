@@ -21,12 +21,12 @@ public final class Stores {
 
     /** Returns a supplier of persistent key-value stores. */
     public static KeyValueBytesStoreSupplier persistentKeyValueStore(String name) {
-        return new BuiltInKeyValueStore(named(name), StoreLocation.PERSISTENT);
+        return new BuiltInKeyValueStore(named(name), StoreLocation.PERSISTENT, false, DslStoreFormat.PLAIN);
     }
 
     /** Returns a supplier of persistent key-value stores for {@link #timestampedKeyValueStoreBuilder}. */
     public static KeyValueBytesStoreSupplier persistentTimestampedKeyValueStore(String name) {
-        return new BuiltInKeyValueStore(named(name), StoreLocation.PERSISTENT);
+        return new BuiltInKeyValueStore(named(name), StoreLocation.PERSISTENT, false, DslStoreFormat.TIMESTAMPED);
     }
 
     /**
@@ -106,7 +106,8 @@ public final class Stores {
     public static WindowBytesStoreSupplier persistentWindowStore(
             String name, Duration retentionPeriod, Duration windowSize, boolean retainDuplicates)
             throws IllegalArgumentException {
-        return windows(name, StoreLocation.PERSISTENT, retentionPeriod, windowSize, retainDuplicates);
+        return windows(name, StoreLocation.PERSISTENT, retentionPeriod, windowSize, retainDuplicates)
+                .meantFor(DslStoreFormat.PLAIN);
     }
 
     /**
@@ -119,7 +120,8 @@ public final class Stores {
     public static WindowBytesStoreSupplier persistentTimestampedWindowStore(
             String name, Duration retentionPeriod, Duration windowSize, boolean retainDuplicates)
             throws IllegalArgumentException {
-        return windows(name, StoreLocation.PERSISTENT, retentionPeriod, windowSize, retainDuplicates);
+        return windows(name, StoreLocation.PERSISTENT, retentionPeriod, windowSize, retainDuplicates)
+                .meantFor(DslStoreFormat.TIMESTAMPED);
     }
 
     /**
@@ -207,7 +209,7 @@ public final class Stores {
      * @throws IllegalArgumentException if the period is negative
      */
     public static SessionBytesStoreSupplier persistentSessionStore(String name, Duration retentionPeriod) {
-        return sessions(name, StoreLocation.PERSISTENT, retentionPeriod);
+        return sessions(name, StoreLocation.PERSISTENT, retentionPeriod).meantFor(DslStoreFormat.PLAIN);
     }
 
     /**

@@ -51,6 +51,11 @@ public record WindowStoreSpec<K, V>(
     }
 
     @Override
+    public DslStoreFormat supplierFormat() {
+        return supplier instanceof BuiltInWindowStore ours ? ours.format() : DslStoreFormat.HEADERS;
+    }
+
+    @Override
     public Optional<StoreLocation> location() {
         return builtIn().map(BuiltInWindowStore::location);
     }

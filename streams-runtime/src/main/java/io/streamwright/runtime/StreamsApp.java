@@ -19,6 +19,7 @@ import io.streamwright.metrics.MergedMetrics;
 import io.streamwright.query.RoutedStore;
 import io.streamwright.rows.TopicDecoder;
 import io.streamwright.runtime.WorkerPool.Removal;
+import io.streamwright.runtime.disk.DowngradeCheck;
 import io.streamwright.runtime.disk.StateDirectory;
 import io.streamwright.runtime.query.KeyLookup;
 import io.streamwright.runtime.query.RoutedQueries;
@@ -224,6 +225,10 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
 
     private void startUp() {
         if (Dialect.CURRENT.startsInBackground()) {
+            if (state() == State.CREATED) {
+                DowngradeCheck.verify(
+                        new StateDirectory(settings.stateDirectory()), blueprint, settings.applicationId());
+            }
             ClassLoading.run(config.classLoader(), () -> lifecycle.startInBackground(this::assemble));
             if (blueprint.globals().isEmpty()) {
                 awaitWorkers(START_WAIT);

@@ -20,6 +20,7 @@ import io.streamwright.store.committed.CommittedStorage;
 import io.streamwright.store.committed.CommittedStore;
 import io.streamwright.store.committed.CustomDirectory;
 import io.streamwright.store.committed.InMemoryStorage;
+import io.streamwright.store.committed.KeyRange;
 import io.streamwright.store.committed.PersistentStorageProvider;
 import io.streamwright.store.committed.PositionStorage;
 import io.streamwright.store.committed.RowTime;
@@ -39,7 +40,9 @@ import io.streamwright.store.view.SharedBytes;
 import io.streamwright.store.view.StoreBytes;
 import io.streamwright.store.view.TaskView;
 import io.streamwright.store.view.ViewedStore;
+import io.streamwright.store.window.KeyForm;
 import io.streamwright.store.window.SuppliedWindows;
+import io.streamwright.store.window.WindowHeader;
 import io.streamwright.store.window.WindowsSpec;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -297,7 +300,24 @@ final class StoreAssembly {
 
     private static StoreLayout layout(TaskStore definition, StoreSpec<?> spec) {
         return new StoreLayout(
-                definition.name(), ValueLayout.of(spec), definition.changelog(), definition.writesChangelog());
+                definition.name(),
+                ValueLayout.of(spec),
+                definition.changelog(),
+                definition.writesChangelog(),
+                entries -> convertibleRows(spec, entries));
+    }
+
+    /** Key-value stores have no metadata. Versioned stores have theirs under the same key as window stores. */
+    private static Optional<KeyRange> convertibleRows(StoreSpec<?> spec, CommittedStore entries) {
+        byte[] metadata = entries.get(WindowHeader.KEY);
+        if (spec instanceof KeyValueStoreSpec<?, ?> rows) {
+            // With the timestamp -1, rows with a time to live would expire at once.
+            return metadata == null && !rows.rowsByTime() ? Optional.of(KeyRange.ALL) : Optional.empty();
+        }
+        KeyForm form = spec instanceof SessionStoreSpec<?, ?> ? KeyForm.SESSION : KeyForm.WINDOW;
+        return metadata != null && WindowHeader.hasForm(metadata, form)
+                ? Optional.of(new KeyRange(null, WindowHeader.KEY))
+                : Optional.empty();
     }
 
     private CommittedStorage storage(TaskStore definition, StoreSpec<?> spec, SuppliedEntries.Opener supplied) {

@@ -13,6 +13,7 @@ import io.streamwright.query.QueryConfig;
 import io.streamwright.query.QueryResult;
 import io.streamwright.state.StoreSpec;
 import io.streamwright.store.query.QueryExecutor;
+import io.streamwright.store.query.ShownValues;
 import io.streamwright.store.query.StoreStatus;
 import io.streamwright.store.view.StoreBytes;
 import io.streamwright.topology.StoredRow;
@@ -129,7 +130,7 @@ public abstract class TypedStore<K, V> implements StateStore {
     /** Runs a query on the current content, which inside a task includes uncommitted writes. */
     @Override
     public <R> QueryResult<R> query(Query<R> query, PositionBound positionBound, QueryConfig config) {
-        return QueryExecutor.execute(this, query, positionBound, config, status());
+        return QueryExecutor.execute(this, query, positionBound, config, status(), ShownValues.of(spec));
     }
 
     /** Returns the input offsets of the last commit. */

@@ -181,7 +181,7 @@ final class HeadersStoresTest {
     }
 
     @Test
-    void storeWithoutChangelog_thatIsToHaveHeaders_isRefused() {
+    void unloggedStoreGetsHeaders_keepsItsRowsAndRefusesToGoBack() {
         TaskSetup before = new TaskSetup(directory)
                 .with(new TaskStore(
                         TaskSetup.timestamped(StoreLocation.PERSISTENT, STORE).withLoggingDisabled(),
@@ -197,12 +197,16 @@ final class HeadersStoresTest {
         TaskSetup after = new TaskSetup(directory)
                 .with(new TaskStore(
                         withHeaders(StoreLocation.PERSISTENT).withLoggingDisabled(), Optional.empty(), false));
-        assertThatThrownBy(after::open)
+        try (TaskStores stores = after.open()) {
+            TimestampedKeyValueStoreWithHeaders<String, String> store = TaskSetup.store(stores, STORE);
+            assertThat(store.get("a")).isEqualTo(ValueTimestampHeaders.make("1", 10, new RecordHeaders()));
+        }
+        assertThatThrownBy(before::open)
                 .isInstanceOf(StoreInvariantException.class)
                 .hasMessageContainingAll("TIMESTAMPED", "HEADERS_AND_TIMESTAMP", "no changelog", STORE);
-        try (TaskStores stores = before.open()) {
-            TimestampedKeyValueStore<String, String> store = TaskSetup.store(stores, STORE);
-            assertThat(store.get("a")).isEqualTo(ValueAndTimestamp.make("1", 10));
+        try (TaskStores stores = after.open()) {
+            TimestampedKeyValueStoreWithHeaders<String, String> store = TaskSetup.store(stores, STORE);
+            assertThat(store.get("a")).isEqualTo(ValueTimestampHeaders.make("1", 10, new RecordHeaders()));
         }
     }
 

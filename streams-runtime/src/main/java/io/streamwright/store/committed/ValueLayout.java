@@ -46,6 +46,16 @@ public enum ValueLayout {
         return timestampBytes > 0;
     }
 
+    /** Returns whether this layout has all parts that {@code other} has. */
+    public boolean covers(ValueLayout other) {
+        return (hasHeaders || !other.hasHeaders) && timestampBytes >= other.timestampBytes;
+    }
+
+    /** Converts a value from another layout. A missing timestamp becomes -1, and missing headers are empty. */
+    public byte[] convert(byte[] stored, ValueLayout from) {
+        return encode(from.value(stored), from.timeOf(stored), from.headers(stored, NO_HEADERS));
+    }
+
     /** Returns the stored form of a value in a new array, without the parts that this layout does not keep. */
     public byte[] encode(byte[] value, long timestamp, Header[] headers) {
         byte[] stored = new byte[timestampBytes + value.length];

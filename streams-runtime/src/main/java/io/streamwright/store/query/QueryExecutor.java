@@ -22,15 +22,12 @@ import io.streamwright.query.TimestampedWindowRangeWithHeadersQuery;
 import io.streamwright.query.VersionedKeyQuery;
 import io.streamwright.query.WindowKeyQuery;
 import io.streamwright.query.WindowRangeQuery;
-import io.streamwright.state.AggregationWithHeaders;
 import io.streamwright.state.KeyValueIterator;
 import io.streamwright.state.ReadOnlyKeyValueStore;
 import io.streamwright.state.ReadOnlySessionStore;
 import io.streamwright.state.ReadOnlyWindowStore;
 import io.streamwright.state.TimestampedKeyValueStore;
 import io.streamwright.state.TimestampedKeyValueStoreWithHeaders;
-import io.streamwright.state.ValueAndTimestamp;
-import io.streamwright.state.ValueTimestampHeaders;
 import io.streamwright.state.VersionedKeyValueStore;
 import io.streamwright.state.VersionedRecordIterator;
 import io.streamwright.state.WindowStoreIterator;
@@ -42,28 +39,38 @@ import org.jspecify.annotations.Nullable;
 public final class QueryExecutor {
     /** The handler for each supported query type. */
     private static final Map<Class<?>, QueryRunner> RUNNERS = Map.ofEntries(
-            Map.entry(KeyQuery.class, (store, query) -> value(store, (KeyQuery<?, ?>) query)),
-            Map.entry(TimestampedKeyQuery.class, (store, query) -> pair(store, (TimestampedKeyQuery<?, ?>) query)),
-            Map.entry(RangeQuery.class, (store, query) -> values(store, (RangeQuery<?, ?>) query)),
-            Map.entry(TimestampedRangeQuery.class, (store, query) -> pairs(store, (TimestampedRangeQuery<?, ?>) query)),
-            Map.entry(WindowKeyQuery.class, (store, query) -> windows(store, (WindowKeyQuery<?, ?>) query)),
-            Map.entry(WindowRangeQuery.class, (store, query) -> windows(store, (WindowRangeQuery<?, ?>) query)),
-            Map.entry(VersionedKeyQuery.class, (store, query) -> version(store, (VersionedKeyQuery<?, ?>) query)),
+            Map.entry(KeyQuery.class, (store, query, shown) -> value(store, (KeyQuery<?, ?>) query)),
+            Map.entry(
+                    TimestampedKeyQuery.class,
+                    (store, query, shown) -> pair(store, (TimestampedKeyQuery<?, ?>) query, shown)),
+            Map.entry(RangeQuery.class, (store, query, shown) -> values(store, (RangeQuery<?, ?>) query)),
+            Map.entry(
+                    TimestampedRangeQuery.class,
+                    (store, query, shown) -> pairs(store, (TimestampedRangeQuery<?, ?>) query, shown)),
+            Map.entry(
+                    WindowKeyQuery.class, (store, query, shown) -> windows(store, (WindowKeyQuery<?, ?>) query, shown)),
+            Map.entry(
+                    WindowRangeQuery.class,
+                    (store, query, shown) -> windows(store, (WindowRangeQuery<?, ?>) query, shown)),
+            Map.entry(
+                    VersionedKeyQuery.class, (store, query, shown) -> version(store, (VersionedKeyQuery<?, ?>) query)),
             Map.entry(
                     MultiVersionedKeyQuery.class,
-                    (store, query) -> versions(store, (MultiVersionedKeyQuery<?, ?>) query)),
+                    (store, query, shown) -> versions(store, (MultiVersionedKeyQuery<?, ?>) query)),
             Map.entry(
                     TimestampedKeyWithHeadersQuery.class,
-                    (store, query) -> HeaderQueries.record(store, (TimestampedKeyWithHeadersQuery<?, ?>) query)),
+                    (store, query, shown) -> HeaderQueries.record(store, (TimestampedKeyWithHeadersQuery<?, ?>) query)),
             Map.entry(
                     TimestampedRangeWithHeadersQuery.class,
-                    (store, query) -> HeaderQueries.records(store, (TimestampedRangeWithHeadersQuery<?, ?>) query)),
+                    (store, query, shown) ->
+                            HeaderQueries.records(store, (TimestampedRangeWithHeadersQuery<?, ?>) query)),
             Map.entry(
                     TimestampedWindowKeyWithHeadersQuery.class,
-                    (store, query) -> HeaderQueries.windows(store, (TimestampedWindowKeyWithHeadersQuery<?, ?>) query)),
+                    (store, query, shown) ->
+                            HeaderQueries.windows(store, (TimestampedWindowKeyWithHeadersQuery<?, ?>) query)),
             Map.entry(
                     TimestampedWindowRangeWithHeadersQuery.class,
-                    (store, query) ->
+                    (store, query, shown) ->
                             HeaderQueries.windows(store, (TimestampedWindowRangeWithHeadersQuery<?, ?>) query)));
 
     private QueryExecutor() {}
@@ -77,14 +84,19 @@ public final class QueryExecutor {
      */
     @SuppressWarnings("unchecked") // Each handler returns the result type of its query.
     public static <R> QueryResult<R> execute(
-            StateStore store, Query<R> query, PositionBound bound, QueryConfig config, StoreStatus status) {
+            StateStore store,
+            Query<R> query,
+            PositionBound bound,
+            QueryConfig config,
+            StoreStatus status,
+            ShownValues shown) {
         Position position = status.position();
         QueryResult<R> result;
         if (status.isUpTo(bound)) {
             QueryRunner runner = RUNNERS.get(query.getClass());
             result = runner == null
                     ? QueryResult.forUnknownQueryType(query, store)
-                    : (QueryResult<R>) tried(runner, store, query);
+                    : (QueryResult<R>) tried(runner, store, query, shown);
         } else {
             result = QueryResult.notUpToBound(position, bound, status.task().partition());
         }
@@ -97,9 +109,9 @@ public final class QueryExecutor {
         return result;
     }
 
-    private static QueryResult<?> tried(QueryRunner runner, StateStore store, Query<?> query) {
+    private static QueryResult<?> tried(QueryRunner runner, StateStore store, Query<?> query, ShownValues shown) {
         try {
-            return runner.execute(store, query);
+            return runner.execute(store, query, shown);
         } catch (InvalidStateStoreException e) {
             throw e;
         } catch (RuntimeException e) {
@@ -113,17 +125,17 @@ public final class QueryExecutor {
             return QueryResult.forUnknownQueryType(query, store);
         }
         Object value = ((ReadOnlyKeyValueStore<Object, Object>) entries).get(query.getKey());
-        return QueryResult.forResult(withoutTime(value));
+        return QueryResult.forResult(ShownValues.bare(value));
     }
 
     @SuppressWarnings("unchecked") // as above
-    private static QueryResult<?> pair(StateStore store, TimestampedKeyQuery<?, ?> query) {
+    private static QueryResult<?> pair(StateStore store, TimestampedKeyQuery<?, ?> query, ShownValues shown) {
         if (!(store instanceof TimestampedKeyValueStore<?, ?>)
                 && !(store instanceof TimestampedKeyValueStoreWithHeaders<?, ?>)) {
             return QueryResult.forUnknownQueryType(query, store);
         }
         Object value = ((ReadOnlyKeyValueStore<Object, Object>) store).get(query.key());
-        return QueryResult.forResult(withoutHeaders(value));
+        return QueryResult.forResult((query.isSkipCache() ? shown : shown.throughCache()).timestamped(value));
     }
 
     @SuppressWarnings("unchecked") // as above
@@ -136,11 +148,11 @@ public final class QueryExecutor {
                 query.getLowerBound().orElse(null),
                 query.getUpperBound().orElse(null),
                 query.resultOrder());
-        return QueryResult.forResult(new MappedEntries<>(range, QueryExecutor::withoutTime));
+        return QueryResult.forResult(new MappedEntries<>(range, ShownValues::bare));
     }
 
     @SuppressWarnings("unchecked") // as above
-    private static QueryResult<?> pairs(StateStore store, TimestampedRangeQuery<?, ?> query) {
+    private static QueryResult<?> pairs(StateStore store, TimestampedRangeQuery<?, ?> query, ShownValues shown) {
         if (!(store instanceof TimestampedKeyValueStore<?, ?>)
                 && !(store instanceof TimestampedKeyValueStoreWithHeaders<?, ?>)) {
             return QueryResult.forUnknownQueryType(query, store);
@@ -150,7 +162,7 @@ public final class QueryExecutor {
                 query.lowerBound().orElse(null),
                 query.upperBound().orElse(null),
                 query.resultOrder());
-        return QueryResult.forResult(new MappedEntries<>(range, QueryExecutor::withoutHeaders));
+        return QueryResult.forResult(new MappedEntries<>(range, shown::timestamped));
     }
 
     static <V> KeyValueIterator<Object, V> range(
@@ -162,7 +174,7 @@ public final class QueryExecutor {
     }
 
     @SuppressWarnings("unchecked") // as above
-    private static QueryResult<?> windows(StateStore store, WindowKeyQuery<?, ?> query) {
+    private static QueryResult<?> windows(StateStore store, WindowKeyQuery<?, ?> query, ShownValues shown) {
         if (!(store instanceof ReadOnlyWindowStore<?, ?> windows)) {
             return QueryResult.forUnknownQueryType(query, store);
         }
@@ -171,22 +183,22 @@ public final class QueryExecutor {
                         query.getKey(),
                         query.getTimeFrom().orElseThrow(),
                         query.getTimeTo().orElseThrow());
-        return QueryResult.forResult(new MappedEntries.OfWindows<>(found, QueryExecutor::withoutHeaders));
+        return QueryResult.forResult(new MappedEntries.OfWindows<>(found, shown::ofWindow));
     }
 
     @SuppressWarnings("unchecked") // as above
-    private static QueryResult<?> windows(StateStore store, WindowRangeQuery<?, ?> query) {
+    private static QueryResult<?> windows(StateStore store, WindowRangeQuery<?, ?> query, ShownValues shown) {
         if (store instanceof ReadOnlySessionStore<?, ?> sessions
                 && query.getKey().isPresent()) {
             KeyValueIterator<Windowed<Object>, Object> found = ((ReadOnlySessionStore<Object, Object>) sessions)
                     .fetch((Object) query.getKey().get());
-            return QueryResult.forResult(new MappedEntries<>(found, QueryExecutor::withoutHeaders));
+            return QueryResult.forResult(new MappedEntries<>(found, shown::ofWindow));
         }
         if (store instanceof ReadOnlyWindowStore<?, ?> windows && query.getKey().isEmpty()) {
             KeyValueIterator<Windowed<Object>, Object> found = ((ReadOnlyWindowStore<Object, Object>) windows)
                     .fetchAll(
                             query.getTimeFrom().orElseThrow(), query.getTimeTo().orElseThrow());
-            return QueryResult.forResult(new MappedEntries<>(found, QueryExecutor::withoutHeaders));
+            return QueryResult.forResult(new MappedEntries<>(found, shown::ofWindow));
         }
         return QueryResult.forUnknownQueryType(query, store);
     }
@@ -220,24 +232,9 @@ public final class QueryExecutor {
                         query.resultOrder() == ResultOrder.ASCENDING));
     }
 
-    private static @Nullable Object withoutTime(@Nullable Object value) {
-        if (value instanceof ValueTimestampHeaders<?> withHeaders) {
-            return withHeaders.value();
-        }
-        return value instanceof ValueAndTimestamp<?> pair ? pair.value() : value;
-    }
-
-    /** Strips the headers from a value, for query types that do not return them. */
-    private static @Nullable Object withoutHeaders(@Nullable Object value) {
-        if (value instanceof ValueTimestampHeaders<?> withHeaders) {
-            return ValueAndTimestamp.make(withHeaders.value(), withHeaders.timestamp());
-        }
-        return value instanceof AggregationWithHeaders<?> withHeaders ? withHeaders.aggregation() : value;
-    }
-
     /** Executes one type of query. */
     @FunctionalInterface
     private interface QueryRunner {
-        QueryResult<?> execute(StateStore store, Query<?> query);
+        QueryResult<?> execute(StateStore store, Query<?> query, ShownValues shown);
     }
 }

@@ -8,6 +8,8 @@ import io.streamwright.rocksdb.RocksDbLibrary;
 import io.streamwright.store.committed.CustomDirectory;
 import io.streamwright.store.committed.FlushLimits;
 import io.streamwright.store.committed.RowTime;
+import io.streamwright.store.committed.StoreInvariantException;
+import io.streamwright.store.committed.StoreLayout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +17,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
@@ -40,11 +43,15 @@ public record ClosedDatabase(TaskId task, Path directory) {
         try (Stream<Path> entries = Files.list(taskDirectory)) {
             return Stream.concat(Stream.of(taskDirectory), entries.map(entry -> new CustomDirectory(entry).wrapped()))
                     .map(directory -> new ClosedDatabase(task, directory))
-                    .filter(database -> Files.exists(database.files().resolve("CURRENT")))
+                    .filter(ClosedDatabase::exists)
                     .toList();
         } catch (IOException e) {
             throw new ProcessorStateException("cannot list " + taskDirectory + ": " + e, e);
         }
+    }
+
+    private boolean exists() {
+        return Files.exists(files().resolve("CURRENT"));
     }
 
     private Path files() {
@@ -53,8 +60,41 @@ public record ClosedDatabase(TaskId task, Path directory) {
 
     /** Returns the changelogs of the stores that have one, by store. Writes nothing, and takes no lock. */
     public Map<String, Changelog> changelogs() {
-        RocksDbLibrary.load();
         Map<String, Changelog> changelogs = new HashMap<>();
+        saved().forEach((store, saved) -> {
+            String partition = saved.position().changelog();
+            saved.topicId()
+                    .filter(id -> !partition.isEmpty())
+                    .ifPresent(id -> changelogs.put(
+                            store, new Changelog(partition.substring(0, partition.lastIndexOf('-')), id)));
+        });
+        return changelogs;
+    }
+
+    /**
+     * Returns the error that opening the stores would give for one that loses its timestamps or headers, if any. Writes
+     * nothing, and takes no lock.
+     */
+    public Optional<StoreInvariantException> refusedDowngrade(List<StoreLayout> stores) {
+        Map<String, Saved> saved = exists() ? saved() : Map.of();
+        for (StoreLayout store : stores) {
+            Saved found = saved.get(store.name());
+            if (found != null
+                    && found.position().changelog().equals(StorePosition.changelogOf(store))
+                    && RocksDbStorage.isRefusedDowngrade(found.position().valueLayout(), store)) {
+                return Optional.of(RocksDbStorage.refusal(
+                        task,
+                        files().toString(),
+                        store.name(),
+                        RocksDbStorage.refusedChange(task, found.position().valueLayout(), store, stores)));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private Map<String, Saved> saved() {
+        RocksDbLibrary.load();
+        Map<String, Saved> saved = new HashMap<>();
         List<ColumnFamilyHandle> handles = new ArrayList<>();
         try (var options = new DBOptions();
                 var family = new ColumnFamilyOptions();
@@ -68,19 +108,13 @@ public record ClosedDatabase(TaskId task, Path directory) {
                 RocksIterator positions = database.newIterator(handles.get(1))) {
             for (positions.seek(new byte[] {1}); positions.isValid(); positions.next()) { // other keys start with 0
                 String store = new String(positions.key(), UTF_8);
-                String partition = StorePosition.fromBytes(positions.value()).changelog();
-                byte[] checkpoint = database.get(handles.get(1), CheckpointFormat.key(store));
-                if (!partition.isEmpty() && checkpoint != null) {
-                    changelogs.put(
-                            store,
-                            new Changelog(
-                                    partition.substring(0, partition.lastIndexOf('-')),
-                                    CheckpointFormat.decode(store, checkpoint, null)
-                                            .topicId()));
-                }
+                Optional<Uuid> topicId = Optional.ofNullable(database.get(handles.get(1), CheckpointFormat.key(store)))
+                        .map(checkpoint ->
+                                CheckpointFormat.decode(store, checkpoint, null).topicId());
+                saved.put(store, new Saved(StorePosition.fromBytes(positions.value()), topicId));
             }
             positions.status();
-            return changelogs;
+            return saved;
         } catch (RocksDBException e) {
             throw new ProcessorStateException("cannot read " + files() + ": " + e.getMessage(), e);
         }
@@ -139,4 +173,6 @@ public record ClosedDatabase(TaskId task, Path directory) {
 
     /** The topic of which a store is a copy. Its id is {@link Uuid#ZERO_UUID} if unknown. */
     public record Changelog(String topic, Uuid id) {}
+
+    private record Saved(StorePosition position, Optional<Uuid> topicId) {}
 }

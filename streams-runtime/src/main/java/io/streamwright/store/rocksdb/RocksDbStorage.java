@@ -1,5 +1,6 @@
 package io.streamwright.store.rocksdb;
 
+import io.streamwright.Dialect;
 import io.streamwright.errors.ProcessorStateException;
 import io.streamwright.metrics.MetricGroup;
 import io.streamwright.processor.TaskId;
@@ -184,22 +185,56 @@ final class RocksDbStorage implements CommittedStorage {
     }
 
     /**
-     * Handles a store whose value format differs from the one saved on disk in {@code found}, by emptying it to be
-     * restored. This works because the changelog format is the same with and without headers and timestamps.
+     * Handles a store whose value layout differs from the one saved on disk in {@code found}. A changelog has the same
+     * format for all layouts, and has timestamps even for a plain store, so a restore gives more than a conversion.
      *
-     * @throws StoreInvariantException if the store has no changelog, or a timestamped store becomes a plain one
+     * @throws StoreInvariantException if the rows can be neither converted nor restored, or the change is a refused
+     *     downgrade
      */
     private void changeValueLayout(TaskId taskId, StoreLayout layout, StorePosition found) {
-        String change = "holds values laid out as " + found.valueLayout() + ", but the topology asks for "
-                + layout.valueLayout();
-        if (layout.changelog().isEmpty()
-                || (found.valueLayout() == ValueLayout.TIMESTAMPED && layout.valueLayout() == ValueLayout.PLAIN)) {
-            throw refusal(
-                    taskId,
-                    layout.name(),
-                    change + "; deploy the previous topology, or " + rebuildAdvice(taskId, layouts.values()));
+        ValueLayout from = found.valueLayout();
+        RocksDbStore store = named(layout.name());
+        Optional<KeyRange> rows =
+                store.isEmpty() ? Optional.of(KeyRange.ALL) : layout.rows().in(store);
+        if (keepsRows(layout) && layout.valueLayout().covers(from) && rows.isPresent()) {
+            LOG.info("store {} of task {} is converted: it {}", layout.name(), taskId, layoutChange(from, layout));
+            writeInBulk(new StoreUpdate(
+                    layout.name(), found.position(), converted(store, rows.get(), from, layout.valueLayout())));
+        } else if (layout.changelog().isEmpty() || isRefusedDowngrade(from, layout)) {
+            throw refusal(taskId, layout.name(), refusedChange(taskId, from, layout, layouts.values()));
+        } else {
+            rebuild(taskId, layout, layoutChange(from, layout));
         }
-        rebuild(taskId, layout, change);
+    }
+
+    private static boolean keepsRows(StoreLayout layout) {
+        return layout.changelog().isEmpty() || Dialect.CURRENT.keepsRowsOnFormatChange();
+    }
+
+    private static StoreUpdate.Changes converted(RocksDbStore store, KeyRange rows, ValueLayout from, ValueLayout to) {
+        return receiver -> {
+            try (BytesIterator row = store.iterate(rows, true)) {
+                for (; row.isValid(); row.advance()) {
+                    receiver.accept(row.key(), to.convert(row.value(), from));
+                }
+            }
+        };
+    }
+
+    static boolean isRefusedDowngrade(ValueLayout from, StoreLayout layout) {
+        return keepsRows(layout)
+                ? !layout.valueLayout().covers(from)
+                : from == ValueLayout.TIMESTAMPED && layout.valueLayout() == ValueLayout.PLAIN;
+    }
+
+    static String refusedChange(TaskId taskId, ValueLayout from, StoreLayout layout, Collection<StoreLayout> stores) {
+        return layoutChange(from, layout)
+                + (layout.valueLayout().covers(from) ? "" : ", which would lose their timestamps or headers")
+                + "; deploy the previous topology, or " + rebuildAdvice(taskId, stores);
+    }
+
+    private static String layoutChange(ValueLayout from, StoreLayout layout) {
+        return "holds values laid out as " + from + ", but the topology asks for " + layout.valueLayout();
     }
 
     private void rebuild(TaskId taskId, StoreLayout layout, String reason) {
@@ -208,8 +243,11 @@ final class RocksDbStorage implements CommittedStorage {
     }
 
     private StoreInvariantException refusal(TaskId taskId, String store, String problem) {
-        return new StoreInvariantException("store " + store + " of task " + taskId + " in "
-                + families.database().getName() + " " + problem);
+        return refusal(taskId, families.database().getName(), store, problem);
+    }
+
+    static StoreInvariantException refusal(TaskId taskId, String database, String store, String problem) {
+        return new StoreInvariantException("store " + store + " of task " + taskId + " in " + database + " " + problem);
     }
 
     /**

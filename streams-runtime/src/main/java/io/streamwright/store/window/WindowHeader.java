@@ -80,6 +80,11 @@ public record WindowHeader(
                 : ByteBuffer.wrap(stored).getLong(SIZE);
     }
 
+    /** Returns whether an entry is the metadata of a window or session store with the given form of keys. */
+    public static boolean hasForm(byte[] stored, KeyForm form) {
+        return stored.length >= SIZE && stored[SIZE - 2] == form.code();
+    }
+
     private static <E> E constant(List<E> values, ToIntFunction<E> code, byte stored) {
         for (int index = 0; index < values.size(); index++) {
             if (code.applyAsInt(values.get(index)) == stored) {
