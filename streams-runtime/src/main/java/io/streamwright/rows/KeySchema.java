@@ -1,20 +1,16 @@
 package io.streamwright.rows;
 
-import static java.util.Objects.requireNonNull;
+import static io.streamwright.rows.SchemaObjects.call;
 
 import io.streamwright.kstream.Windowed;
-import java.io.ByteArrayOutputStream;
-import java.io.OutputStream;
-import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** The schema of a key that is an Avro record or a Protobuf message. It is found by reflection, since neither library is a dependency. */
+/** The schema of a key that is an Avro record or a Protobuf message. */
 public record KeySchema(String name, Set<String> fields) {
-    private static final String AVRO = "org.apache.avro.";
 
     public KeySchema {
         fields = Set.copyOf(fields);
@@ -47,15 +43,12 @@ public record KeySchema(String name, Set<String> fields) {
 
     private static Optional<KeySchema> read(Object key, String schemaGetter, String nameGetter) {
         try {
-            Method getter = key.getClass().getMethod(schemaGetter);
-            Object schema = requireNonNull(getter.invoke(key));
-            Class<?> type = getter.getReturnType();
+            Object schema = call(key, schemaGetter);
             Set<String> fields = new HashSet<>();
-            for (Object field : (List<?>) type.getMethod("getFields").invoke(schema)) {
-                fields.add(String.valueOf(field.getClass().getMethod(nameGetter).invoke(field)));
+            for (Object field : (List<?>) call(schema, "getFields")) {
+                fields.add(String.valueOf(call(field, nameGetter)));
             }
-            return Optional.of(
-                    new KeySchema(String.valueOf(type.getMethod("getFullName").invoke(schema)), fields));
+            return Optional.of(new KeySchema(String.valueOf(call(schema, "getFullName")), fields));
         } catch (ReflectiveOperationException notARecord) {
             return Optional.empty();
         }
@@ -64,20 +57,7 @@ public record KeySchema(String name, Set<String> fields) {
     /** Returns a key in Avro's own encoding, which can begin with zeros as an id does; empty if it has none. */
     private static byte[] asAvro(Object key) {
         try {
-            Method getter = key.getClass().getMethod("getSchema");
-            Class<?> schema = getter.getReturnType();
-            ClassLoader avro = schema.getClassLoader();
-            Class<?> factory = Class.forName(AVRO + "io.EncoderFactory", true, avro);
-            var out = new ByteArrayOutputStream();
-            Object encoder = factory.getMethod(
-                            "directBinaryEncoder",
-                            OutputStream.class,
-                            Class.forName(AVRO + "io.BinaryEncoder", true, avro))
-                    .invoke(factory.getMethod("get").invoke(null), out, null);
-            Class<?> writer = Class.forName(AVRO + "generic.GenericDatumWriter", true, avro);
-            writer.getMethod("write", Object.class, Class.forName(AVRO + "io.Encoder", true, avro))
-                    .invoke(writer.getConstructor(schema).newInstance(getter.invoke(key)), key, encoder);
-            return out.toByteArray();
+            return SchemaObjects.encode(key, false);
         } catch (ReflectiveOperationException notPlainAvro) {
             return new byte[0];
         }
@@ -86,5 +66,10 @@ public record KeySchema(String name, Set<String> fields) {
     /** Returns whether two schemas seem to be versions of one, also under another name. A store can have keys of several types. */
     public boolean isVersionOf(KeySchema other) {
         return name.equals(other.name) || fields.equals(other.fields);
+    }
+
+    /** Like {@link #isVersionOf}, for the schema of a key; false if that has none. */
+    public boolean isVersionOfKey(Object key) {
+        return of(key).filter(this::isVersionOf).isPresent();
     }
 }
