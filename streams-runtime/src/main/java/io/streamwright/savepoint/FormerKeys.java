@@ -31,8 +31,7 @@ final class FormerKeys {
             }
         });
         byStore.putIfAbsent(
-                image.name(),
-                new Rewritten(image.placingTopics(), image.keySample().mayHaveSchemaIds(), keys));
+                image.name(), new Rewritten(image.placingTopics(), new KeySample(image).mayHaveSchemaIds(), keys));
     }
 
     /** A key counts as the same if it comes from the same topic, or has a schema in both places. */

@@ -7,6 +7,7 @@ import io.streamwright.log.LogRecord;
 import io.streamwright.rows.KeySchema;
 import io.streamwright.rows.RegistryPrefix;
 import io.streamwright.rows.StoredSerde;
+import io.streamwright.savepoint.KeySample.Verdict;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -37,8 +38,8 @@ final class NewKeys<K> {
         this.image = image;
         this.serde = image.keys(keySerde, rowOf(Bytes.EMPTY));
         this.recordKey = recordKey.orElse(key -> key);
-        this.sample = image.keySample();
-        this.isPlacementKnown = partitions() == 1 || recordKey.isPresent() || sample.isProof(partitions());
+        this.sample = new KeySample(image);
+        this.isPlacementKnown = partitions() == 1 || recordKey.isPresent();
     }
 
     byte[] serialize(K key, Headers headers) {
@@ -55,7 +56,7 @@ final class NewKeys<K> {
         if (checkedIds.size() < KeySample.MAX_KEYS && checkedIds.add(RegistryPrefix.of(bytes))) {
             KeySchema.withId(key, bytes).ifPresent(schema -> requireStoredId(schema, RegistryPrefix.of(bytes)));
         }
-        sample.add(requireNonNull(image.recordKeyOf(rowOf(bytes))), serde.isPure());
+        sample.addNew(requireNonNull(image.recordKeyOf(rowOf(bytes))), serde);
         return bytes;
     }
 
@@ -68,11 +69,8 @@ final class NewKeys<K> {
         });
         if (!oneOfEachId.containsKey(id)
                 && oneOfEachId.values().stream()
-                        .flatMap(row -> Optional.<Object>ofNullable(
-                                image.reading(row, () -> serde.read(requireNonNull(row.key()), row.headers())))
-                                .flatMap(KeySchema::of)
-                                .stream())
-                        .anyMatch(schema::isVersionOf)) {
+                        .map(row -> image.reading(row, () -> serde.read(requireNonNull(row.key()), row.headers())))
+                        .anyMatch(stored -> stored != null && schema.isVersionOfKey(stored))) {
             throw new SavepointException(
                     "the keys of type " + schema.name() + " in store " + image.name()
                             + " have another schema id than the new one. Use the schema and the serde settings of the application, or rekey the store first");
@@ -85,7 +83,9 @@ final class NewKeys<K> {
 
     /** Checks, after the last key, that their partitions could be told. */
     void requireKnownPartitions() {
-        if (isPlacementKnown) {
+        if (isPlacementKnown
+                || sample.compare(partitions(), (key, partition) -> partitionOf(key) == partition, Set::of)
+                        == Verdict.SAME_BYTES) {
             return;
         }
         if (sample.mayHaveSchemaIds()) {
@@ -94,13 +94,10 @@ final class NewKeys<K> {
                             + " seem to have a schema id, which may differ in its input, so the partition of a new row is unknown."
                             + " If the input has the same bytes, use --by-key. Otherwise convert them with SavepointEdit.byKey from Java");
         }
-        if (StoreImage.mayRewrite(StoredSerde.typeOf(serde.serde()))
-                && (image.placingTopics().isEmpty() || image.hasKeysOfProducers())) {
-            LOG.warn(
-                    "the new rows of store {} are in the right partitions only if the producers of its input write keys as the same bytes."
-                            + " Confirm that or convert them with SavepointEdit.byKey",
-                    image.name());
-        }
+        LOG.warn(
+                "the new rows of store {} are in the right partitions only if the producers of its input write keys as the same bytes."
+                        + " Confirm that or convert them with SavepointEdit.byKey",
+                image.name());
     }
 
     private int partitions() {

@@ -9,6 +9,7 @@ import io.streamwright.log.LogClient;
 import io.streamwright.log.client.CommittedScan;
 import io.streamwright.runtime.deployment.Partitioning;
 import io.streamwright.runtime.deployment.StoreRecord;
+import io.streamwright.savepoint.KeySample.Verdict;
 import io.streamwright.savepoint.SavedTopic.Role;
 import io.streamwright.task.input.CommittedTime;
 import io.streamwright.task.time.MovedTimes;
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -45,6 +47,7 @@ final class Redistribution {
     private final LogClient log;
     private final DraftDirectory draft;
     private final Map<String, WindowMove> windowsByStore = new HashMap<>();
+    private final Map<String, Set<Bytes>> latestKeys = new HashMap<>();
 
     /** Takes the directory of a savepoint, the check that it has passed, and the place for the result. */
     Redistribution(Path directory, RescaleCheck passed, DraftDirectory draft) {
@@ -138,47 +141,63 @@ final class Redistribution {
             requireFormerTasksByHash(image, placement);
         } else if (rows.owner() == Partitioning.Owner.KEY
                 && Collections.disjoint(rows.keyedBy(), rescaling.partitioners.keySet())) {
-            KeySample keys = image.keySample();
-            boolean hasIds = keys.mayHaveSchemaIds();
-            boolean mayDiffer = hasIds || (!mayStay && !keys.isEmpty() && image.mayRewriteKeysOfProducers());
-            if (mayDiffer && !keys.isProof(placement.keys().before()) && !sharesAKeyWithItsInput(image, placement)) {
-                throw new SavepointException("the keys of store " + name
-                        + (hasIds ? " seem to have a schema id" : " were serialized again by its serde")
-                        + ", and its rows cannot show that " + image.placingTopics()
-                        + " has the same bytes. If it has, use --by-key " + name
-                        + ". Otherwise convert them with Rescaling.byKey from Java");
+            var keys = new KeySample(image);
+            mayStay &= !keys.mayHaveSchemaIds();
+            if (!mayStay) {
+                requireSameBytes(image, keys, placement);
             }
-            mayStay &= !hasIds;
         }
         // Rows that their keys do not explain have got other keys in their task. They stay unless a later store moves.
         return mayStay && !image.allKeysMatch(placement::explains) ? placement.staying() : placement;
     }
 
-    /** Returns whether one of the last records that the store's task has read from a growing input has the bytes of a stored key. */
-    private boolean sharesAKeyWithItsInput(StoreImage image, RowPlacement placement) {
-        Set<Bytes> read = new HashSet<>();
-        for (SavedTopic input : manifest.topics(Role.INPUT)) {
-            if (image.placingTopics().contains(input.name())
-                    && growth.of(input.name()).grows()
-                    && input.isIn(log.topics())) {
-                for (int partition = 0; partition < input.partitions().size(); partition++) {
-                    long endOffset = input.offsetOf(partition);
-                    CommittedScan.scan(
-                            log,
-                            new TopicPartition(input.name(), partition),
-                            Math.max(0, endOffset - COMPARED_INPUT_RECORDS),
-                            endOffset,
-                            record -> {
-                                Optional.ofNullable(record.key())
-                                        .map(Bytes::wrap)
-                                        .ifPresent(read::add);
-                                return true;
-                            });
-                }
-            }
+    private void requireSameBytes(StoreImage image, KeySample keys, RowPlacement placement) {
+        Verdict verdict =
+                keys.compare(placement.keys().before(), placement::explains, () -> latestKeysIn(image.placingTopics()));
+        if (verdict != Verdict.SAME_BYTES) {
+            throw new SavepointException("the keys of store " + image.name()
+                    + (keys.mayHaveSchemaIds() ? " seem to have a schema id" : " were serialized again by its serde")
+                    + (verdict == Verdict.OTHER_BYTES
+                            ? ", and its rows are not where their hashes put them. If they belong to their tasks, use --in-place "
+                            : ", and its rows cannot show that " + image.placingTopics()
+                                    + " has the same bytes. If it has, use --by-key ")
+                    + image.name() + ". Otherwise convert them with Rescaling.byKey from Java");
         }
-        return !image.allKeysMatch((key, partition) -> !read.contains(Bytes.wrap(key))
-                && !read.contains(Bytes.wrap(placement.recordKey().apply(key))));
+    }
+
+    /** Returns the keys of the last records that tasks have read from those of some topics that are growing inputs. */
+    private Set<Bytes> latestKeysIn(Set<String> names) {
+        return manifest.topics(Role.INPUT).stream()
+                .filter(input ->
+                        names.contains(input.name()) && growth.of(input.name()).grows())
+                .flatMap(input -> latestKeys.computeIfAbsent(input.name(), any -> readLatestKeys(input)).stream())
+                .collect(Collectors.toSet());
+    }
+
+    /** Leaves out deleted keys, which a table does not keep. */
+    private Set<Bytes> readLatestKeys(SavedTopic input) {
+        Set<Bytes> keys = new HashSet<>();
+        int partitions = input.isIn(log.topics()) ? input.partitions().size() : 0;
+        for (int partition = 0; partition < partitions; partition++) {
+            long endOffset = input.offsetOf(partition);
+            CommittedScan.scan(
+                    log,
+                    new TopicPartition(input.name(), partition),
+                    Math.max(0, endOffset - COMPARED_INPUT_RECORDS),
+                    endOffset,
+                    record -> {
+                        if (record.key() != null && record.offset() < endOffset) {
+                            Bytes key = Bytes.wrap(record.key());
+                            if (record.value() == null) {
+                                keys.remove(key);
+                            } else {
+                                keys.add(key);
+                            }
+                        }
+                        return true;
+                    });
+        }
+        return keys;
     }
 
     /** An aggregation that takes over from several tasks finds the former task of a key by the hash of its stored bytes. */

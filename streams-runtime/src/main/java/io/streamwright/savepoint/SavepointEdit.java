@@ -269,7 +269,7 @@ public final class SavepointEdit implements AutoCloseable {
         for (String name : described.keySet()) {
             StoreImage image = image(name);
             // A serializer is first called for a topic that has a schema already.
-            images.add(image.mayHaveSchemaIds() ? 0 : images.size(), image);
+            images.add(new KeySample(image).mayHaveSchemaIds() ? 0 : images.size(), image);
         }
         for (SavedTopic topic : manifest.topics(Role.CHANGELOG)) {
             if (manifest.deployment().isEmpty()) {

@@ -308,43 +308,25 @@ record StoreImage(
         return isPlain(description.serdes().type(field(true, format.partOf(row))));
     }
 
-    private static boolean isPlain(String type) {
+    static boolean isPlain(String type) {
         return !type.isEmpty() && !type.startsWith("Byte");
     }
 
-    /** Like {@link #mayHaveSchemaId}, for the first rows. */
-    boolean mayHaveSchemaIds() {
-        List<LogRecord> first = new ArrayList<>();
-        topic.files().forEach(file -> file.forFirst(kind() == RowKind.CALLS ? 0 : 2, directory, first::add));
-        return first.stream().anyMatch(this::mayHaveSchemaId);
+    /** Visits the key of each row that has one, with its partition. */
+    void forEachKey(ObjIntConsumer<byte[]> visitor) {
+        forEachRow((row, partition) -> {
+            byte[] key = format.keyOf(row);
+            if (key != null) {
+                visitor.accept(key, partition);
+            }
+        });
     }
 
     /** Returns whether the key of each row passes a test, which also gets its partition. */
     boolean allKeysMatch(BiPredicate<byte[], Integer> test) {
         var matches = new AtomicBoolean(true);
-        forEachRow((row, partition) -> {
-            byte[] key = format.keyOf(row);
-            if (key != null && !test.test(key, partition)) {
-                matches.set(false);
-            }
-        });
+        forEachKey((key, partition) -> matches.set(matches.get() && test.test(key, partition)));
         return matches.get();
-    }
-
-    /** Returns the first keys, without any windows. */
-    KeySample keySample() {
-        int windowBytes = Math.max(
-                description.serdes().windowBytes(HeldData.WHOLE),
-                description.partitioning().map(Partitioning::windowBytes).orElse(0));
-        boolean isPlain = keyTypes().stream().allMatch(StoreImage::isPlain);
-        var sample = new KeySample();
-        forEachRow((row, partition) -> {
-            byte[] key = format.keyOf(row);
-            if (key != null) {
-                sample.add(RowPlacement.withoutWindow(key, windowBytes), isPlain);
-            }
-        });
-        return sample;
     }
 
     /** Returns the topics whose partitions decide those of the rows. The responses of a foreign-key join follow its left table. */
@@ -356,26 +338,18 @@ record StoreImage(
                 : keyedBy;
     }
 
-    /** Returns whether keys come from other producers, and have a serde that may write them differently than those did. */
-    boolean mayRewriteKeysOfProducers() {
-        return hasKeysOfProducers() && keyTypes().stream().anyMatch(StoreImage::mayRewrite);
-    }
-
-    boolean hasKeysOfProducers() {
-        return manifest.topics(Role.INPUT).stream()
-                .anyMatch(input -> placingTopics().contains(input.name()));
-    }
-
-    /** Returns whether a serde, given by its {@linkplain StoredSerde#typeOf type}, may read a key from other bytes than it writes. */
-    static boolean mayRewrite(String type) {
-        return type.isEmpty() || type.equals("UUID");
+    /** Returns whether its keys come from an input topic, or no topology has used the store yet. */
+    boolean mayHaveKeysOfProducers() {
+        Set<String> placing = placingTopics();
+        return placing.isEmpty()
+                || manifest.topics(Role.INPUT).stream().anyMatch(input -> placing.contains(input.name()));
     }
 
     /**
      * Returns the names of Kafka's serdes that may have written the keys, with an empty one for any other serde. That of a windowed key
      * is recorded only for the store of its aggregation.
      */
-    private List<String> keyTypes() {
+    List<String> keyTypes() {
         if (description.serdes().windowBytes(HeldData.WHOLE) == 0) {
             return List.of(description
                     .serdes()

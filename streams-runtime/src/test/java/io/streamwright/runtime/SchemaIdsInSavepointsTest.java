@@ -209,6 +209,17 @@ final class SchemaIdsInSavepointsTest {
     }
 
     @Test
+    void onlySomeProducersWriteKeysDifferently_rescaleAsks() throws InterruptedException {
+        Topology texts =
+                concatenation(Serdes.serdeFrom((topic, key) -> key.strip().getBytes(UTF_8), TEXT.deserializer()));
+        write("a", 1_000);
+        harness.write("in", "k0 ", "b");
+        harness.runToEnd(texts);
+
+        assertThatThrownBy(() -> rescale(Rescaling.to(4))).hasMessageContainingAll("store texts", "--by-key texts");
+    }
+
+    @Test
     void inputHasTheBytesOfAnOwnSerde_rescaleDoesNotAsk() throws InterruptedException {
         Topology texts = concatenation(
                 Serdes.serdeFrom((topic, key) -> key.getBytes(UTF_8), (topic, bytes) -> new String(bytes, UTF_8)));
