@@ -55,6 +55,10 @@ public record StoreNode(
         return builder.loggingEnabled() ? Optional.of(TopicRef.internal(name() + "-changelog")) : Optional.empty();
     }
 
+    public boolean hasOwnChangelog() {
+        return sourceAsChangelog.isEmpty() && builder.loggingEnabled();
+    }
+
     /** Returns whether the store may need a directory: unless it is a built-in store in memory. */
     public boolean mayBePersistent() {
         return !(builder instanceof SpecifiedStoreBuilder<?> builtIn

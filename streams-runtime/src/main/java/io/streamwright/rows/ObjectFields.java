@@ -55,6 +55,14 @@ public final class ObjectFields {
                         || type.equals("com.google.protobuf.Descriptors$Descriptor"));
     }
 
+    /** Returns whether two objects are equal, or known to have equal content. */
+    public static boolean haveSameContent(Object one, Object other) {
+        return one.equals(other)
+                || of(one).content()
+                        .filter(text -> of(other).content().equals(Optional.of(text)))
+                        .isPresent();
+    }
+
     /** Returns a field's name without the case and the separators that naming strategies change. */
     public static String plain(String name) {
         return CharMatcher.anyOf("_-.").removeFrom(name).toLowerCase(Locale.ROOT);

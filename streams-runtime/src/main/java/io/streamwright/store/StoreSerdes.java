@@ -5,12 +5,16 @@ import io.streamwright.Dialect;
 import io.streamwright.errors.StreamsException;
 import io.streamwright.log.LogRecord;
 import io.streamwright.processor.StateStoreContext;
+import io.streamwright.state.KeyValueStoreSpec;
 import io.streamwright.state.OperatorRows;
 import io.streamwright.state.StoreSpec;
+import io.streamwright.store.committed.KeyRange;
 import io.streamwright.store.committed.ValueLayout;
+import io.streamwright.store.view.StoreBytes;
 import io.streamwright.topology.DefaultSerdesAware;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.apache.kafka.common.config.ConfigException;
@@ -70,10 +74,27 @@ public final class StoreSerdes<K, V> {
      * @param topic the topic name passed to the serdes
      * @throws ConfigException if {@code spec} lacks a serde and there is no default
      */
-    public static <K, V> StoreSerdes<K, V> of(StoreSpec<?> spec, String topic, StateStoreContext context) {
+    static <K, V> StoreSerdes<K, V> of(StoreSpec<?> spec, String topic, StateStoreContext context, StoreBytes rows) {
         StoreSerdes<K, V> serdes = of(spec, topic, context::keySerde, context::valueSerde);
-        serdes.watch = spec.valueSerde() instanceof OperatorRows.Holding ? null : KeyWatch.in(context, topic);
+        KeyWatch ofStore = KeyWatch.in(context, spec.name());
+        if (ofStore != null && !(spec.valueSerde() instanceof OperatorRows.Holding)) {
+            // Only a built-in key-value store is known to be ordered by the user's keys.
+            boolean isByKey =
+                    spec instanceof KeyValueStoreSpec<?, ?> && spec.location().isPresent();
+            serdes.watch = ofStore.over(new KeyWatch.LocalRows(
+                    serdes.keys.serde,
+                    topic,
+                    serdes.layout.hasHeaders(),
+                    ((KeyWatch.Source) context)::isRestoring,
+                    range -> isByKey ? serdes.firstKey(rows, range) : Optional.empty()));
+        }
         return serdes;
+    }
+
+    private Optional<LogRecord> firstKey(StoreBytes rows, KeyRange range) {
+        return Optional.ofNullable(rows.nearest(range, true))
+                .map(row ->
+                        new LogRecord(-1, -1, row.key.get(), null, layout.headers(row.value, LogRecord.NO_HEADERS)));
     }
 
     /** Creates a store's serdes outside a task. The suppliers throw a {@link ConfigException} if there is no default. */

@@ -65,7 +65,7 @@ public abstract class TypedStore<K, V> implements StateStore {
      * @param serdeTopic the topic name passed to the serdes
      */
     final void open(StoreBytes bytes, String serdeTopic, StateStoreContext context) {
-        binding = new Binding<>(bytes, StoreSerdes.<K, V>of(spec, serdeTopic, context), context.taskId());
+        binding = new Binding<>(bytes, StoreSerdes.<K, V>of(spec, serdeTopic, context, bytes), context.taskId());
         withoutHeaders = null;
         opened(bytes);
     }

@@ -13,6 +13,7 @@ import io.streamwright.errors.IncompatibleDeploymentException;
 import io.streamwright.errors.LogAndContinueProcessingExceptionHandler;
 import io.streamwright.json.JsonSerde;
 import io.streamwright.kstream.Consumed;
+import io.streamwright.kstream.Delayed;
 import io.streamwright.kstream.EmitStrategy;
 import io.streamwright.kstream.Grouped;
 import io.streamwright.kstream.KGroupedStream;
@@ -58,6 +59,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks and tools meet serdes that keep state, register schemas and fail for a while. */
 @Tag("slow")
@@ -150,6 +152,73 @@ final class RegistrySerdesTest {
         assertStops(sum(keys("v3", Style.BY_SCHEMA)), "schema id");
 
         assertThat(totals()).isEqualTo(Map.of("ann", "300"));
+    }
+
+    @Test
+    void globalTableHasAnotherIdThanItsLookups_stopsUntilListedOrRebuilt() throws InterruptedException {
+        Function<String, Topology> join = schema -> {
+            var builder = new StreamsBuilder();
+            builder.<String, String>stream("orders")
+                    .leftJoin(
+                            builder.globalTable("in", Materialized.as("totals", idOnlyInStores(schema), TEXT)),
+                            (key, order) -> key,
+                            (order, total) -> order + " " + total)
+                    .to("out");
+            return builder.build();
+        };
+        harness.createTopic("orders", 1);
+        harness.runToEnd(join.apply("v1"));
+        harness.write("orders", "ann", "tea");
+
+        assertStops(join.apply("v2"), "schema id");
+        assertThat(totals()).isEmpty();
+
+        harness.runToEnd(join.apply("v2"), StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG, "totals");
+        assertThat(totals()).isEqualTo(Map.of("ann", "tea null"));
+
+        try (StreamsApp app = harness.app(join.apply("v2"), harness.settings())) {
+            app.cleanUp();
+        }
+        harness.write("orders", "ann", "jam");
+        harness.runToEnd(join.apply("v2"));
+        assertThat(totals()).isEqualTo(Map.of("ann", "jam 500"));
+    }
+
+    @Test
+    void tableOfASourceTopicGetsANewId_stops() throws InterruptedException {
+        Function<String, Topology> table = schema -> {
+            var builder = new StreamsBuilder();
+            builder.table("in", Materialized.as("totals", idOnlyInStores(schema), TEXT));
+            return builder.build(harness.settings("topology.optimization", "all"));
+        };
+        harness.runToEnd(table.apply("v1"));
+        harness.write("in", "bob", "1", "ann", "20");
+
+        assertStops(table.apply("v2"), "schema id");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void delayedKeysGetANewId_stopsIfAStoreFollows(boolean hasStore) throws InterruptedException {
+        Function<String, Topology> delay = schema -> {
+            var builder = new StreamsBuilder();
+            KStream<String, String> delayed = builder.<String, String>stream("in")
+                    .delay(Delayed.<String, String>inEventTime(Duration.ofDays(1))
+                            .withName("totals")
+                            .withSerdes(keys(schema, Style.BY_SCHEMA), TEXT));
+            if (hasStore) {
+                delayed.groupByKey(Grouped.with(TEXT, TEXT)).count();
+            }
+            return builder.build();
+        };
+        harness.runToEnd(delay.apply("v1"));
+        harness.write("in", "ann", "20");
+
+        if (hasStore) {
+            assertStops(delay.apply("v2"), "schema id");
+        } else {
+            harness.runToEnd(delay.apply("v2"));
+        }
     }
 
     @Test
@@ -480,6 +549,14 @@ final class RegistrySerdesTest {
 
     private Serde<String> keys(String schema, Style style) {
         return registry.serde(TEXT, schema, style, true);
+    }
+
+    /** Also reads keys without an id, as the producers write them. */
+    private Serde<String> idOnlyInStores(String schema) {
+        Serde<String> withId = keys(schema, Style.BY_SCHEMA);
+        return Serdes.serdeFrom(
+                withId.serializer(),
+                (topic, bytes) -> (bytes[0] == 0 ? withId : TEXT).deserializer().deserialize(topic, bytes));
     }
 
     private Serde<Long> values() {

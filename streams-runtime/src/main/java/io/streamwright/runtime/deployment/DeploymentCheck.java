@@ -53,6 +53,7 @@ public final class DeploymentCheck {
 
     private final String applicationId;
     private final StreamsConfig config;
+    private final Blueprint topology;
     private final TaskLayout layout;
     private final KeyPaths paths;
     private final RecordedTopics ownTopics;
@@ -69,6 +70,7 @@ public final class DeploymentCheck {
 
     public DeploymentCheck(Blueprint topology, TaskLayout layout, StreamsConfig config, LogClient log, Clock clock) {
         this.applicationId = config.getString(StreamsConfig.APPLICATION_ID_CONFIG);
+        this.topology = topology;
         this.layout = layout;
         this.ownTopics = RecordedTopics.of(topology, layout, config);
         this.paths = new KeyPaths(topology, layout, applicationId);
@@ -196,9 +198,13 @@ public final class DeploymentCheck {
             }
             report.used("store " + name, now.hasOwnChangelog() ? existing.contains(now.topic()) : old != null);
             if (acceptedChanges.contains(name)) {
-                report.warning("store " + name + " is listed in " + StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG
-                        + conflict.map(reason -> " and starts although " + reason)
-                                .orElse(" but is compatible; remove it from the list"));
+                report.warning(
+                        "store " + name + " is listed in " + StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG
+                                + conflict.map(reason -> " and starts although " + reason)
+                                        .orElse(
+                                                now.hasOwnChangelog()
+                                                        ? " but is compatible; remove it from the list"
+                                                        : " but is compatible; remove it from the list, unless it has keys with several schema ids"));
             }
             if (old != null && old.isOrphaned()) {
                 report.warning(
@@ -276,9 +282,9 @@ public final class DeploymentCheck {
         return records;
     }
 
-    /** Returns the watches that continue the check while the first keys are processed, by topic. */
+    /** Returns the watches that continue the check while keys are processed. */
     public synchronized Map<String, KeyWatch> keyWatches() {
-        return serdes.keyWatches();
+        return serdes.keyWatches(topology.stores().values());
     }
 
     private void reportTopics(Set<String> existing, Map<String, StoreRecord> before, DeploymentReport report) {

@@ -19,12 +19,15 @@ import io.streamwright.runtime.deployment.RowSample.Row;
 import io.streamwright.runtime.deployment.TrialReads.Finding;
 import io.streamwright.runtime.deployment.TrialReads.Side;
 import io.streamwright.runtime.deployment.TrialReads.Verdict;
+import io.streamwright.state.SpecifiedStoreBuilder;
 import io.streamwright.store.KeyWatch;
 import io.streamwright.topology.HeldData;
 import io.streamwright.topology.RowKind;
+import io.streamwright.topology.StoreNode;
 import io.streamwright.topology.WindowSuffix;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -123,16 +126,42 @@ final class SerdeCheck {
         return now.following(before, result.serdes);
     }
 
-    /** Returns the watches for the checked stores, by the topic name that a key serializer gets. */
-    Map<String, KeyWatch> keyWatches() {
-        return Map.copyOf(watches);
+    /**
+     * Returns the watches for all built-in stores whose rows depend on the bytes of their keys, and for the repartition topics before them.
+     * Those with a changelog of their own must have been checked.
+     */
+    Map<String, KeyWatch> keyWatches(Collection<StoreNode> stores) {
+        Map<String, KeyWatch> all = new HashMap<>(watches);
+        for (StoreNode store : stores) {
+            if (!store.hasOwnChangelog()
+                    && store.builder() instanceof SpecifiedStoreBuilder<?>
+                    && isLookedUp(store.role().kind())) {
+                all.put(
+                        KeyWatch.nameOf(applicationId, store.name()),
+                        new LocalKeys(
+                                new KeyChange(store.name(), isStrict && !acceptedChanges.contains(store.name()))));
+            }
+        }
+        return Map.copyOf(all);
+    }
+
+    /** The other rows are read in the order of their times. */
+    private static boolean isLookedUp(RowKind kind) {
+        return kind != RowKind.JOIN_BUFFER && kind != RowKind.DELAYED;
     }
 
     private void watchKeys(DeclaredStore store, Place place, Sampled found) {
         StoredSerde<?> keys = Optional.ofNullable(place.sides.get(RecordedSerdes.keyField(place.kind, HeldData.WHOLE)))
                 .<StoredSerde<?>>map(Side::serde)
                 .orElse(place.windowedKeys);
-        if (keys == null || keys.isPure() || place.kind == RowKind.JOIN_BUFFER || place.kind == RowKind.DELAYED) {
+        // A waiting record would reach a later store in the partition of its former bytes.
+        boolean dependsOnBytes =
+                isLookedUp(place.kind) || !store.partitioning().laterStores().isEmpty();
+        if (keys == null
+                || keys.isPure()
+                || !dependsOnBytes
+                || !store.topic()
+                        .equals(KeyWatch.nameOf(applicationId, store.spec().name()))) {
             return;
         }
         List<Row> rows = found.latest.stream()
@@ -145,7 +174,8 @@ final class SerdeCheck {
             // These rows may have former keys for good. Those written from now on show the next change.
             rows.forEach(row -> place.accepted.add(idOf(row)));
         }
-        watches.putAll(new StoredKeys<>(store, keys, rows, isStrict && !isAccepted).watches());
+        var reporting = new KeyChange(store.spec().name(), isStrict && !isAccepted);
+        watches.putAll(new StoredKeys<>(store, keys, rows, reporting).watches());
     }
 
     private static String idOf(Row row) {

@@ -6,8 +6,6 @@ import com.google.common.collect.Iterables;
 import com.google.common.collect.ListMultimap;
 import io.streamwright.DslStoreFormat;
 import io.streamwright.StreamsConfig;
-import io.streamwright.errors.IncompatibleDeploymentException;
-import io.streamwright.errors.UnusableSerdeException;
 import io.streamwright.log.KeyPartitioner;
 import io.streamwright.rows.KeySchema;
 import io.streamwright.rows.ObjectFields;
@@ -17,7 +15,6 @@ import io.streamwright.rows.StoredSerde;
 import io.streamwright.runtime.deployment.RowSample.Row;
 import io.streamwright.store.KeyWatch;
 import io.streamwright.topology.WindowSuffix;
-import java.math.BigInteger;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -36,7 +33,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares the keys that processing serializes with a sample of a store's keys. Their bytes have changed if:
+ * Compares the keys that processing serializes with the latest keys in a store's changelog. Their bytes have changed if:
  *
  * <ul>
  *   <li>an Avro or Protobuf key has another id than a version of its schema that is stored, or was written in this run;
@@ -57,7 +54,7 @@ final class StoredKeys<K> {
 
     private final DeclaredStore store;
     private final StoredSerde<K> serde;
-    private final boolean stops;
+    private final KeyChange reporting;
     private final Map<Bytes, Stored> keys = new LinkedHashMap<>();
     private final Set<Bytes> prefixes = new HashSet<>();
 
@@ -70,11 +67,10 @@ final class StoredKeys<K> {
 
     private record Stored(Bytes bytes, int partition, List<Header> headers) {}
 
-    /** Without {@code stops}, a change is only logged. */
-    StoredKeys(DeclaredStore store, StoredSerde<K> serde, List<Row> rows, boolean stops) {
+    StoredKeys(DeclaredStore store, StoredSerde<K> serde, List<Row> rows, KeyChange reporting) {
         this.store = store;
         this.serde = serde;
-        this.stops = stops;
+        this.reporting = reporting;
         for (Row row : rows) {
             byte[] key = new RowFormat(store.role().kind()).keyOf(row.record());
             if (key != null) {
@@ -172,8 +168,7 @@ final class StoredKeys<K> {
         Optional<Bytes> id = withIds.stream()
                 .filter(stored -> objects.isEmpty()
                         || Optional.<Object>ofNullable(objects.get(stored))
-                                .flatMap(KeySchema::of)
-                                .filter(schema::isVersionOf)
+                                .filter(schema::isVersionOfKey)
                                 .isPresent())
                 .map(stored -> RegistryPrefix.of(stored.bytes.get()))
                 .findFirst();
@@ -192,13 +187,8 @@ final class StoredKeys<K> {
         return RegistryPrefix.lengthIn(now) > 0
                         && RegistryPrefix.lengthIn(stored) > 0
                         && Arrays.equals(RegistryPrefix.bodyOf(now), RegistryPrefix.bodyOf(stored))
-                ? changeOfId(RegistryPrefix.of(now), RegistryPrefix.of(stored))
+                ? KeyChange.ofId(RegistryPrefix.of(now), RegistryPrefix.of(stored))
                 : "writes stored keys as other bytes";
-    }
-
-    private static String changeOfId(Bytes id, Bytes former) {
-        return "writes schema id " + new BigInteger(id.get()) + " into keys that were stored with id "
-                + new BigInteger(former.get());
     }
 
     /** Serializes the stored keys again, once for each topic. */
@@ -290,14 +280,10 @@ final class StoredKeys<K> {
                     keysLeft = Math.max(0, left - 1);
                     return left > 1 || ids.contains(bytes);
                 }
-                String text = "store " + store.spec().name() + ": its key serde " + change.get()
-                        + ", so stored rows would not be found. " + REMEDY;
-                if (stops) {
-                    text += ". To continue without those rows, list the store once in "
-                            + StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG;
-                    throw new UnusableSerdeException(text, new IncompatibleDeploymentException(text));
-                }
-                LOG.warn("{}", text);
+                reporting.report(
+                        change.get(),
+                        REMEDY,
+                        "list the store once in " + StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG);
                 hasWarned = true;
                 return false;
             }
@@ -309,13 +295,14 @@ final class StoredKeys<K> {
                 return Optional.empty();
             }
             Bytes id = RegistryPrefix.of(bytes);
-            Optional<Bytes> former = prefixes.contains(id)
-                    ? Optional.empty()
-                    : ids.idOf(schema.get()).or(() -> hasStoredBytes ? storedIdOf(schema.get()) : Optional.empty());
-            if (former.isEmpty()) {
+            if (prefixes.contains(id)) {
                 ids.add(id, schema.get());
+                return Optional.empty();
             }
-            return former.map(known -> changeOfId(id, known));
+            return schema.filter(any -> hasStoredBytes)
+                    .flatMap(StoredKeys.this::storedIdOf)
+                    .or(() -> ids.claim(id, schema.get()))
+                    .map(former -> KeyChange.ofId(id, former));
         }
     }
 }

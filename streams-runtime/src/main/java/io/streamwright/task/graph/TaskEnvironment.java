@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param keySerde the default key serde; without one, null if strict, and otherwise a {@link MissingSerde}
  * @param valueSerde the default value serde; without one, null if strict, and otherwise a {@link MissingSerde}
  * @param clock the time source for commits and punctuations
- * @param keyWatches by the topic name that a key serializer gets
+ * @param keyWatches by repartition topic, and by {@link KeyWatch#nameOf} for stores
  */
 public record TaskEnvironment(
         String applicationId,

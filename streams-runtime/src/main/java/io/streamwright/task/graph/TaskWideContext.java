@@ -34,6 +34,11 @@ public class TaskWideContext implements FullStoreContext, KeyWatch.Source {
     }
 
     @Override
+    public boolean isRestoring() {
+        return !task.stores().view().isCurrent();
+    }
+
+    @Override
     public String applicationId() {
         return task.environment().applicationId();
     }

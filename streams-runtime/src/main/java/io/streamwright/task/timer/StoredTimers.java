@@ -67,7 +67,7 @@ public final class StoredTimers<K extends @Nullable Object, P extends @Nullable 
         this.keys = declared.keySerde() != null ? declared.keySerde() : (Serde<K>) context.keySerde();
         this.payloads = declared.payloadSerde() != null ? declared.payloadSerde() : (Serde<P>) context.valueSerde();
         this.topic = context.applicationId() + "-" + declared.name() + "-changelog";
-        this.watch = KeyWatch.in(context, topic);
+        this.watch = KeyWatch.in(context, declared.name());
         this.inEventTime = new DueIndex(store, EVENT_TIME);
         this.inWallClockTime = new DueIndex(store, WALL_CLOCK);
         this.traceContexts = new TimerContexts(store);

@@ -60,7 +60,8 @@ final class KeySchemasTest {
     @BeforeEach
     void open() throws IOException {
         registry = new SmallRegistry();
-        List.of("payments", "totals").forEach(topic -> log.topics().create(new TopicSpec(topic, 1, Map.of())));
+        List.of("payments", "prices", "totals")
+                .forEach(topic -> log.topics().create(new TopicSpec(topic, 1, Map.of())));
     }
 
     @AfterEach
@@ -108,6 +109,80 @@ final class KeySchemasTest {
 
             assertStopsWith(app, Map.of("name", 500L, "city", 1_500L));
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"prices", "payments"})
+    void oneSideOfAGlobalJoinChangesItsSchema_stopsBeforeAMiss(String changed) throws InterruptedException {
+        write("prices", HourlyTotals.CUSTOMER, 3L);
+        try (StreamsApp app = startJoin()) {
+            write("payments", HourlyTotals.CUSTOMER, 500L);
+            assertThat(app.awaitCaughtUp(PATIENCE)).isTrue();
+
+            write(changed, WITH_REGION, 20L);
+
+            assertJoinStops(app, Map.of("name", 503L));
+        }
+        write("payments", HourlyTotals.CUSTOMER, 7L);
+        try (StreamsApp restarted = startJoin()) {
+            assertJoinStops(restarted, Map.of("name", 503L));
+        }
+    }
+
+    @Test
+    void globalTableGetsItsFirstRowWithAnotherSchemaThanItsLookups_stops() throws InterruptedException {
+        write("payments", HourlyTotals.CUSTOMER, 500L);
+        try (StreamsApp app = startJoin()) {
+            assertThat(app.awaitCaughtUp(PATIENCE)).isTrue();
+
+            write("prices", WITH_REGION, 3L);
+
+            assertJoinStops(app, Map.of("name", 500L));
+        }
+    }
+
+    @Test
+    void globalTableHasDeletedItsFormerKeys_joinsWithTheNewOnes() throws InterruptedException {
+        write("prices", HourlyTotals.CUSTOMER, 3L);
+        write("prices", WITH_REGION, 4L);
+        write("prices", HourlyTotals.CUSTOMER, null);
+        write("payments", WITH_REGION, 500L);
+
+        try (StreamsApp app = startJoin()) {
+            assertThat(app.awaitCaughtUp(PATIENCE)).isTrue();
+        }
+
+        assertThat(totals()).isEqualTo(Map.of("name", 504L));
+    }
+
+    private void assertJoinStops(StreamsApp app, Map<String, Long> untouched) {
+        await().atMost(PATIENCE).until(() -> app.failure().isPresent() || !totals().equals(untouched));
+        assertThat(totals()).isEqualTo(untouched);
+        assertThat(app.failure().orElseThrow()).hasMessageContainingAll("store prices", "schema id");
+    }
+
+    private void write(String topic, Schema schema, Long cents) {
+        try (TopicWriter<GenericRecord, Long> writer = TopicWriter.open(
+                log, topic, HourlyTotals.avro(registry.url(), true).serializer(), new LongSerializer(), "till")) {
+            writer.write(HourlyTotals.record(schema, "name", "name"), cents);
+        }
+    }
+
+    private StreamsApp startJoin() {
+        var builder = new StreamsBuilder();
+        builder.stream("payments", Consumed.with(HourlyTotals.avro(registry.url(), true), Serdes.Long()))
+                .leftJoin(
+                        builder.globalTable(
+                                "prices",
+                                Consumed.with(HourlyTotals.avro(registry.url(), true), Serdes.Long()),
+                                Materialized.as("prices")),
+                        (key, cents) -> key,
+                        (cents, price) -> price == null ? cents : Long.valueOf(cents + price))
+                .selectKey((key, total) -> key.get(0).toString())
+                .to("totals", Produced.with(Serdes.String(), Serdes.Long()));
+        var app = new StreamsApp(builder.build(), settings());
+        app.start();
+        return app;
     }
 
     @Test

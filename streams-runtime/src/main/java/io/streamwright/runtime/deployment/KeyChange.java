@@ -1,0 +1,32 @@
+package io.streamwright.runtime.deployment;
+
+import io.streamwright.errors.IncompatibleDeploymentException;
+import io.streamwright.errors.UnusableSerdeException;
+import java.math.BigInteger;
+import org.apache.kafka.common.utils.Bytes;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reports that the keys of a store have got other bytes.
+ *
+ * @param stops false to log the change only
+ */
+record KeyChange(String store, boolean stops) {
+    private static final Logger LOG = LoggerFactory.getLogger(KeyChange.class);
+
+    static String ofId(Bytes id, Bytes former) {
+        return "writes schema id " + new BigInteger(id.get()) + " into keys that were stored with id "
+                + new BigInteger(former.get());
+    }
+
+    /** Throws or warns. The acceptance tells how to go on in spite of the exception. */
+    void report(String change, String remedy, String acceptance) {
+        String text = "store " + store + ": its key serde " + change + ", so stored rows would not be found. " + remedy;
+        if (stops) {
+            text += ". To continue without those rows, " + acceptance;
+            throw new UnusableSerdeException(text, new IncompatibleDeploymentException(text));
+        }
+        LOG.warn("{}", text);
+    }
+}

@@ -1,0 +1,129 @@
+package io.streamwright.runtime.deployment;
+
+import static com.google.common.primitives.Bytes.concat;
+import static java.util.Objects.requireNonNull;
+
+import io.streamwright.StreamsConfig;
+import io.streamwright.log.LogRecord;
+import io.streamwright.rows.KeySchema;
+import io.streamwright.rows.ObjectFields;
+import io.streamwright.rows.RegistryPrefix;
+import io.streamwright.rows.StoredSerde;
+import io.streamwright.store.KeyWatch;
+import io.streamwright.store.committed.KeyRange;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.apache.kafka.common.serialization.Serializer;
+import org.apache.kafka.common.utils.Bytes;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Watches the keys of a store without a changelog of its own, such as a global table. Its source topic cannot stand for its rows, since
+ * their keys are serialized again, so it reads the local copy.
+ *
+ * <p><b>Rule:</b> a key that is written or looked up has the only id under which the store has its schema. A key that brings no schema
+ * must not be stored under another id. A restore is exempt, because the past of a topic may have rows that were deleted since.
+ *
+ * <p>The store is read once for each new id, and for the first keys without a schema. No serializer is called. Thread-safe: one lock,
+ * which a known id does not take.
+ */
+final class LocalKeys implements KeyWatch {
+    private static final Logger LOG = LoggerFactory.getLogger(LocalKeys.class);
+    private static final int WATCHED_KEYS = 100;
+    private static final int MAX_IDS = 32;
+
+    private final KeyChange change;
+    private final KeyIds ids;
+    private final Optional<LocalRows> rows;
+    private int keysLeft = WATCHED_KEYS;
+
+    LocalKeys(KeyChange change) {
+        this(change, new KeyIds(), Optional.empty());
+    }
+
+    private LocalKeys(KeyChange change, KeyIds ids, Optional<LocalRows> rows) {
+        this.change = change;
+        this.ids = ids;
+        this.rows = rows;
+    }
+
+    @Override
+    public @Nullable KeyWatch over(LocalRows local) {
+        return serdeOf(local).isPure() ? null : new LocalKeys(change, ids.forAnotherCopy(), Optional.of(local));
+    }
+
+    private static StoredSerde<?> serdeOf(LocalRows local) {
+        return new StoredSerde<>(local.keys(), local.topic(), local.hasHeaders());
+    }
+
+    @Override
+    public boolean observe(Object key, byte[] bytes, Serializer<?> serializer) {
+        return ids.contains(bytes)
+                || rows.filter(local -> local.isRestoring().getAsBoolean()).isPresent()
+                || compare(key, bytes);
+    }
+
+    private synchronized boolean compare(Object key, byte[] bytes) {
+        Bytes id = RegistryPrefix.of(bytes);
+        Optional<KeySchema> schema = KeySchema.withId(key, bytes);
+        Optional<Bytes> former = schema.isPresent()
+                ? storedId(id, Bytes.EMPTY, schema.get()::isVersionOfKey).or(() -> ids.claim(id, schema.get()))
+                : storedId(id, RegistryPrefix.bodyOf(bytes), stored -> ObjectFields.haveSameContent(key, stored));
+        former.ifPresent(other -> change.report(
+                KeyChange.ofId(id, other),
+                "Give all of its keys and lookups one schema, and delete the rows with the other id."
+                        + " If only the local state has those, delete that",
+                "list the store in " + StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG + " while it has them"));
+        return former.isEmpty() && (schema.isPresent() || --keysLeft > 0);
+    }
+
+    /** Returns another id behind which a key that begins with some bytes passes a test. */
+    private Optional<Bytes> storedId(Bytes id, byte[] start, Predicate<Object> isSame) {
+        if (rows.isEmpty() || id.get().length == 0) {
+            return Optional.empty();
+        }
+        LocalRows local = rows.get();
+        Set<Bytes> stored = idsIn(local);
+        return stored.stream()
+                .filter(other -> !other.equals(id))
+                .filter(other -> local.first()
+                        .apply(KeyRange.ofPrefix(Bytes.wrap(concat(other.get(), start))))
+                        // A key that cannot be read may be of any schema.
+                        .filter(row -> read(local, row).map(isSame::test).orElse(!stored.contains(id)))
+                        .isPresent())
+                .findFirst();
+    }
+
+    /** Keys are ordered by their ids, so it takes one step for each. */
+    private static Set<Bytes> idsIn(LocalRows local) {
+        Set<Bytes> found = new TreeSet<>();
+        KeyRange rest = KeyRange.ofPrefix(Bytes.wrap(new byte[1]));
+        for (int step = 0; step < MAX_IDS; step++) {
+            Optional<byte[]> key = local.first().apply(rest).map(LogRecord::key);
+            if (key.isEmpty()) {
+                break;
+            }
+            Bytes id = RegistryPrefix.of(key.get());
+            if (id.get().length == 0) {
+                rest = rest.beyond(Bytes.wrap(key.get()), true);
+            } else {
+                found.add(id);
+                rest = new KeyRange(KeyRange.ofPrefix(id).end(), rest.end());
+            }
+        }
+        return found;
+    }
+
+    private Optional<Object> read(LocalRows local, LogRecord row) {
+        try {
+            return Optional.ofNullable(serdeOf(local).read(requireNonNull(row.key()), row.headers()));
+        } catch (RuntimeException e) {
+            LOG.warn("a key of store {} cannot be read for comparison: {}", change.store(), e.toString());
+            return Optional.empty();
+        }
+    }
+}
