@@ -38,6 +38,8 @@ module io.streamwright {
             io.streamwright.runtime;
     exports io.streamwright.dsl.operator.streamjoin to
             io.streamwright.runtime;
+    exports io.streamwright.state.composite to
+            io.streamwright.runtime;
     exports io.streamwright.topology to
             io.streamwright.inspector,
             io.streamwright.opentelemetry,

@@ -1,6 +1,10 @@
 package io.streamwright.state;
 
 import io.streamwright.processor.StateStore;
+import io.streamwright.state.composite.CompositeKeyValueStore;
+import io.streamwright.state.composite.CompositeSessionStore;
+import io.streamwright.state.composite.CompositeWindowStore;
+import io.streamwright.state.composite.StorePart;
 
 /** The built-in store types for interactive queries. */
 public final class QueryableStoreTypes {
@@ -83,7 +87,7 @@ public final class QueryableStoreTypes {
 
         @Override
         public ReadOnlyKeyValueStore<K, V> create(StateStoreProvider storeProvider, String storeName) {
-            return new CompositeKeyValueStore<>(() -> storeProvider.stores(storeName, this));
+            return new CompositeKeyValueStore<>(() -> StorePart.of(storeProvider.stores(storeName, this)));
         }
     }
 
@@ -103,7 +107,7 @@ public final class QueryableStoreTypes {
         @Override
         public ReadOnlyKeyValueStore<K, ValueAndTimestamp<V>> create(
                 StateStoreProvider storeProvider, String storeName) {
-            return new CompositeKeyValueStore<>(() -> storeProvider.stores(storeName, this));
+            return new CompositeKeyValueStore<>(() -> StorePart.of(storeProvider.stores(storeName, this)));
         }
     }
 
@@ -116,7 +120,7 @@ public final class QueryableStoreTypes {
 
         @Override
         public ReadOnlySessionStore<K, V> create(StateStoreProvider storeProvider, String storeName) {
-            return new CompositeSessionStore<>(() -> storeProvider.stores(storeName, this));
+            return new CompositeSessionStore<>(() -> StorePart.of(storeProvider.stores(storeName, this)));
         }
     }
 
@@ -129,7 +133,7 @@ public final class QueryableStoreTypes {
 
         @Override
         public ReadOnlyWindowStore<K, V> create(StateStoreProvider storeProvider, String storeName) {
-            return new CompositeWindowStore<>(() -> storeProvider.stores(storeName, this));
+            return new CompositeWindowStore<>(() -> StorePart.of(storeProvider.stores(storeName, this)));
         }
     }
 
@@ -147,7 +151,7 @@ public final class QueryableStoreTypes {
 
         @Override
         public ReadOnlyWindowStore<K, ValueAndTimestamp<V>> create(StateStoreProvider storeProvider, String storeName) {
-            return new CompositeWindowStore<>(() -> storeProvider.stores(storeName, this));
+            return new CompositeWindowStore<>(() -> StorePart.of(storeProvider.stores(storeName, this)));
         }
     }
 
@@ -162,7 +166,7 @@ public final class QueryableStoreTypes {
         @Override
         public ReadOnlyKeyValueStore<K, ValueTimestampHeaders<V>> create(
                 StateStoreProvider storeProvider, String storeName) {
-            return new CompositeKeyValueStore<>(() -> storeProvider.stores(storeName, this));
+            return new CompositeKeyValueStore<>(() -> StorePart.of(storeProvider.stores(storeName, this)));
         }
     }
 
@@ -177,7 +181,7 @@ public final class QueryableStoreTypes {
         @Override
         public ReadOnlyWindowStore<K, ValueTimestampHeaders<V>> create(
                 StateStoreProvider storeProvider, String storeName) {
-            return new CompositeWindowStore<>(() -> storeProvider.stores(storeName, this));
+            return new CompositeWindowStore<>(() -> StorePart.of(storeProvider.stores(storeName, this)));
         }
     }
 
@@ -192,7 +196,7 @@ public final class QueryableStoreTypes {
         @Override
         public ReadOnlySessionStore<K, AggregationWithHeaders<V>> create(
                 StateStoreProvider storeProvider, String storeName) {
-            return new CompositeSessionStore<>(() -> storeProvider.stores(storeName, this));
+            return new CompositeSessionStore<>(() -> StorePart.of(storeProvider.stores(storeName, this)));
         }
     }
 }

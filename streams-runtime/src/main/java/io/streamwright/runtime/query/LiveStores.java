@@ -3,6 +3,7 @@ package io.streamwright.runtime.query;
 import io.streamwright.StoreQueryParameters;
 import io.streamwright.errors.InvalidStateStoreException;
 import io.streamwright.processor.StateStore;
+import io.streamwright.state.KeyValueIterator;
 import io.streamwright.state.QueryableStoreType;
 import io.streamwright.state.QueryableStoreTypes;
 import io.streamwright.state.ReadOnlyKeyValueStore;
@@ -11,9 +12,16 @@ import io.streamwright.state.ReadOnlyWindowStore;
 import io.streamwright.state.SpecifiedStoreBuilder;
 import io.streamwright.state.StateStoreProvider;
 import io.streamwright.state.StoreBuilder;
+import io.streamwright.state.composite.CompositeKeyValueStore;
+import io.streamwright.state.composite.CompositeSessionStore;
+import io.streamwright.state.composite.CompositeWindowStore;
+import io.streamwright.state.composite.StorePart;
 import io.streamwright.store.query.MappedEntries;
 import io.streamwright.store.query.ShownValues;
+import io.streamwright.store.view.TaskView;
 import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Provides the local partitions of a store, resolving them again for each read. */
 final class LiveStores implements StateStoreProvider {
@@ -39,20 +47,20 @@ final class LiveStores implements StateStoreProvider {
         boolean isCustom = !(builder instanceof SpecifiedStoreBuilder)
                 && type.getClass().getNestHost() != QueryableStoreTypes.class;
         return queries.views(storeName, wanted.partition(), wanted.staleStoresEnabled()).stream()
-                .map(view -> new StoreHandle(view, storeName, wanted.staleStoresEnabled()))
-                .map(handle -> isCustom ? handle.<T, T>ask(store -> store) : (T) live(handle, example, mapper))
+                .map(view -> new LivePart<T>(view, storeName, wanted.staleStoresEnabled(), mapper))
+                .map(part -> isCustom ? part.<T>ask(store -> store) : (T) live(part, example))
                 .toList();
     }
 
-    private static Object live(StoreHandle handle, StateStore example, MappedEntries.Showing<Object, Object> mapper) {
+    private static Object live(LivePart<?> part, StateStore example) {
         if (example instanceof ReadOnlyKeyValueStore<?, ?>) {
-            return new LiveKeyValueStore<Object, Object, Object>(handle, mapper);
+            return new CompositeKeyValueStore<Object, Object>(part::alone);
         }
         if (example instanceof ReadOnlyWindowStore<?, ?>) {
-            return new LiveWindowStore<Object, Object, Object>(handle, mapper);
+            return new CompositeWindowStore<Object, Object>(part::alone);
         }
         if (example instanceof ReadOnlySessionStore<?, ?>) {
-            return new LiveSessionStore<Object, Object, Object>(handle, mapper);
+            return new CompositeSessionStore<Object, Object>(part::alone);
         }
         throw new InvalidStateStoreException("store " + example.name() + " is a "
                 + example.getClass().getSimpleName() + ", which can only be read with StreamsApp.query");
@@ -70,5 +78,34 @@ final class LiveStores implements StateStoreProvider {
             return shown::timestamped;
         }
         return shown::asStored;
+    }
+
+    /**
+     * One task's partition of a store, in which each read sees the latest commit.
+     *
+     * @param stale whether reads are allowed during a restore
+     * @param mapper converts stored values to those of the requested store type
+     */
+    @SuppressWarnings("unchecked") // The caller knows the store's kind, and the type of its values.
+    private record LivePart<S>(TaskView view, String store, boolean stale, MappedEntries.Showing<Object, Object> mapper)
+            implements StorePart<S> {
+        <T> List<StorePart<T>> alone() {
+            return List.of((StorePart<T>) this);
+        }
+
+        @Override
+        public <V> @Nullable V lookUp(Function<S, @Nullable V> read) {
+            V stored = this.<@Nullable V>ask(read);
+            return stored == null ? null : (V) mapper.show(stored);
+        }
+
+        @Override
+        public <K, V> KeyValueIterator<K, V> scan(Function<S, KeyValueIterator<K, V>> read) {
+            return new MappedEntries<K, V, V>(this.<KeyValueIterator<K, V>>ask(read), value -> (V) mapper.show(value));
+        }
+
+        <R extends @Nullable Object> R ask(Function<S, R> read) {
+            return view.<R>ask(store, stale, opened -> read.apply((S) opened)).value();
+        }
     }
 }

@@ -1,6 +1,9 @@
-package io.streamwright.state;
+package io.streamwright.state.composite;
 
 import io.streamwright.kstream.Windowed;
+import io.streamwright.state.KeyValueIterator;
+import io.streamwright.state.ReadOnlyWindowStore;
+import io.streamwright.state.WindowStoreIterator;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -9,23 +12,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A combined view of a window store's partitions. Iterators return one partition after another. */
-final class CompositeWindowStore<K, V> implements ReadOnlyWindowStore<K, V> {
-    private final Supplier<List<ReadOnlyWindowStore<K, V>>> parts;
+public final class CompositeWindowStore<K, V> implements ReadOnlyWindowStore<K, V> {
+    private final Supplier<List<StorePart<ReadOnlyWindowStore<K, V>>>> parts;
 
-    CompositeWindowStore(Supplier<List<ReadOnlyWindowStore<K, V>>> parts) {
+    public CompositeWindowStore(Supplier<List<StorePart<ReadOnlyWindowStore<K, V>>>> parts) {
         this.parts = parts;
     }
 
     @Override
     public @Nullable V fetch(K key, long time) {
-        Objects.requireNonNull(key, "key cannot be null");
-        for (ReadOnlyWindowStore<K, V> part : parts.get()) {
-            V value = part.fetch(key, time);
-            if (value != null) {
-                return value;
-            }
-        }
-        return null;
+        return StorePart.first(parts, key, part -> part.fetch(key, time));
     }
 
     @Override
@@ -38,7 +34,7 @@ final class CompositeWindowStore<K, V> implements ReadOnlyWindowStore<K, V> {
         return ofKey(key, part -> part.backwardFetch(key, timeFrom, timeTo));
     }
 
-    private WindowStoreIterator<V> ofKey(K key, Function<ReadOnlyWindowStore<K, V>, WindowStoreIterator<V>> query) {
+    private WindowStoreIterator<V> ofKey(K key, Function<ReadOnlyWindowStore<K, V>, KeyValueIterator<Long, V>> query) {
         Objects.requireNonNull(key, "key cannot be null");
         return CompositeIterator.openWindows(parts.get(), query);
     }

@@ -1,6 +1,8 @@
-package io.streamwright.state;
+package io.streamwright.state.composite;
 
 import io.streamwright.kstream.Windowed;
+import io.streamwright.state.KeyValueIterator;
+import io.streamwright.state.ReadOnlySessionStore;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -9,32 +11,21 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A combined view of a session store's partitions. Iterators return one partition after another. */
-final class CompositeSessionStore<K, V> implements ReadOnlySessionStore<K, V> {
-    private final Supplier<List<ReadOnlySessionStore<K, V>>> parts;
+public final class CompositeSessionStore<K, V> implements ReadOnlySessionStore<K, V> {
+    private final Supplier<List<StorePart<ReadOnlySessionStore<K, V>>>> parts;
 
-    CompositeSessionStore(Supplier<List<ReadOnlySessionStore<K, V>>> parts) {
+    public CompositeSessionStore(Supplier<List<StorePart<ReadOnlySessionStore<K, V>>>> parts) {
         this.parts = parts;
     }
 
     @Override
     public @Nullable V fetchSession(K key, long sessionStartTime, long sessionEndTime) {
-        return first(key, part -> part.fetchSession(key, sessionStartTime, sessionEndTime));
+        return StorePart.first(parts, key, part -> part.fetchSession(key, sessionStartTime, sessionEndTime));
     }
 
     @Override
     public @Nullable V fetchSession(K key, Instant sessionStartTime, Instant sessionEndTime) {
-        return first(key, part -> part.fetchSession(key, sessionStartTime, sessionEndTime));
-    }
-
-    private @Nullable V first(K key, Function<ReadOnlySessionStore<K, V>, @Nullable V> query) {
-        Objects.requireNonNull(key, "key cannot be null");
-        for (ReadOnlySessionStore<K, V> part : parts.get()) {
-            V value = query.apply(part);
-            if (value != null) {
-                return value;
-            }
-        }
-        return null;
+        return StorePart.first(parts, key, part -> part.fetchSession(key, sessionStartTime, sessionEndTime));
     }
 
     @Override

@@ -1,5 +1,7 @@
-package io.streamwright.state;
+package io.streamwright.state.composite;
 
+import io.streamwright.state.KeyValueIterator;
+import io.streamwright.state.ReadOnlyKeyValueStore;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
@@ -10,23 +12,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * A combined view of a key-value store's partitions. Iterators return one partition after another, each in key order.
  */
-final class CompositeKeyValueStore<K, V> implements ReadOnlyKeyValueStore<K, V> {
-    private final Supplier<List<ReadOnlyKeyValueStore<K, V>>> parts;
+public final class CompositeKeyValueStore<K, V> implements ReadOnlyKeyValueStore<K, V> {
+    private final Supplier<List<StorePart<ReadOnlyKeyValueStore<K, V>>>> parts;
 
-    CompositeKeyValueStore(Supplier<List<ReadOnlyKeyValueStore<K, V>>> parts) {
+    public CompositeKeyValueStore(Supplier<List<StorePart<ReadOnlyKeyValueStore<K, V>>>> parts) {
         this.parts = parts;
     }
 
     @Override
     public @Nullable V get(K key) {
-        Objects.requireNonNull(key, "key cannot be null");
-        for (ReadOnlyKeyValueStore<K, V> part : parts.get()) {
-            V value = part.get(key);
-            if (value != null) {
-                return value;
-            }
-        }
-        return null;
+        return StorePart.first(parts, key, part -> part.get(key));
     }
 
     @Override
@@ -63,8 +58,8 @@ final class CompositeKeyValueStore<K, V> implements ReadOnlyKeyValueStore<K, V> 
     @Override
     public long approximateNumEntries() {
         long sum = 0;
-        for (ReadOnlyKeyValueStore<K, V> part : parts.get()) {
-            sum += part.approximateNumEntries();
+        for (StorePart<ReadOnlyKeyValueStore<K, V>> part : parts.get()) {
+            sum += Objects.requireNonNull(part.<Long>lookUp(ReadOnlyKeyValueStore::approximateNumEntries));
             if (sum < 0) {
                 return Long.MAX_VALUE;
             }

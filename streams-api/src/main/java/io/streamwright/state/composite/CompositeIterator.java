@@ -1,6 +1,8 @@
-package io.streamwright.state;
+package io.streamwright.state.composite;
 
 import io.streamwright.KeyValue;
+import io.streamwright.state.KeyValueIterator;
+import io.streamwright.state.WindowStoreIterator;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NoSuchElementException;
@@ -19,7 +21,7 @@ class CompositeIterator<K, V> implements KeyValueIterator<K, V> {
      * Applies {@code query} to each store and returns the concatenation of the resulting iterators. If one fails to
      * open, closes those already opened.
      */
-    static <S, K, V> KeyValueIterator<K, V> open(List<S> stores, Function<S, KeyValueIterator<K, V>> query) {
+    static <S, K, V> KeyValueIterator<K, V> open(List<StorePart<S>> stores, Function<S, KeyValueIterator<K, V>> query) {
         return new CompositeIterator<>(ask(stores, query));
     }
 
@@ -27,14 +29,16 @@ class CompositeIterator<K, V> implements KeyValueIterator<K, V> {
      * Applies {@code query}, which fetches the windows of one key, to each store and returns the concatenation of the
      * resulting iterators. If one fails to open, closes those already opened.
      */
-    static <S, V> WindowStoreIterator<V> openWindows(List<S> stores, Function<S, WindowStoreIterator<V>> query) {
+    static <S, V> WindowStoreIterator<V> openWindows(
+            List<StorePart<S>> stores, Function<S, KeyValueIterator<Long, V>> query) {
         return new OfWindows<>(ask(stores, query));
     }
 
-    private static <S, I extends KeyValueIterator<?, ?>> List<I> ask(List<S> stores, Function<S, I> query) {
-        List<I> opened = new ArrayList<>(stores.size());
+    private static <S, K, V> List<KeyValueIterator<K, V>> ask(
+            List<StorePart<S>> stores, Function<S, KeyValueIterator<K, V>> query) {
+        List<KeyValueIterator<K, V>> opened = new ArrayList<>(stores.size());
         try {
-            stores.forEach(store -> opened.add(query.apply(store)));
+            stores.forEach(store -> opened.add(store.scan(query)));
             return opened;
         } catch (RuntimeException e) {
             closeAll(opened, e);
@@ -100,7 +104,7 @@ class CompositeIterator<K, V> implements KeyValueIterator<K, V> {
     }
 
     private static final class OfWindows<V> extends CompositeIterator<Long, V> implements WindowStoreIterator<V> {
-        OfWindows(List<WindowStoreIterator<V>> parts) {
+        OfWindows(List<KeyValueIterator<Long, V>> parts) {
             super(parts);
         }
     }
