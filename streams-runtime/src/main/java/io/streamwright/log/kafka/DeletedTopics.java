@@ -31,6 +31,9 @@ final class DeletedTopics {
 
     private static final long INTERVAL_NANOS = Duration.ofSeconds(5).toNanos();
 
+    /** While nothing is read, nothing is skipped in a recreated topic, and a late report does no harm. */
+    private static final long IDLE_INTERVAL_NANOS = Duration.ofSeconds(30).toNanos();
+
     private final Admin admin;
     private final Clock clock;
     private final boolean rejectsRecreated;
@@ -44,6 +47,9 @@ final class DeletedTopics {
      * their positions as out of range.
      */
     private final Set<TopicPartition> suspects = new HashSet<>();
+
+    /** The positions at the last request, unless its response gave a reason to look again. */
+    private Map<TopicPartition, Long> checked = Map.of();
 
     private long lastRequestNanos;
     private Map<String, KafkaFuture<TopicDescription>> pending = Map.of();
@@ -73,15 +79,19 @@ final class DeletedTopics {
             pending = Map.of();
             handle(responses);
         }
-        if (pending.isEmpty()
-                && !positions.isEmpty()
-                && (trackNew(positions) || clock.nanoTime() - lastRequestNanos > INTERVAL_NANOS)) {
+        if (pending.isEmpty() && !positions.isEmpty() && (trackNew(positions) || isDue(positions))) {
             lastRequestNanos = clock.nanoTime();
+            checked = Map.copyOf(positions);
             pending = admin.describeTopics(positions.keySet().stream()
                             .map(TopicPartition::topic)
                             .collect(Collectors.toSet()))
                     .topicNameValues();
         }
+    }
+
+    private boolean isDue(Map<TopicPartition, Long> positions) {
+        long elapsedNanos = clock.nanoTime() - lastRequestNanos;
+        return elapsedNanos > INTERVAL_NANOS && (elapsedNanos > IDLE_INTERVAL_NANOS || !positions.equals(checked));
     }
 
     /** Stops tracking the topic ids of partitions that were unassigned or whose positions were out of range. */
@@ -114,6 +124,7 @@ final class DeletedTopics {
                 LOG.debug("topic {} will be looked up again", topic, failure);
             }
         });
+        boolean areAllFound = current.size() == responses.size();
         current.values().removeIf(Uuid.ZERO_UUID::equals); // the broker did not say
         ids.replaceAll((partition, id) -> id.or(() -> Optional.ofNullable(current.get(partition.topic()))));
         ids.forEach((partition, id) -> {
@@ -124,6 +135,9 @@ final class DeletedTopics {
                                 + " records may have been skipped. Reset the application to process it from the start");
             }
         });
+        if (!suspects.isEmpty() || !areAllFound) {
+            checked = Map.of();
+        }
         if (!deleted.isEmpty()) {
             throw new UnknownTopicOrPartitionException(
                     "topics that are read were deleted: " + String.join(", ", deleted)

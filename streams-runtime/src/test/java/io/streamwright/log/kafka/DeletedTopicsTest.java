@@ -6,19 +6,24 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.collect.Maps;
+import com.google.common.reflect.Reflection;
 import io.streamwright.harness.broker.KafkaBroker;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.loop.Clock;
+import io.streamwright.loop.ManualClock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.clients.admin.DescribeTopicsResult;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
@@ -65,6 +70,27 @@ final class DeletedTopicsTest {
             deleted.forget(positions.keySet());
             checkSeveralTimes(deleted, positions, clock);
         }
+    }
+
+    @Test
+    void positionsThatDoNotMove_areCheckedLessOften() {
+        var clock = new ManualClock();
+        var requests = new AtomicLong();
+        Admin admin = Reflection.newProxy(Admin.class, (proxy, method, arguments) -> {
+            requests.incrementAndGet();
+            return new DescribeTopicsResult(null, Map.of()) {};
+        });
+        var deleted = new DeletedTopics(admin, clock, false);
+        var partition = new TopicPartition("input", 0);
+        LongConsumer checkAfterSixSeconds = position -> {
+            clock.advanceMs(6_000);
+            deleted.check(Map.of(partition, position));
+        };
+
+        LongStream.of(1, 2, 2, 2, 2, 2, 2).forEach(checkAfterSixSeconds);
+        assertThat(requests).hasValue(2);
+        LongStream.of(2, 3).forEach(checkAfterSixSeconds);
+        assertThat(requests).hasValue(4);
     }
 
     /** The clock is read at most twice per request, and never while one is pending. */
