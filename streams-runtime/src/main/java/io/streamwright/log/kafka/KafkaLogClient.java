@@ -2,7 +2,6 @@ package io.streamwright.log.kafka;
 
 import io.streamwright.ClassLoading;
 import io.streamwright.ClientInstanceIds;
-import io.streamwright.DefaultKafkaClientSupplier;
 import io.streamwright.KafkaClientSupplier;
 import io.streamwright.log.GroupCommitSupport;
 import io.streamwright.log.GroupMembership;
@@ -111,7 +110,7 @@ final class KafkaLogClient implements LogClient {
      * @throws InvalidConfigurationException if an admin client setting is invalid
      */
     static KafkaLogClient open(KafkaLogSettings settings, Clock clock) {
-        KafkaClientSupplier clients = DefaultKafkaClientSupplier.configuredIn(settings.config());
+        KafkaClientSupplier clients = QuietRestoreConsumers.unlessReplacedIn(settings.config());
         return new KafkaLogClient(
                 settings, clients, make("the admin client", () -> clients.getAdmin(settings.admin())), clock);
     }
@@ -151,8 +150,9 @@ final class KafkaLogClient implements LogClient {
         KafkaReader[] opened = new KafkaReader[1];
         var consumers = new ReaderConsumers(
                 consumer(options.purpose(), config),
-                KafkaLogSettings.idleReader(config)
-                        .<Supplier<Consumer<byte[], byte[]>>>map(idle -> () -> consumer(options.purpose(), idle))
+                KafkaLogSettings.busyReader(config)
+                        .filter(busy -> options.purpose() == ReaderOptions.Purpose.INPUT)
+                        .<Supplier<Consumer<byte[], byte[]>>>map(busy -> () -> consumer(options.purpose(), busy))
                         .orElse(null),
                 clock);
         KafkaReader reader = new KafkaReader(

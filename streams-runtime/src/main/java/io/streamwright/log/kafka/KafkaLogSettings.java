@@ -12,7 +12,6 @@ import io.streamwright.log.WriterOptions;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.clients.admin.AdminClientConfig;
@@ -31,7 +30,6 @@ record KafkaLogSettings(String address, Map<String, ?> config) {
     private static final int DEFAULT_MAX_REQUEST_BYTES = 1024 * 1024;
 
     private static final long DEFAULT_MAX_BLOCK_MS = 60_000;
-    private static final long DEFAULT_FETCH_WAIT_MS = 500;
     private static final long DEFAULT_MAX_POLL_INTERVAL_MS = 300_000;
 
     /**
@@ -76,12 +74,8 @@ record KafkaLogSettings(String address, Map<String, ?> config) {
      */
     private static final int RETRY_BACKOFF_MS = 20;
 
-    /**
-     * The default {@code fetch.max.wait.ms} for input topics. It is short because a consumer has one fetch in flight
-     * per broker, so after a resume or seek a partition waits this long for the fetch of idle ones. {@link
-     * ReaderConsumers} keeps that from flooding the brokers while there is no input.
-     */
-    private static final int INPUT_FETCH_WAIT_MS = 20;
+    /** The {@code fetch.max.wait.ms} of the busy consumer; see {@link ReaderConsumers}. */
+    private static final int BUSY_FETCH_WAIT_MS = 20;
 
     /**
      * Records that are not polled yet stay in the fetched buffer. Polled ones are several objects each, which the garbage
@@ -128,30 +122,25 @@ record KafkaLogSettings(String address, Map<String, ?> config) {
         settings.putIfAbsent(ConsumerConfig.FETCH_MAX_BYTES_CONFIG, options.maxPollBytes());
         settings.putIfAbsent(ConsumerConfig.RECEIVE_BUFFER_CONFIG, AUTOMATIC_SOCKET_BUFFER);
         if (options.purpose() == ReaderOptions.Purpose.INPUT) {
-            settings.putIfAbsent(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, INPUT_FETCH_WAIT_MS);
             settings.putIfAbsent(
                     ConsumerConfig.MAX_POLL_RECORDS_CONFIG, Math.min(options.maxPollRecords(), INPUT_POLL_RECORDS));
         }
         settings.putIfAbsent(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, options.maxPollRecords());
-        long fetchWaitMs = number(settings, ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, DEFAULT_FETCH_WAIT_MS);
+        long fetchWaitMs =
+                number(settings, ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, ReaderConsumers.MAIN_FETCH_WAIT_MS);
         settings.putIfAbsent(
                 ConsumerConfig.REQUEST_TIMEOUT_MS_CONFIG, Ints.saturatedCast(REQUEST_TIMEOUT_MS + fetchWaitMs));
         return settings;
     }
 
-    /** Derives the settings of a reader's idle consumer from those of its main one; empty unless that has the short wait. */
-    static Optional<Map<String, Object>> idleReader(Map<String, Object> main) {
-        if (!Objects.equals(main.get(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG), INPUT_FETCH_WAIT_MS)) {
+    /** Derives the settings of a reader's busy consumer from those of its main one; empty if the user has set the wait. */
+    static Optional<Map<String, Object>> busyReader(Map<String, Object> main) {
+        if (main.containsKey(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG)) {
             return Optional.empty();
         }
-        long timeoutMs = number(main, ConsumerConfig.REQUEST_TIMEOUT_MS_CONFIG, REQUEST_TIMEOUT_MS);
         Map<String, Object> settings = new HashMap<>(main);
-        settings.put(ConsumerConfig.CLIENT_ID_CONFIG, main.get(ConsumerConfig.CLIENT_ID_CONFIG) + "-idle");
-        settings.put(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, ReaderConsumers.IDLE_FETCH_WAIT_MS);
-        settings.put(ConsumerConfig.FETCH_MIN_BYTES_CONFIG, 1);
-        settings.put(
-                ConsumerConfig.REQUEST_TIMEOUT_MS_CONFIG,
-                Ints.saturatedCast(timeoutMs + ReaderConsumers.IDLE_FETCH_WAIT_MS));
+        settings.put(ConsumerConfig.CLIENT_ID_CONFIG, main.get(ConsumerConfig.CLIENT_ID_CONFIG) + "-busy");
+        settings.put(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, BUSY_FETCH_WAIT_MS);
         return Optional.of(settings);
     }
 

@@ -11,6 +11,7 @@ import io.streamwright.loop.Owner;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.ConcurrentModificationException;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -73,6 +74,9 @@ final class KafkaReader implements LogReader {
      */
     private final Set<TopicPartition> added = new HashSet<>();
 
+    /** The assigned partitions from which something was fetched. */
+    private final Set<TopicPartition> read = new HashSet<>();
+
     private final Map<TopicPartition, Long> stableEnds = new HashMap<>();
     private boolean assignmentChanged;
     // Volatile: set by the owner, read when client instance ids are fetched.
@@ -119,7 +123,7 @@ final class KafkaReader implements LogReader {
 
     /** Returns the consumer's client instance id. Thread-safe. */
     Uuid instanceId(Duration timeout) {
-        return consumers.requireMain().clientInstanceId(timeout); // it gets its id only while it is polled
+        return consumers.instanceId(timeout);
     }
 
     /** Returns the metrics of each consumer. Thread-safe. */
@@ -136,6 +140,7 @@ final class KafkaReader implements LogReader {
         deletedTopics.forget(Sets.difference(positions.keySet(), assigned));
         assignmentChanged |= positions.keySet().retainAll(assigned);
         added.retainAll(assigned);
+        read.retainAll(assigned);
         stableEnds.keySet().retainAll(assigned);
         running = !positions.isEmpty();
     }
@@ -167,7 +172,9 @@ final class KafkaReader implements LogReader {
             consumers.active().seek(partition, offset);
         }
         running = true;
-        consumers.requireMain();
+        if (read.contains(partition)) {
+            consumers.requireBusy();
+        }
     }
 
     private void requireAssigned(TopicPartition partition) {
@@ -206,7 +213,9 @@ final class KafkaReader implements LogReader {
         partitions.forEach(this::requireAssigned);
         partitions.forEach(paused::remove);
         consumers.active().resume(knownToConsumer(partitions));
-        consumers.requireMain();
+        if (!Collections.disjoint(read, partitions)) {
+            consumers.requireBusy();
+        }
     }
 
     @Override
@@ -246,7 +255,6 @@ final class KafkaReader implements LogReader {
             }
             long pollMs = Math.min(remainingMs, consumers.maxPollMs());
             List<FetchedRecords> fetched = fetch(Duration.ofMillis(pollMs));
-            consumers.polled(!fetched.isEmpty());
             remainingMs -= pollMs;
             if (!fetched.isEmpty() || remainingMs <= 0) {
                 return fetched;
@@ -258,7 +266,9 @@ final class KafkaReader implements LogReader {
         Consumer<byte[], byte[]> consumer = consumers.active();
         ConsumerRecords<byte[], byte[]> polled = consumer.poll(timeout);
         if (polled.count() >= maxPollRecords) {
-            consumers.requireMain(); // the next fetch omits the partitions that still have buffered records
+            consumers.requireBusy(); // the next fetch omits the partitions that still have buffered records
+        } else {
+            consumers.drained(!polled.isEmpty());
         }
         // An interceptor may drop the next offsets, without which no reader would get past a final marker.
         Map<TopicPartition, OffsetAndMetadata> nextOffsets = intercepted && polled.isEmpty()
@@ -271,6 +281,7 @@ final class KafkaReader implements LogReader {
             long nextOffset = next == null ? records.get(records.size() - 1).offset() + 1 : next.offset();
             fetched.add(new FetchedRecords(partition, records, nextOffset));
             positions.put(partition, nextOffset);
+            read.add(partition);
             noteStableEnd(partition, nextOffset);
         }
         return fetched;

@@ -167,7 +167,7 @@ final class KafkaLogSettingsTest {
         assertThat(List.of(
                         settings.admin(), settings.producer(WRITER, ANY_SIZE), settings.member("", Optional.empty())))
                 .allSatisfy(client -> assertThat(client).containsEntry("request.timeout.ms", 5_000));
-        assertThat(reader(settings, Purpose.INPUT)).containsEntry("request.timeout.ms", 5_020);
+        assertThat(reader(settings, Purpose.INPUT)).containsEntry("request.timeout.ms", 5_500);
         assertThat(reader(settings, Purpose.RESTORE)).containsEntry("request.timeout.ms", 25_000);
     }
 

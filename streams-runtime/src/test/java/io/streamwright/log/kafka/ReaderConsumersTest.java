@@ -1,6 +1,8 @@
 package io.streamwright.log.kafka;
 
-import static io.streamwright.log.kafka.ReaderConsumers.IDLE_FETCH_WAIT_MS;
+import static io.streamwright.log.kafka.ReaderConsumers.CALM_MS;
+import static io.streamwright.log.kafka.ReaderConsumers.CLOSE_AFTER_MS;
+import static io.streamwright.log.kafka.ReaderConsumers.MAIN_FETCH_WAIT_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.reflect.Reflection;
@@ -30,92 +32,109 @@ final class ReaderConsumersTest {
     private final ManualClock clock = new ManualClock();
     private final List<String> polls = new ArrayList<>();
     private final NotingConsumer main = new NotingConsumer("main");
-    private final NotingConsumer idle = new NotingConsumer("idle");
-    private Supplier<Consumer<byte[], byte[]>> opener = () -> idle;
+    private NotingConsumer busy = new NotingConsumer("busy");
+    private Supplier<Consumer<byte[], byte[]>> opener = () -> busy;
 
     @Test
-    void silence_movesTheFetchesToTheIdleConsumer_alsoWithinOnePoll() {
-        KafkaReader reader = open();
+    void firstSeekAndResumeOfAPartition_needNoBusyConsumer() {
+        KafkaReader reader = openAndRead();
         reader.pause(Set.of(SECOND));
-        main.deliver(FIRST, 0, 2);
-        reader.poll(Duration.ZERO);
 
-        reader.poll(Duration.ofMinutes(1));
-
-        assertThat(polls).containsExactly("main", "main", "main", "idle");
-        assertThat(idle.position(FIRST)).isEqualTo(2);
-        assertThat(idle.paused()).containsExactly(SECOND);
-    }
-
-    @Test
-    void timeBetweenPolls_isNoSilence() {
-        KafkaReader reader = open();
-        clock.advanceMs(10 * IDLE_FETCH_WAIT_MS);
-
-        assertThat(nextPoll(reader)).isEqualTo("main");
-        assertThat(nextPoll(reader)).isEqualTo("main");
-    }
-
-    @Test
-    void recordAfterASilence_isReadAtOnce_andChangesNothing() {
-        KafkaReader reader = openIdle();
-        idle.deliver(FIRST, 0, 1);
-
-        assertThat(reader.poll(Duration.ZERO)).hasSize(1);
-        assertThat(nextPoll(reader)).isEqualTo("idle");
-    }
-
-    @Test
-    void fullPoll_movesTheFetchesBack() {
-        KafkaReader reader = openIdle();
-        idle.deliver(FIRST, 0, MAX_POLL_RECORDS);
-        reader.poll(Duration.ZERO);
-
-        assertThat(nextPoll(reader)).isEqualTo("main");
-        assertThat(main.position(FIRST)).isEqualTo(MAX_POLL_RECORDS);
-    }
-
-    @Test
-    void rewind_movesTheFetchesBack() {
-        KafkaReader reader = open();
-        main.deliver(FIRST, 0, 2);
-        reader.poll(Duration.ZERO);
-        reader.poll(Duration.ofMinutes(1));
-
-        reader.seek(FIRST, 1);
-
-        assertThat(nextPoll(reader)).isEqualTo("main");
-        assertThat(main.position(FIRST)).isEqualTo(1);
-    }
-
-    @Test
-    void resume_movesTheFetchesBack() {
-        KafkaReader reader = open();
-        reader.pause(Set.of(SECOND));
-        reader.poll(Duration.ofMinutes(1));
-
+        reader.seek(SECOND, 5);
         reader.resume(Set.of(SECOND));
 
         assertThat(nextPoll(reader)).isEqualTo("main");
-        assertThat(main.paused()).isEmpty();
     }
 
     @Test
-    void assignmentThatChangesWhileIdle_reachesTheMainConsumer() {
-        KafkaReader reader = openIdle();
+    void fullPoll_movesTheFetchesToTheBusyConsumer() {
+        KafkaReader reader = open();
+        reader.pause(Set.of(SECOND));
+        main.deliver(FIRST, 0, MAX_POLL_RECORDS);
+        reader.poll(Duration.ZERO);
+
+        assertThat(nextPoll(reader)).isEqualTo("busy");
+        assertThat(busy.position(FIRST)).isEqualTo(MAX_POLL_RECORDS);
+        assertThat(busy.paused()).containsExactly(SECOND);
+    }
+
+    @Test
+    void rewind_movesTheFetchesToTheBusyConsumer() {
+        KafkaReader reader = openAndRead();
+
+        reader.seek(FIRST, 1);
+
+        assertThat(nextPoll(reader)).isEqualTo("busy");
+        assertThat(busy.position(FIRST)).isEqualTo(1);
+    }
+
+    @Test
+    void silence_movesTheFetchesBack_alsoWithinOnePoll() {
+        KafkaReader reader = openBusy();
+        busy.deliver(FIRST, 2, 1);
+        reader.poll(Duration.ZERO);
+        polls.clear();
+
+        reader.poll(Duration.ofMillis(3 * MAIN_FETCH_WAIT_MS));
+
+        assertThat(polls).containsExactly("busy", "busy", "main");
+        assertThat(main.position(FIRST)).isEqualTo(3);
+    }
+
+    @Test
+    void timeBetweenPolls_doesNotMoveTheFetchesBack() {
+        KafkaReader reader = openBusy();
+        busy.deliver(FIRST, 2, MAX_POLL_RECORDS);
+        reader.poll(Duration.ZERO);
+        clock.advanceMs(10 * CALM_MS);
+
+        assertThat(nextPoll(reader)).isEqualTo("busy");
+        assertThat(nextPoll(reader)).isEqualTo("busy");
+    }
+
+    @Test
+    void lightLoadWithoutSilence_movesTheFetchesBack() {
+        KafkaReader reader = openBusy();
+        for (int record = 0; record < 100; record++) {
+            busy.deliver(FIRST, 2 + record, 1);
+            assertThat(nextPoll(reader)).isEqualTo("busy");
+            clock.advanceMs(CALM_MS / 100);
+        }
+
+        assertThat(nextPoll(reader)).isEqualTo("main");
+        assertThat(main.position(FIRST)).isEqualTo(102);
+    }
+
+    @Test
+    void unusedBusyConsumer_isClosed_andTheNextOneGetsAllPositions() {
+        KafkaReader reader = openBusy();
+
+        reader.poll(Duration.ofMillis(2 * CLOSE_AFTER_MS));
+        assertThat(busy.closed()).isTrue();
+
+        busy = new NotingConsumer("next");
+        reader.resume(Set.of(FIRST));
+        assertThat(nextPoll(reader)).isEqualTo("next");
+        assertThat(busy.position(FIRST)).isEqualTo(2);
+        assertThat(busy.position(SECOND)).isZero();
+    }
+
+    @Test
+    void assignmentThatChangesWhileBusy_reachesTheMainConsumer() {
+        KafkaReader reader = openBusy();
         var third = new TopicPartition("input", 2);
 
         reader.assign(Set.of(FIRST, third));
         reader.seek(third, 7);
+        reader.poll(Duration.ofMillis(CALM_MS));
 
-        assertThat(nextPoll(reader)).isEqualTo("main");
         assertThat(main.assignment()).containsExactlyInAnyOrder(FIRST, third);
         assertThat(main.position(third)).isEqualTo(7);
     }
 
     @Test
     void wakeupBeforeAChangeOfConsumer_isNotLost() {
-        KafkaReader reader = openIdle();
+        KafkaReader reader = openAndRead();
         reader.wakeup();
         reader.seek(FIRST, 0);
         long beforeMs = clock.nowMs();
@@ -126,27 +145,27 @@ final class ReaderConsumersTest {
     }
 
     @Test
-    void idleConsumerThatCannotBeCreated_failsNoPoll() {
+    void busyConsumerThatCannotBeCreated_failsNoPoll() {
         opener = () -> {
             throw new KafkaException("no address");
         };
-        KafkaReader reader = open();
+        KafkaReader reader = openAndRead();
 
-        reader.poll(Duration.ofMinutes(1));
+        reader.seek(FIRST, 0);
 
-        assertThat(polls).containsOnly("main");
+        assertThat(nextPoll(reader)).isEqualTo("main");
     }
 
     @Test
     void close_closesBothConsumers() {
-        openIdle().close();
+        openBusy().close();
 
-        assertThat(List.of(main, idle)).allMatch(MockConsumer::closed);
+        assertThat(List.of(main, busy)).allMatch(MockConsumer::closed);
     }
 
     @Test
-    void waitThatTheUserHasSet_needsNoIdleConsumer() {
-        assertThat(KafkaLogSettings.idleReader(Map.of("fetch.max.wait.ms", 10))).isEmpty();
+    void waitThatTheUserHasSet_needsNoBusyConsumer() {
+        assertThat(KafkaLogSettings.busyReader(Map.of("fetch.max.wait.ms", 10))).isEmpty();
     }
 
     private String nextPoll(KafkaReader reader) {
@@ -155,10 +174,18 @@ final class ReaderConsumersTest {
         return String.join(", ", polls);
     }
 
-    private KafkaReader openIdle() {
+    private KafkaReader openBusy() {
+        KafkaReader reader = openAndRead();
+        reader.pause(Set.of(FIRST));
+        reader.resume(Set.of(FIRST));
+        assertThat(nextPoll(reader)).isEqualTo("busy");
+        return reader;
+    }
+
+    private KafkaReader openAndRead() {
         KafkaReader reader = open();
-        reader.poll(Duration.ofMinutes(1));
-        assertThat(polls).endsWith("idle");
+        main.deliver(FIRST, 0, 2);
+        assertThat(reader.poll(Duration.ZERO)).hasSize(1);
         return reader;
     }
 
