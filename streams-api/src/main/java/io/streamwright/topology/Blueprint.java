@@ -1,10 +1,17 @@
 package io.streamwright.topology;
 
+import com.google.common.collect.Collections2;
+import com.google.common.graph.Traverser;
 import io.streamwright.state.DslStoreSuppliers;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A complete, validated topology in the form that the engine runs.
@@ -39,5 +46,66 @@ public record Blueprint(
         Map<String, StoreNode> decided = new HashMap<>();
         stores.forEach((name, store) -> decided.put(name, store.of(kind, headers)));
         return new Blueprint(subTopologies, globals, decided, repartitionTopics, copartitioned);
+    }
+
+    /** Returns the sub-topologies of tasks, and then those of global stores. */
+    public List<SubTopology> parts() {
+        return Stream.concat(subTopologies.stream(), globals.stream()).toList();
+    }
+
+    /** Returns all sources, including those of global stores. */
+    public List<SourceNode> sources() {
+        return parts().stream().flatMap(part -> part.sources().stream()).toList();
+    }
+
+    public List<SinkNode> sinks() {
+        return subTopologies.stream().flatMap(part -> part.sinks().stream()).toList();
+    }
+
+    /** Returns the full names of the topics that sinks write, except those that are chosen for each record. */
+    public Set<String> outputs(String applicationId) {
+        return sinks().stream()
+                .flatMap(sink -> sink.topic().stream())
+                .map(topic -> topic.resolve(applicationId))
+                .collect(Collectors.toSet());
+    }
+
+    /** Returns the sinks that write any of some topics. */
+    public List<SinkNode> writersOf(Collection<TopicRef> topics) {
+        return sinks().stream()
+                .filter(sink -> sink.topic().filter(topics::contains).isPresent())
+                .toList();
+    }
+
+    /** Returns the nodes with some names, parents before children. */
+    public List<TopologyNode> nodes(Collection<String> names) {
+        return parts().stream()
+                .flatMap(part -> part.nodes().stream())
+                .filter(node -> names.contains(node.name()))
+                .toList();
+    }
+
+    /** Returns a node, and all whose records reach it directly or through repartition topics. */
+    public Iterable<TopologyNode> upstreamOf(TopologyNode node) {
+        return Traverser.<TopologyNode>forGraph(next -> next instanceof SourceNode source
+                        ? writersOf(Collections2.filter(source.topics(), TopicRef::internal))
+                        : nodes(next.parents()))
+                .breadthFirst(node);
+    }
+
+    /** Returns the subscription store of the foreign-key join whose responses a sink writes, if it is such a sink. */
+    public Optional<StoreNode> subscriptionsAnsweredBy(SinkNode sink) {
+        return stores.values().stream()
+                .filter(store -> store.role().kind() == RowKind.SUBSCRIPTIONS
+                        && !Collections.disjoint(store.processors(), sink.parents()))
+                .findAny();
+    }
+
+    /** Returns the store that is restored from a topic, given by its full name. */
+    public Optional<StoreNode> storeRestoredFrom(String topic, String applicationId) {
+        return stores.values().stream()
+                .filter(store ->
+                        store.changelog().map(own -> own.resolve(applicationId)).equals(Optional.of(topic)))
+                .findAny();
     }
 }

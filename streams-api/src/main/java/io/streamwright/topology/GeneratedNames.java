@@ -1,5 +1,6 @@
 package io.streamwright.topology;
 
+import com.google.common.collect.Lists;
 import io.streamwright.errors.TopologyException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -39,9 +40,12 @@ public record GeneratedNames(Set<String> names) {
             store.changelog().filter(TopicRef::internal).ifPresent(topic -> changelogs.add(topic.name()));
         });
         Set<String> repartitions = new TreeSet<>();
-        blueprint.repartitionTopics().keySet().stream()
-                .filter(this::has)
-                .forEach(topic -> repartitions.add(topic + placeOf(writersOf(topic, blueprint), blueprint)));
+        blueprint.repartitionTopics().forEach((name, topic) -> {
+            if (has(name)) {
+                List<SinkNode> writers = blueprint.writersOf(Set.of(topic.topic()));
+                repartitions.add(name + placeOf(Lists.transform(writers, SinkNode::name), blueprint));
+            }
+        });
         List<String> found = new ArrayList<>();
         addTo(found, "stores ", stores);
         addTo(found, "changelogs ", changelogs);
@@ -60,27 +64,13 @@ public record GeneratedNames(Set<String> names) {
         }
     }
 
-    private static List<String> writersOf(String topic, Blueprint blueprint) {
-        return parts(blueprint)
-                .flatMap(part -> part.nodes().stream())
-                .filter(node -> node instanceof SinkNode sink
-                        && sink.target() instanceof SinkNode.FixedTopic fixed
-                        && fixed.topic().name().equals(topic))
-                .map(TopologyNode::name)
-                .toList();
-    }
-
     private static String placeOf(Collection<String> nodes, Blueprint blueprint) {
-        return parts(blueprint)
+        return blueprint.parts().stream()
                 .flatMap(part -> nodes.stream()
                         .sorted()
                         .flatMap(node -> Stream.ofNullable(part.callSites().get(node))))
                 .findFirst()
                 .map(site -> " (" + site + ")")
                 .orElse("");
-    }
-
-    private static Stream<SubTopology> parts(Blueprint blueprint) {
-        return Stream.concat(blueprint.subTopologies().stream(), blueprint.globals().stream());
     }
 }

@@ -43,6 +43,11 @@ public record SinkNode(
         parents = List.copyOf(parents);
     }
 
+    /** Returns its topic; empty if it chooses one for each record. */
+    public Optional<TopicRef> topic() {
+        return target instanceof FixedTopic fixed ? Optional.of(fixed.topic()) : Optional.empty();
+    }
+
     /** Returns a copy with additional parents. */
     SinkNode withParents(Collection<String> further) {
         List<String> all = new ArrayList<>(parents);

@@ -37,6 +37,21 @@ public record SourceNode(
         }
     }
 
+    /** Returns whether it names a topic, or has a pattern that matches it. Patterns leave out internal topics. */
+    public boolean reads(TopicRef topic) {
+        return topics.contains(topic) || (!topic.internal() && matches(topic.name()));
+    }
+
+    /** Returns whether it has a pattern that matches a name. */
+    public boolean matches(String topic) {
+        return pattern.filter(names -> names.matcher(topic).matches()).isPresent();
+    }
+
+    /** Returns whether it names a topic, given by its full name. */
+    public boolean names(String topic, String applicationId) {
+        return topics.stream().anyMatch(own -> own.resolve(applicationId).equals(topic));
+    }
+
     /** Returns the declared data of its topics, given the serializers of their writer if there is one. */
     public HeldData held(@Nullable Serializer<?> keyWriter, @Nullable Serializer<?> valueWriter) {
         Serde<?> keys = HeldData.serde(keyWriter, keyDeserializer);

@@ -1,5 +1,7 @@
 package io.streamwright.topology;
 
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Iterables;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -18,6 +20,19 @@ public record SubTopology(
         nodes = List.copyOf(nodes);
         stores = Set.copyOf(stores);
         callSites = Map.copyOf(callSites);
+    }
+
+    public List<SourceNode> sources() {
+        return ImmutableList.copyOf(Iterables.filter(nodes, SourceNode.class));
+    }
+
+    public List<SinkNode> sinks() {
+        return ImmutableList.copyOf(Iterables.filter(nodes, SinkNode.class));
+    }
+
+    /** Returns the fixed topics of its sinks. */
+    public List<TopicRef> outputs() {
+        return sinks().stream().flatMap(sink -> sink.topic().stream()).toList();
     }
 
     /** Returns a node's name for messages, followed by its call site if known. */

@@ -7,7 +7,6 @@ import io.streamwright.errors.TopologyException;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.processor.TaskId;
 import io.streamwright.topology.Blueprint;
-import io.streamwright.topology.SinkNode;
 import io.streamwright.topology.SourceNode;
 import io.streamwright.topology.StoreNode;
 import io.streamwright.topology.SubTopology;
@@ -99,7 +98,7 @@ public final class LayoutResolver {
         List<SubTopology> parts = new ArrayList<>(blueprint.subTopologies());
         parts.addAll(blueprint.globals());
         for (SubTopology part : parts) {
-            for (SourceNode source : SourceTopics.sources(part)) {
+            for (SourceNode source : part.sources()) {
                 List<TopicRef> read = SourceTopics.of(source, topics);
                 if (read.isEmpty()) {
                     String unmatched = "(any topic matching " + source.pattern().orElseThrow() + ")";
@@ -136,14 +135,11 @@ public final class LayoutResolver {
         return part.stores().stream()
                         .map(blueprint.stores()::get)
                         .anyMatch(store -> store.changelog().isPresent())
-                || part.nodes().stream()
-                        .anyMatch(node -> node instanceof SinkNode sink
-                                && sink.target() instanceof SinkNode.FixedTopic fixed
-                                && fixed.topic().internal());
+                || part.outputs().stream().anyMatch(TopicRef::internal);
     }
 
     private boolean hasTopics(SubTopology part) {
-        return SourceTopics.sources(part).stream()
+        return part.sources().stream()
                 .anyMatch(source -> !SourceTopics.of(source, topics).isEmpty());
     }
 
@@ -151,7 +147,7 @@ public final class LayoutResolver {
         Map<TopicPartition, String> inputs = new LinkedHashMap<>();
         for (SubTopology part : blueprint.globals()) {
             String store = part.stores().iterator().next();
-            for (SourceNode source : SourceTopics.sources(part)) {
+            for (SourceNode source : part.sources()) {
                 for (TopicRef topic : source.topics()) {
                     for (int partition = 0; partition < counts.of(topic); partition++) {
                         inputs.put(new TopicPartition(topic.resolve(applicationId), partition), store);
@@ -164,7 +160,7 @@ public final class LayoutResolver {
 
     private Map<TopicPartition, String> inputs(SubTopology part, int partition) {
         Map<TopicPartition, String> inputs = new LinkedHashMap<>();
-        for (SourceNode source : SourceTopics.sources(part)) {
+        for (SourceNode source : part.sources()) {
             for (TopicRef topic : SourceTopics.of(source, topics)) {
                 if (partition < counts.of(topic)) {
                     inputs.put(new TopicPartition(topic.resolve(applicationId), partition), source.name());

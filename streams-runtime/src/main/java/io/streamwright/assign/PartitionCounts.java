@@ -3,10 +3,8 @@ package io.streamwright.assign;
 import io.streamwright.errors.TopologyException;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.RepartitionTopic;
-import io.streamwright.topology.SinkNode;
 import io.streamwright.topology.SubTopology;
 import io.streamwright.topology.TopicRef;
-import io.streamwright.topology.TopologyNode;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -93,7 +91,7 @@ final class PartitionCounts {
                 continue;
             }
             List<SubTopology> writers = blueprint.subTopologies().stream()
-                    .filter(part -> part.nodes().stream().anyMatch(node -> writes(node, topic.topic())))
+                    .filter(part -> part.outputs().contains(topic.topic()))
                     .toList();
             if (!writers.isEmpty() && writers.stream().allMatch(isKnown)) {
                 settled.put(
@@ -144,14 +142,8 @@ final class PartitionCounts {
                 : 0;
     }
 
-    private static boolean writes(TopologyNode node, TopicRef topic) {
-        return node instanceof SinkNode sink
-                && sink.target() instanceof SinkNode.FixedTopic fixed
-                && fixed.topic().equals(topic);
-    }
-
     private Stream<TopicRef> inputs(SubTopology part) {
-        return SourceTopics.sources(part).stream().flatMap(source -> SourceTopics.of(source, topics).stream());
+        return part.sources().stream().flatMap(source -> SourceTopics.of(source, topics).stream());
     }
 
     private boolean isSettled(TopicRef topic) {

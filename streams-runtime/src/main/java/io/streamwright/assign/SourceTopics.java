@@ -13,13 +13,6 @@ import java.util.regex.Pattern;
 final class SourceTopics {
     private SourceTopics() {}
 
-    static List<SourceNode> sources(SubTopology part) {
-        return part.nodes().stream()
-                .filter(SourceNode.class::isInstance)
-                .map(SourceNode.class::cast)
-                .toList();
-    }
-
     /** Returns the topics that a source names or, with a pattern, those that match it now. */
     static List<TopicRef> of(SourceNode source, TopicCatalog topics) {
         return source.pattern()
@@ -38,7 +31,7 @@ final class SourceTopics {
     static void requireDisjointPatterns(List<SubTopology> parts, TopicCatalog topics) {
         Map<String, Pattern> matchedBy = new HashMap<>();
         for (SubTopology part : parts) {
-            for (SourceNode source : sources(part)) {
+            for (SourceNode source : part.sources()) {
                 source.pattern().ifPresent(pattern -> {
                     for (TopicRef topic : of(source, topics)) {
                         Pattern other = matchedBy.put(topic.name(), pattern);

@@ -5,7 +5,6 @@ import com.google.common.collect.Iterables;
 import io.streamwright.log.LogTopics;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.SourceNode;
-import io.streamwright.topology.SubTopology;
 import io.streamwright.topology.TopicRef;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -45,11 +44,9 @@ public final class Subscription {
     private final List<Pattern> patterns = new ArrayList<>();
 
     public Subscription(Blueprint topology, String applicationId) {
-        for (SubTopology part : Iterables.concat(topology.subTopologies(), topology.globals())) {
-            for (SourceNode source : SourceTopics.sources(part)) {
-                source.topics().forEach(topic -> add(topic, applicationId));
-                source.pattern().ifPresent(patterns::add);
-            }
+        for (SourceNode source : topology.sources()) {
+            source.topics().forEach(topic -> add(topic, applicationId));
+            source.pattern().ifPresent(patterns::add);
         }
         topology.stores().values().stream()
                 .filter(store -> !store.processors().isEmpty())

@@ -38,7 +38,7 @@ public final class TopologyAgreement {
 
     private static Set<String> inputs(SubTopology part) {
         Set<String> inputs = new TreeSet<>();
-        SourceTopics.sources(part).forEach(source -> {
+        part.sources().forEach(source -> {
             source.topics().forEach(topic -> inputs.add(topic.toString()));
             source.pattern().ifPresent(pattern -> inputs.add(pattern.pattern()));
         });

@@ -1,19 +1,16 @@
 package io.streamwright.rows;
 
 import com.google.common.base.Suppliers;
-import com.google.common.collect.Iterables;
 import io.streamwright.StreamsConfig;
 import io.streamwright.log.LogRecord;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.HeldData;
 import io.streamwright.topology.RowKind;
-import io.streamwright.topology.SinkNode;
 import io.streamwright.topology.SourceNode;
-import io.streamwright.topology.SubTopology;
 import io.streamwright.topology.TopicRef;
-import io.streamwright.topology.TopologyNode;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.common.header.Header;
@@ -72,29 +69,17 @@ public final class TopicDecoder {
     }
 
     private Optional<HeldData> heldIn(String topic) {
-        Predicate<TopicRef> isTopic = known -> known.resolve(applicationId).equals(topic);
-        Optional<HeldData> written = topology.stores().values().stream()
-                .filter(store -> store.changelog().filter(isTopic).isPresent())
-                .map(store -> store.role().data())
-                .findAny();
-        for (SubTopology part : Iterables.concat(topology.subTopologies(), topology.globals())) {
-            for (TopologyNode node : part.nodes()) {
-                if (node instanceof SourceNode source
-                        && source.topics().stream().anyMatch(isTopic)) {
-                    return Optional.of(source.held(null, null));
-                } else if (node instanceof SourceNode source
-                        && source.pattern()
-                                .filter(pattern -> pattern.matcher(topic).matches())
-                                .isPresent()) {
-                    written = written.or(() -> Optional.of(source.held(null, null)));
-                } else if (node instanceof SinkNode sink
-                        && sink.target() instanceof SinkNode.FixedTopic fixed
-                        && isTopic.test(fixed.topic())) {
-                    written = written.or(() ->
-                            sink.serdes().map(serdes -> HeldData.of(RowKind.RECORDS, serdes.keys(), serdes.values())));
-                }
-            }
-        }
-        return written;
+        return readerOf(source -> source.names(topic, applicationId))
+                .or(() -> topology.storeRestoredFrom(topic, applicationId)
+                        .map(store -> store.role().data()))
+                .or(() -> topology.writersOf(Set.of(TopicRef.external(topic))).stream()
+                        .flatMap(sink -> sink.serdes().stream())
+                        .map(serdes -> HeldData.of(RowKind.RECORDS, serdes.keys(), serdes.values()))
+                        .findFirst())
+                .or(() -> readerOf(source -> source.matches(topic)));
+    }
+
+    private Optional<HeldData> readerOf(Predicate<SourceNode> reads) {
+        return topology.sources().stream().filter(reads).findFirst().map(source -> source.held(null, null));
     }
 }

@@ -48,9 +48,6 @@ import io.streamwright.store.rocksdb.DiskSpaceWait;
 import io.streamwright.task.StandbyTask;
 import io.streamwright.task.graph.SharedWork;
 import io.streamwright.topology.Blueprint;
-import io.streamwright.topology.SinkNode;
-import io.streamwright.topology.SubTopology;
-import io.streamwright.topology.TopologyNode;
 import io.streamwright.transaction.RetryPolicy;
 import io.streamwright.transaction.committer.ThreadedLoops;
 import java.time.Duration;
@@ -410,15 +407,8 @@ final class RunningApp {
     }
 
     private static Set<String> fixedOutputs(Blueprint topology, StreamsConfig config) {
-        Set<String> outputs = new HashSet<>();
+        Set<String> outputs = new HashSet<>(topology.outputs(config.applicationId()));
         Optional.ofNullable(config.deadLetterQueueTopic()).ifPresent(outputs::add);
-        for (SubTopology part : topology.subTopologies()) {
-            for (TopologyNode node : part.nodes()) {
-                if (node instanceof SinkNode sink && sink.target() instanceof SinkNode.FixedTopic fixed) {
-                    outputs.add(fixed.topic().resolve(config.getString(StreamsConfig.APPLICATION_ID_CONFIG)));
-                }
-            }
-        }
         return outputs;
     }
 

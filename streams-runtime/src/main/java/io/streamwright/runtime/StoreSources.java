@@ -1,7 +1,6 @@
 package io.streamwright.runtime;
 
 import io.streamwright.topology.Blueprint;
-import io.streamwright.topology.SourceNode;
 import java.util.Collection;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -12,9 +11,7 @@ record StoreSources(Blueprint topology, String applicationId) {
     Collection<String> sourceTopicsForStore(String store) {
         return topology.subTopologies().stream()
                 .filter(part -> part.stores().contains(store))
-                .flatMap(part -> part.nodes().stream())
-                .filter(SourceNode.class::isInstance)
-                .map(SourceNode.class::cast)
+                .flatMap(part -> part.sources().stream())
                 .flatMap(source -> Stream.concat(
                         source.topics().stream().map(topic -> topic.resolve(applicationId)),
                         source.pattern().map(Pattern::pattern).stream()))

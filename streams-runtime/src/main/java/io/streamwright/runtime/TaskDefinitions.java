@@ -140,10 +140,8 @@ final class TaskDefinitions {
     private Map<TopicPartition, AutoOffsetReset> offsetResets(TaskSpec spec) {
         Map<TopicPartition, AutoOffsetReset> resets = new HashMap<>();
         spec.inputs()
-                .forEach((partition, source) -> spec.subTopology().nodes().stream()
-                        .filter(node ->
-                                node instanceof SourceNode && node.name().equals(source))
-                        .map(SourceNode.class::cast)
+                .forEach((partition, name) -> spec.subTopology().sources().stream()
+                        .filter(source -> source.name().equals(name))
                         .findFirst()
                         .map(this::offsetReset)
                         .ifPresent(reset -> resets.put(partition, reset)));

@@ -18,7 +18,6 @@ import io.streamwright.topology.SourceNode;
 import io.streamwright.topology.StoreNode;
 import io.streamwright.topology.SubTopology;
 import io.streamwright.topology.TableJoins;
-import io.streamwright.topology.TopicRef;
 import io.streamwright.topology.TopologyNode;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -68,23 +67,15 @@ final class TopologyCheck {
         Serde<?> valueSerde = settings.valueSerde().get();
 
         List<String> missing = new ArrayList<>();
-        List<SubTopology> parts = new ArrayList<>(blueprint.subTopologies());
-        parts.addAll(blueprint.globals());
-        for (SubTopology part : parts) {
+        for (SubTopology part : blueprint.parts()) {
             for (TopologyNode node : part.nodes()) {
+                String label = "node " + part.label(node.name());
                 if (node instanceof SourceNode source) {
-                    noteIfMissing(
-                            "node " + part.label(source.name()), "key", source.keyDeserializer(), keySerde, missing);
-                    noteIfMissing(
-                            "node " + part.label(source.name()),
-                            "value",
-                            source.valueDeserializer(),
-                            valueSerde,
-                            missing);
+                    noteIfMissing(label, "key", source.keyDeserializer(), keySerde, missing);
+                    noteIfMissing(label, "value", source.valueDeserializer(), valueSerde, missing);
                 } else if (node instanceof SinkNode sink) {
-                    noteIfMissing("node " + part.label(sink.name()), "key", sink.keySerializer(), keySerde, missing);
-                    noteIfMissing(
-                            "node " + part.label(sink.name()), "value", sink.valueSerializer(), valueSerde, missing);
+                    noteIfMissing(label, "key", sink.keySerializer(), keySerde, missing);
+                    noteIfMissing(label, "value", sink.valueSerializer(), valueSerde, missing);
                 }
             }
             for (String store : new TreeSet<>(part.stores())) {
@@ -147,24 +138,16 @@ final class TopologyCheck {
         if (lateTopic == null) {
             return;
         }
-        for (SubTopology part : Iterables.concat(blueprint.subTopologies(), blueprint.globals())) {
-            for (TopologyNode node : part.nodes()) {
-                if (node instanceof SourceNode source
-                        && (reads(source, TopicRef.external(lateTopic))
-                                || source.topics().stream()
-                                        .anyMatch(topic ->
-                                                topic.resolve(applicationId).equals(lateTopic)))) {
+        for (SubTopology part : blueprint.parts()) {
+            for (SourceNode source : part.sources()) {
+                if (source.names(lateTopic, applicationId) || source.matches(lateTopic)) {
                     throw readsLateRecords(lateTopic, part.label(source.name()));
                 }
             }
         }
-        for (StoreNode store : blueprint.stores().values()) {
-            if (store.changelog()
-                    .filter(topic -> topic.resolve(applicationId).equals(lateTopic))
-                    .isPresent()) {
-                throw readsLateRecords(lateTopic, "store " + store.name());
-            }
-        }
+        blueprint.storeRestoredFrom(lateTopic, applicationId).ifPresent(store -> {
+            throw readsLateRecords(lateTopic, "store " + store.name());
+        });
     }
 
     private static TopologyException readsLateRecords(String lateTopic, String reader) {
@@ -197,19 +180,14 @@ final class TopologyCheck {
         Map<SourceNode, String> sources = new LinkedHashMap<>();
         Map<SinkNode, String> sinks = new LinkedHashMap<>();
         for (SubTopology part : blueprint.subTopologies()) {
-            for (TopologyNode node : part.nodes()) {
-                node.parents().forEach(parent -> flow.putEdge(parent, node.name()));
-                if (node instanceof SourceNode source) {
-                    sources.put(source, part.label(node.name()));
-                } else if (node instanceof SinkNode sink) {
-                    sinks.put(sink, part.label(node.name()));
-                }
-            }
+            part.nodes().forEach(node -> node.parents().forEach(parent -> flow.putEdge(parent, node.name())));
+            part.sources().forEach(source -> sources.put(source, part.label(source.name())));
+            part.sinks().forEach(sink -> sinks.put(sink, part.label(sink.name())));
         }
 
         Map<EndpointPair<String>, String> candidates = new LinkedHashMap<>();
         sinks.forEach((sink, writer) -> sources.forEach((source, reader) -> {
-            if (sink.target() instanceof SinkNode.FixedTopic fixed && reads(source, fixed.topic())) {
+            if (sink.target() instanceof SinkNode.FixedTopic fixed && source.reads(fixed.topic())) {
                 flow.putEdge(sink.name(), source.name());
                 if (!fixed.topic().internal()) {
                     candidates.put(
@@ -224,14 +202,6 @@ final class TopologyCheck {
                 .removeIf(path ->
                         !Iterables.contains(Traverser.forGraph(flow).breadthFirst(path.source()), path.target()));
         return List.copyOf(candidates.values());
-    }
-
-    private static boolean reads(SourceNode source, TopicRef topic) {
-        return source.topics().contains(topic)
-                || (!topic.internal()
-                        && source.pattern()
-                                .filter(pattern -> pattern.matcher(topic.name()).matches())
-                                .isPresent());
     }
 
     private static String firstUser(SubTopology part, StoreNode store) {

@@ -1,7 +1,6 @@
 package io.streamwright.testing;
 
 import io.streamwright.topology.Blueprint;
-import io.streamwright.topology.SinkNode;
 import io.streamwright.topology.SourceNode;
 import io.streamwright.topology.TopicRef;
 import java.util.List;
@@ -21,11 +20,7 @@ final class DriverTopics {
 
     DriverTopics(Blueprint blueprint, String applicationId) {
         internalPrefix = applicationId + "-";
-        List<SourceNode> sources = Stream.concat(blueprint.subTopologies().stream(), blueprint.globals().stream())
-                .flatMap(part -> part.nodes().stream())
-                .filter(SourceNode.class::isInstance)
-                .map(SourceNode.class::cast)
-                .toList();
+        List<SourceNode> sources = blueprint.sources();
         Stream<String> placeholders = sources.stream()
                 .flatMap(source -> source.pattern().stream()
                         .flatMap(pattern ->
@@ -36,10 +31,8 @@ final class DriverTopics {
                 .collect(Collectors.toUnmodifiableSet());
         read = topics(sources).map(topic -> topic.resolve(applicationId)).collect(Collectors.toUnmodifiableSet());
         written = blueprint.subTopologies().stream()
-                .flatMap(part -> part.nodes().stream())
-                .flatMap(node -> node instanceof SinkNode sink && sink.target() instanceof SinkNode.FixedTopic fixed
-                        ? Stream.of(fixed.topic().name())
-                        : Stream.<String>empty())
+                .flatMap(part -> part.outputs().stream())
+                .map(TopicRef::name)
                 .collect(Collectors.toUnmodifiableSet());
         patterns = sources.stream()
                 .map(SourceNode::pattern)

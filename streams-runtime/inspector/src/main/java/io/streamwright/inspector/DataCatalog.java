@@ -6,7 +6,6 @@ import io.streamwright.runtime.Inspector;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.SinkNode;
 import io.streamwright.topology.SourceNode;
-import io.streamwright.topology.TopologyNode;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -26,23 +25,18 @@ record DataCatalog(SortedMap<String, Formats> topics, List<String> stores) {
     static DataCatalog of(Inspector.Instance instance) {
         Blueprint topology = instance.topology().blueprint();
         String applicationId = instance.config().applicationId();
-        List<TopologyNode> nodes = Stream.concat(topology.subTopologies().stream(), topology.globals().stream())
-                .flatMap(part -> part.nodes().stream())
-                .toList();
         SortedMap<String, Formats> topics = new TreeMap<>();
-        for (TopologyNode node : nodes) {
-            if (node instanceof SourceNode source) {
-                var formats =
-                        new Formats(ByteFormat.of(source.keyDeserializer()), ByteFormat.of(source.valueDeserializer()));
-                source.topics().forEach(topic -> topics.put(topic.resolve(applicationId), formats));
-                source.pattern().stream()
-                        .flatMap(pattern -> matching(pattern, instance))
-                        .forEach(topic -> topics.put(topic, formats));
-            } else if (node instanceof SinkNode sink && sink.target() instanceof SinkNode.FixedTopic fixed) {
-                topics.putIfAbsent(
-                        fixed.topic().resolve(applicationId),
-                        new Formats(ByteFormat.of(sink.keySerializer()), ByteFormat.of(sink.valueSerializer())));
-            }
+        for (SourceNode source : topology.sources()) {
+            var formats =
+                    new Formats(ByteFormat.of(source.keyDeserializer()), ByteFormat.of(source.valueDeserializer()));
+            source.topics().forEach(topic -> topics.put(topic.resolve(applicationId), formats));
+            source.pattern().stream()
+                    .flatMap(pattern -> matching(pattern, instance))
+                    .forEach(topic -> topics.put(topic, formats));
+        }
+        for (SinkNode sink : topology.sinks()) {
+            var formats = new Formats(ByteFormat.of(sink.keySerializer()), ByteFormat.of(sink.valueSerializer()));
+            sink.topic().ifPresent(topic -> topics.putIfAbsent(topic.resolve(applicationId), formats));
         }
         Stream.concat(
                         topology.stores().values().stream()

@@ -5,7 +5,6 @@ import io.streamwright.state.SpecifiedStoreBuilder;
 import io.streamwright.state.StoreLocation;
 import io.streamwright.state.StoreSpec;
 import io.streamwright.topology.Blueprint;
-import io.streamwright.topology.SinkNode;
 import io.streamwright.topology.StoreContent;
 import io.streamwright.topology.StoreNode;
 import io.streamwright.topology.StoreRole;
@@ -68,7 +67,7 @@ record DeclaredStore(
                                     topic,
                                     inputs,
                                     sources,
-                                    outputs.of(name),
+                                    outputs.of(node),
                                     paths.ofStore(name)));
                 }
             }
@@ -88,11 +87,8 @@ record DeclaredStore(
     }
 
     private static boolean repartitionsTo(SubTopology part, Set<String> topics, String applicationId) {
-        return part.nodes().stream()
-                .anyMatch(node -> node instanceof SinkNode sink
-                        && sink.target() instanceof SinkNode.FixedTopic fixed
-                        && fixed.topic().internal()
-                        && topics.contains(fixed.topic().resolve(applicationId)));
+        return part.outputs().stream()
+                .anyMatch(topic -> topic.internal() && topics.contains(topic.resolve(applicationId)));
     }
 
     StoreRecord toRecord(String topicId, String deploymentTopicId) {

@@ -59,26 +59,12 @@ final class KeyPaths {
     /** By input, the first store that its records reach. */
     private final Map<String, String> firstStores = new HashMap<>();
 
-    private final Map<String, SourceNode> readers = new HashMap<>();
-    private final Map<String, SinkNode> writers = new HashMap<>();
-
     KeyPaths(Blueprint topology, TaskLayout layout, String applicationId) {
         this.topology = topology;
         this.layout = layout;
         this.applicationId = applicationId;
         layout.tasks().forEach(task -> task.inputs().forEach((input, source) -> topics.put(source, input.topic())));
         topology.subTopologies().forEach(part -> part.nodes().forEach(this::follow));
-        topology.subTopologies().forEach(part -> part.nodes().forEach(this::noteTopics));
-    }
-
-    private void noteTopics(TopologyNode node) {
-        if (node instanceof SourceNode source) {
-            source.topics().forEach(topic -> readers.put(topic.resolve(applicationId), source));
-        } else if (node instanceof SinkNode sink
-                && sink.target() instanceof SinkNode.FixedTopic fixed
-                && fixed.topic().internal()) {
-            writers.put(fixed.topic().resolve(applicationId), sink);
-        }
     }
 
     private void follow(TopologyNode node) {
@@ -98,10 +84,7 @@ final class KeyPaths {
                 && sink.partitioner() != null
                 && sink.target() instanceof SinkNode.FixedTopic fixed) {
             String topic = fixed.topic().resolve(applicationId);
-            topology.stores().values().stream()
-                    .filter(store -> kindOf(store) == RowKind.SUBSCRIPTIONS
-                            && !Collections.disjoint(store.processors(), sink.parents()))
-                    .findAny()
+            topology.subscriptionsAnsweredBy(sink)
                     .ifPresentOrElse(store -> responses.put(store.name(), topic), () -> customTopics.add(topic));
         }
     }
@@ -153,11 +136,7 @@ final class KeyPaths {
     /** Describes the changelog of a custom store, or else a repartition topic. */
     Partitioning ofTopic(String topic) {
         HeldData data = heldIn(topic);
-        return topology.stores().values().stream()
-                .filter(store -> store.changelog()
-                        .filter(changelog -> changelog.resolve(applicationId).equals(topic))
-                        .isPresent())
-                .findAny()
+        return topology.storeRestoredFrom(topic, applicationId)
                 .map(store -> ofStore(store.name()))
                 .orElseGet(() -> new Partitioning(
                         data.kind(),
@@ -173,12 +152,12 @@ final class KeyPaths {
 
     /** Returns the declared data of a repartition topic; no parts for another topic. */
     HeldData heldIn(String topic) {
-        SourceNode source = readers.get(topic);
-        SinkNode sink = writers.get(topic);
-        if (source == null || sink == null) {
-            return new HeldData(RowKind.TABLE, Map.of());
-        }
-        return source.held(sink.keySerializer(), sink.valueSerializer());
+        return topology.sources().stream()
+                .filter(source -> source.names(topic, applicationId))
+                .flatMap(source -> topology.writersOf(source.topics()).stream()
+                        .map(sink -> source.held(sink.keySerializer(), sink.valueSerializer())))
+                .reduce((earlier, last) -> last)
+                .orElseGet(() -> new HeldData(RowKind.TABLE, Map.of()));
     }
 
     private Partitioning.Owner ownerOf(StoreNode store, Set<String> keyedBy) {

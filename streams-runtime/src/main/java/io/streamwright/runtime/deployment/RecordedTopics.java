@@ -64,13 +64,16 @@ public record RecordedTopics(
     static RecordedTopics of(Blueprint topology, TaskLayout layout, StreamsConfig config) {
         Map<String, Map<String, String>> internal =
                 layout.internalTopics().stream().collect(Collectors.toMap(TopicSpec::name, TopicSpec::config));
-        var flow = new StoreOutputs(topology, layout, config.getString(StreamsConfig.APPLICATION_ID_CONFIG));
+        boolean choosesTopics =
+                topology.sinks().stream().anyMatch(sink -> sink.topic().isEmpty());
         Set<String> inputs = Sets.difference(layout.inputPartitions(any -> true).keySet(), internal.keySet());
         return new RecordedTopics(
                 internal,
                 inputs,
-                Sets.union(Sets.difference(flow.allTopics(), internal.keySet()), outputsIn(config)),
-                flow.choosesTopics() && inputs.size() > 1 ? inputs : Set.of(),
+                Sets.union(
+                        Sets.difference(topology.outputs(config.applicationId()), internal.keySet()),
+                        outputsIn(config)),
+                choosesTopics && inputs.size() > 1 ? inputs : Set.of(),
                 layout.globalInputs().keySet().stream()
                         .map(TopicPartition::topic)
                         .collect(Collectors.toSet()),

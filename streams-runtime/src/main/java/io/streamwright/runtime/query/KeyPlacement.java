@@ -11,20 +11,16 @@ import io.streamwright.rows.StoredSerde;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.DefaultSerdesAware;
 import io.streamwright.topology.PartitionKeySerializer;
-import io.streamwright.topology.RowKind;
 import io.streamwright.topology.SinkNode;
 import io.streamwright.topology.SourceNode;
 import io.streamwright.topology.StoreNode;
 import io.streamwright.topology.TopologyNode;
-import java.util.Collection;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.serialization.Serde;
@@ -56,11 +52,8 @@ final class KeyPlacement {
             StoreNode node,
             Serializer<?> ofStore,
             Supplier<@Nullable Serde<?>> defaultKeys) {
-        List<TopologyNode> nodes = Stream.concat(topology.subTopologies().stream(), topology.globals().stream())
-                .flatMap(part -> part.nodes().stream())
-                .toList();
-        SourceNode input = placingSource(first(nodes, node.processors()), nodes, topology);
-        Optional<SinkNode> writer = writerOf(input, nodes);
+        SourceNode input = placingSource(topology.nodes(node.processors()).get(0), topology);
+        Optional<SinkNode> writer = writerOf(input, topology);
         this.store = node.name();
         this.source = input.name();
         this.partitioner = writer.isPresent() ? writer.get().partitioner() : null;
@@ -84,42 +77,24 @@ final class KeyPlacement {
         firstTopic = null;
     }
 
-    private static TopologyNode first(List<TopologyNode> nodes, Collection<String> names) {
-        return nodes.stream()
-                .filter(node -> names.contains(node.name()))
-                .findFirst()
-                .orElseThrow();
-    }
-
     /** A foreign-key join's responses return to the partitions from which its subscriptions came. */
-    private static SourceNode placingSource(TopologyNode node, List<TopologyNode> nodes, Blueprint topology) {
-        SourceNode source = sourceOf(node, nodes);
-        return writerOf(source, nodes)
-                .filter(sink -> sendsJoinResponses(sink, topology))
-                .flatMap(responses -> writerOf(sourceOf(responses, nodes), nodes))
-                .map(subscriptions -> placingSource(subscriptions, nodes, topology))
+    private static SourceNode placingSource(TopologyNode node, Blueprint topology) {
+        SourceNode source = sourceOf(node, topology);
+        return writerOf(source, topology)
+                .filter(sink -> topology.subscriptionsAnsweredBy(sink).isPresent())
+                .flatMap(responses -> writerOf(sourceOf(responses, topology), topology))
+                .map(subscriptions -> placingSource(subscriptions, topology))
                 .orElse(source);
     }
 
-    private static boolean sendsJoinResponses(SinkNode sink, Blueprint topology) {
-        return topology.stores().values().stream()
-                .anyMatch(store -> store.role().kind() == RowKind.SUBSCRIPTIONS
-                        && !Collections.disjoint(store.processors(), sink.parents()));
-    }
-
-    private static SourceNode sourceOf(TopologyNode node, List<TopologyNode> nodes) {
+    private static SourceNode sourceOf(TopologyNode node, Blueprint topology) {
         return node instanceof SourceNode source
                 ? source
-                : sourceOf(first(nodes, node.parents().subList(0, 1)), nodes);
+                : sourceOf(topology.nodes(node.parents().subList(0, 1)).get(0), topology);
     }
 
-    private static Optional<SinkNode> writerOf(SourceNode source, List<TopologyNode> nodes) {
-        return nodes.stream()
-                .filter(SinkNode.class::isInstance)
-                .map(SinkNode.class::cast)
-                .filter(sink -> sink.target() instanceof SinkNode.FixedTopic fixed
-                        && source.topics().contains(fixed.topic()))
-                .findFirst();
+    private static Optional<SinkNode> writerOf(SourceNode source, Blueprint topology) {
+        return topology.writersOf(source.topics()).stream().findFirst();
     }
 
     private static Serializer<?> serializerOf(SinkNode sink, Supplier<@Nullable Serde<?>> defaultKeys) {
