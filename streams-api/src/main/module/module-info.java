@@ -26,6 +26,8 @@ module io.streamwright {
     exports io.streamwright.query;
     exports io.streamwright.sink;
     exports io.streamwright.state;
+    exports io.streamwright.bytes to
+            io.streamwright.runtime;
     exports io.streamwright.dsl.operator to
             io.streamwright.runtime;
     exports io.streamwright.dsl.operator.async to

@@ -4,8 +4,8 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.io.ByteArrayDataOutput;
 import com.google.common.io.ByteStreams;
+import io.streamwright.bytes.FieldBytes;
 import io.streamwright.dsl.operator.Change;
-import io.streamwright.dsl.operator.RowBytes;
 import io.streamwright.dsl.operator.async.StoredCall;
 import io.streamwright.dsl.operator.combine.CombinedValues;
 import io.streamwright.dsl.operator.foreignkey.Subscription;
@@ -260,15 +260,15 @@ public record RowFormat(RowKind kind) {
 
     private static byte[] delayed(byte[] stored, HeldValue.Change change) {
         ByteBuffer in = ByteBuffer.wrap(stored).position(TIME_PREFIX);
-        byte[] value = RowBytes.readBytes(in);
-        var values = new Values(RowBytes.readHeaders(in), change);
-        Header[] own = in.hasRemaining() ? RowBytes.readHeaders(in) : values.read;
+        byte[] value = FieldBytes.readBytes(in);
+        var values = new Values(FieldBytes.readHeaders(in), change);
+        Header[] own = in.hasRemaining() ? FieldBytes.readHeaders(in) : values.read;
         ByteArrayDataOutput out = ByteStreams.newDataOutput();
         out.write(stored, 0, TIME_PREFIX);
-        RowBytes.write(out, values.current(value));
-        RowBytes.write(out, values.written.toArray());
+        FieldBytes.write(out, values.current(value));
+        FieldBytes.write(out, values.written.toArray());
         if (!Arrays.equals(own, values.written.toArray())) {
-            RowBytes.write(out, own);
+            FieldBytes.write(out, own);
         }
         return out.toByteArray();
     }

@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Maps;
 import com.google.common.hash.Hashing;
-import io.streamwright.dsl.operator.RowBytes;
+import io.streamwright.bytes.FieldBytes;
 import io.streamwright.dsl.operator.foreignkey.Subscription;
 import io.streamwright.dsl.operator.foreignkey.SubscriptionKeys;
 import io.streamwright.dsl.operator.foreignkey.SubscriptionSerde;
@@ -206,7 +206,7 @@ final class KeyMove<K, R> {
             throw refusal("its foreign-key join has windowed keys");
         }
         Subscription value = RowFormat.subscriptionIn(row);
-        byte[] foreignKey = requireNonNull(RowBytes.readBytes(ByteBuffer.wrap(requireNonNull(row.key()))));
+        byte[] foreignKey = requireNonNull(FieldBytes.readBytes(ByteBuffer.wrap(requireNonNull(row.key()))));
         int next = former;
         if (isOfLeftTable()) {
             Moved left = move(

@@ -1,20 +1,20 @@
 package io.streamwright.savepoint;
 
+import static io.streamwright.bytes.FieldBytes.writeText;
 import static io.streamwright.savepoint.RecordFile.readText;
-import static io.streamwright.savepoint.RecordFile.writeText;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.Maps;
 import com.google.common.hash.Hashing;
+import com.google.common.io.ByteArrayDataOutput;
+import com.google.common.io.ByteStreams;
 import io.streamwright.runtime.deployment.Deployment;
 import io.streamwright.runtime.deployment.RecordedTopics;
 import io.streamwright.runtime.deployment.StoreRecord;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -102,9 +102,8 @@ record Manifest(
         return new Manifest(applicationId, createdMs, all, topics, omissions, recorded);
     }
 
-    byte[] toBytes() throws IOException {
-        var bytes = new ByteArrayOutputStream();
-        var out = new DataOutputStream(bytes);
+    byte[] toBytes() {
+        ByteArrayDataOutput out = ByteStreams.newDataOutput();
         out.write(MAGIC);
         out.writeInt(FORMAT);
         writeText(out, applicationId);
@@ -119,11 +118,11 @@ record Manifest(
             writeText(out, omission);
         }
         writeText(out, recorded.toText());
-        out.writeInt(Hashing.crc32c().hashBytes(bytes.toByteArray()).asInt());
-        return bytes.toByteArray();
+        out.writeInt(Hashing.crc32c().hashBytes(out.toByteArray()).asInt());
+        return out.toByteArray();
     }
 
-    private static void writeTopic(DataOutputStream out, SavedTopic topic) throws IOException {
+    private static void writeTopic(ByteArrayDataOutput out, SavedTopic topic) {
         writeText(out, topic.name());
         writeText(out, topic.role().name());
         writeText(out, topic.id().toString());
@@ -140,7 +139,7 @@ record Manifest(
         }
     }
 
-    private static void writeMap(DataOutputStream out, Map<String, String> map) throws IOException {
+    private static void writeMap(ByteArrayDataOutput out, Map<String, String> map) {
         out.writeInt(map.size());
         for (Map.Entry<String, String> entry : new TreeMap<>(map).entrySet()) {
             writeText(out, entry.getKey());

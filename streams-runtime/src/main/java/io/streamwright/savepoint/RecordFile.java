@@ -3,15 +3,15 @@ package io.streamwright.savepoint;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.io.ByteArrayDataOutput;
 import com.google.common.io.ByteStreams;
 import com.google.common.io.Closer;
+import io.streamwright.bytes.FieldBytes;
 import io.streamwright.log.LogRecord;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -142,23 +142,12 @@ record RecordFile(int number, long records, long sizeBytes, long checksum) {
         return bytes;
     }
 
-    static void writeText(DataOutputStream out, String text) throws IOException {
-        writeBytes(out, text.getBytes(UTF_8));
-    }
-
-    static void writeBytes(DataOutputStream out, byte @Nullable [] bytes) throws IOException {
-        out.writeInt(bytes == null ? -1 : bytes.length);
-        if (bytes != null) {
-            out.write(bytes);
-        }
-    }
-
     /** Writes a file. It is open only while a full buffer is appended, so any number can be written at once. */
     static final class Writer {
         private final Path directory;
         private final int number;
         private final ByteArrayOutputStream buffer = new ByteArrayOutputStream();
-        private final DataOutputStream out = new DataOutputStream(buffer);
+        private final ByteArrayDataOutput out = ByteStreams.newDataOutput(buffer);
         private final CRC32C checksum = new CRC32C();
         private long records;
         private long sizeBytes;
@@ -169,19 +158,11 @@ record RecordFile(int number, long records, long sizeBytes, long checksum) {
         }
 
         void add(LogRecord record) {
-            try {
-                out.writeLong(record.offset());
-                out.writeLong(record.timestamp());
-                writeBytes(out, record.key());
-                writeBytes(out, record.value());
-                out.writeInt(record.headers().length);
-                for (Header header : record.headers()) {
-                    writeText(out, header.key());
-                    writeBytes(out, header.value());
-                }
-            } catch (IOException e) {
-                throw new UncheckedIOException(e); // the stream is in memory
-            }
+            out.writeLong(record.offset());
+            out.writeLong(record.timestamp());
+            FieldBytes.write(out, record.key());
+            FieldBytes.write(out, record.value());
+            FieldBytes.write(out, record.headers());
             records++;
             if (buffer.size() >= BUFFER_BYTES) {
                 flush();

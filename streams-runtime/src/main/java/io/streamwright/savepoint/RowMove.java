@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Lists;
 import com.google.common.primitives.Ints;
-import io.streamwright.dsl.operator.RowBytes;
+import io.streamwright.bytes.FieldBytes;
 import io.streamwright.dsl.operator.async.MovedCalls;
 import io.streamwright.dsl.operator.foreignkey.Subscription;
 import io.streamwright.dsl.operator.foreignkey.SubscriptionSerde;
@@ -78,7 +78,7 @@ record RowMove(RowPlacement placement, Path directory, List<RecordFile> files, L
                 byte[] leftKey = RowPlacement.withoutWindow(
                         old.primaryKey().get(), left.partitioning().kind().windowBytes());
                 Subscription next = old.moved(partition -> left.of(leftKey, partition));
-                byte[] foreignKey = RowBytes.readBytes(ByteBuffer.wrap(requireNonNull(row.key())));
+                byte[] foreignKey = FieldBytes.readBytes(ByteBuffer.wrap(requireNonNull(row.key())));
                 add(
                         new LogRecord(
                                 row.offset(),

@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 /** Which package may use which. */
 final class PackageMap {
     private static final String ROOT = "io.streamwright";
+    private static final String USED_BY_ALL = ROOT + ".bytes";
     private static final String PUBLIC = ". kstream processor state query errors sink";
 
     /**
@@ -31,6 +32,7 @@ final class PackageMap {
             topology      : PUBLIC
             placement     : PUBLIC
             json          : errors
+            bytes         :
             porting       :
             dsl           : PUBLIC topology
 
@@ -84,7 +86,9 @@ final class PackageMap {
     static boolean mayUse(String fromPackage, String toPackage) {
         String from = rowOf(fromPackage).orElseThrow();
         return rowOf(toPackage)
-                .map(to -> to.equals(from) || MAY_USE.get(from).contains(to))
+                .map(to -> to.equals(from)
+                        || to.equals(USED_BY_ALL)
+                        || MAY_USE.get(from).contains(to))
                 .orElse(false);
     }
 

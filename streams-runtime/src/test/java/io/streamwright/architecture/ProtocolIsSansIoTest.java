@@ -33,8 +33,8 @@ final class ProtocolIsSansIoTest {
             + "|org\\.slf4j\\..*"
             + "|org\\.rocksdb\\..*");
 
-    /** The plain value types of the packages above. */
-    private static final Set<String> HARMLESS = Set.of("java.util.concurrent.TimeUnit");
+    /** The types of the packages above that are only values or memory. */
+    private static final Set<String> HARMLESS = Set.of("java.util.concurrent.TimeUnit", "java.io.ByteArrayOutputStream");
 
     @ArchTest
     static final ArchRule protocol_seesNoThreadClockChanceOrDisk = classes()

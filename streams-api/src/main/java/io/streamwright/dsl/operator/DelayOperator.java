@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import com.google.common.io.ByteArrayDataOutput;
 import com.google.common.io.ByteStreams;
 import com.google.common.math.LongMath;
+import io.streamwright.bytes.FieldBytes;
 import io.streamwright.kstream.Delayed;
 import io.streamwright.processor.PunctuationType;
 import io.streamwright.processor.api.ContextualProcessor;
@@ -31,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Supplies the processors of {@code KStream.delay}, which keep each record as a timer of its key. The payload has the
- * timestamp (8), then the value and the headers as {@link RowBytes}. If the serializer has changed the headers, the
+ * timestamp (8), then the value and the headers as {@link FieldBytes}. If the serializer has changed the headers, the
  * record's own follow.
  */
 public record DelayOperator<K extends @Nullable Object, V extends @Nullable Object>(String store, Delayed<K, V> delay)
@@ -43,8 +44,8 @@ public record DelayOperator<K extends @Nullable Object, V extends @Nullable Obje
                 delay.keySerde(),
                 new OperatorRows.Holding(OperatorRows.Kind.DELAYED, delay.valueSerde(), (key, payload) -> {
                     ByteBuffer in = ByteBuffer.wrap(payload).position(Long.BYTES);
-                    return Optional.ofNullable(RowBytes.readBytes(in))
-                            .map(value -> new OperatorRows.Held(value, RowBytes.readHeaders(in)));
+                    return Optional.ofNullable(FieldBytes.readBytes(in))
+                            .map(value -> new OperatorRows.Held(value, FieldBytes.readHeaders(in)));
                 }));
     }
 
@@ -86,14 +87,14 @@ public record DelayOperator<K extends @Nullable Object, V extends @Nullable Obje
             Headers headers = new RecordHeaders(record.headerArray());
             ByteArrayDataOutput payload = ByteStreams.newDataOutput();
             payload.writeLong(record.timestamp());
-            RowBytes.write(
+            FieldBytes.write(
                     payload,
                     record.value() == null
                             ? null
                             : requireNonNull(values).serializer().serialize(topic, headers, record.value()));
-            RowBytes.write(payload, headers.toArray());
+            FieldBytes.write(payload, headers.toArray());
             if (!Arrays.equals(headers.toArray(), record.headerArray())) {
-                RowBytes.write(payload, record.headerArray());
+                FieldBytes.write(payload, record.headerArray());
             }
 
             Timers<K, byte[]> all = requireNonNull(timers);
@@ -119,9 +120,9 @@ public record DelayOperator<K extends @Nullable Object, V extends @Nullable Obje
                     timer.type() == PunctuationType.STREAM_TIME
                             ? timer.dueMs()
                             : context().currentStreamTimeMs());
-            byte[] bytes = RowBytes.readBytes(payload);
-            Header[] ofSerde = RowBytes.readHeaders(payload);
-            Header[] own = payload.hasRemaining() ? RowBytes.readHeaders(payload) : ofSerde;
+            byte[] bytes = FieldBytes.readBytes(payload);
+            Header[] ofSerde = FieldBytes.readHeaders(payload);
+            Header[] own = payload.hasRemaining() ? FieldBytes.readHeaders(payload) : ofSerde;
             V value = bytes == null
                     ? null
                     : requireNonNull(values).deserializer().deserialize(topic, new RecordHeaders(ofSerde), bytes);

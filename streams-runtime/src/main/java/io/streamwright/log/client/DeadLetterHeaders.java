@@ -6,6 +6,7 @@ import com.google.common.hash.HashCode;
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import com.google.common.primitives.Ints;
+import io.streamwright.bytes.FieldBytes;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -113,12 +114,8 @@ public final class DeadLetterHeaders {
     public HashCode inputId(long timestamp, byte @Nullable [] key, byte @Nullable [] value) {
         Hasher hash =
                 Hashing.sha256().newHasher().putString(position() + " ", UTF_8).putLong(timestamp);
-        add(hash, key);
-        add(hash, value);
+        FieldBytes.hash(hash, key);
+        FieldBytes.hash(hash, value);
         return hash.hash();
-    }
-
-    private static void add(Hasher hash, byte @Nullable [] bytes) {
-        hash.putInt(bytes == null ? -1 : bytes.length).putBytes(bytes == null ? new byte[0] : bytes);
     }
 }

@@ -5,6 +5,7 @@ import com.google.common.cache.CacheBuilder;
 import com.google.common.hash.HashCode;
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
+import io.streamwright.bytes.FieldBytes;
 import io.streamwright.log.GroupCommitSupport;
 import io.streamwright.log.RecordRejectedException;
 import io.streamwright.log.client.DeadLetterHeaders;
@@ -115,22 +116,14 @@ final class RecordChecks {
             String topic, long timestamp, byte @Nullable [] key, byte @Nullable [] value, Header[] headers) {
         Hasher hasher = Hashing.murmur3_128().newHasher();
         hasher.putUnencodedChars(topic).putLong(timestamp);
-        put(hasher, key);
-        put(hasher, value);
+        FieldBytes.hash(hasher, key);
+        FieldBytes.hash(hasher, value);
         for (Header header : headers) {
             if (!TRACE_HEADER.matcher(header.key()).matches()) {
-                put(hasher.putUnencodedChars(header.key()), header.value());
+                FieldBytes.hash(hasher.putUnencodedChars(header.key()), header.value());
             }
         }
         return hasher.hash();
-    }
-
-    private static void put(Hasher hasher, byte @Nullable [] bytes) {
-        if (bytes == null) {
-            hasher.putInt(-1);
-        } else {
-            hasher.putInt(bytes.length).putBytes(bytes);
-        }
     }
 
     /** Checks one transaction's records for a partition, against the limits at the time of its first. */

@@ -1,5 +1,6 @@
 package io.streamwright.log.kafka;
 
+import io.streamwright.bytes.Varints;
 import java.nio.charset.StandardCharsets;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
@@ -42,12 +43,6 @@ final class RecordSize {
     }
 
     private static int varint(long value) {
-        long zigzag = value << 1;
-        int bytes = 1;
-        while (zigzag > 0x7f) {
-            zigzag >>>= 7;
-            bytes++;
-        }
-        return bytes;
+        return Varints.sizeOf(Varints.zigzag(value));
     }
 }

@@ -1,9 +1,12 @@
 package io.streamwright.runtime.query;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static io.streamwright.bytes.FieldBytes.readRequired;
+import static io.streamwright.bytes.FieldBytes.readText;
+import static io.streamwright.bytes.FieldBytes.writeText;
 
 import com.google.common.io.ByteArrayDataOutput;
 import com.google.common.io.ByteStreams;
+import io.streamwright.bytes.FieldBytes;
 import io.streamwright.store.query.KeyEntry;
 import io.streamwright.store.query.KeyRead;
 import java.nio.BufferUnderflowException;
@@ -26,12 +29,12 @@ final class QueryFormat {
 
     static byte[] write(KeyRequest request) {
         ByteArrayDataOutput out = begin();
-        put(out, request.store().getBytes(UTF_8));
+        writeText(out, request.store());
         out.writeInt(request.partition());
         out.writeInt(request.partitions());
         out.writeLong(request.maxStalenessMs());
-        put(out, request.read().kind().name().getBytes(UTF_8));
-        put(out, request.read().key());
+        writeText(out, request.read().kind().name());
+        FieldBytes.write(out, request.read().key());
         out.writeLong(request.read().fromMs());
         out.writeLong(request.read().toMs());
         return out.toByteArray();
@@ -39,14 +42,14 @@ final class QueryFormat {
 
     static byte[] write(KeyResponse response) {
         ByteArrayDataOutput out = begin();
-        put(out, response.outcome().name().getBytes(UTF_8));
+        writeText(out, response.outcome().name());
         out.writeInt(response.entries().size());
         for (KeyEntry entry : response.entries()) {
-            put(out, entry.value());
+            FieldBytes.write(out, entry.value());
             out.writeLong(entry.startMs());
             out.writeLong(entry.endMs());
         }
-        put(out, response.reason().getBytes(UTF_8));
+        writeText(out, response.reason());
         return out.toByteArray();
     }
 
@@ -56,30 +59,25 @@ final class QueryFormat {
         return out;
     }
 
-    private static void put(ByteArrayDataOutput out, byte[] bytes) {
-        out.writeInt(bytes.length);
-        out.write(bytes);
-    }
-
     static KeyRequest readRequest(byte[] message) {
         return read(
                 message,
                 in -> new KeyRequest(
-                        text(in),
+                        readText(in),
                         in.getInt(),
                         in.getInt(),
                         in.getLong(),
-                        new KeyRead(KeyRead.Kind.valueOf(text(in)), bytes(in), in.getLong(), in.getLong())));
+                        new KeyRead(KeyRead.Kind.valueOf(readText(in)), readRequired(in), in.getLong(), in.getLong())));
     }
 
     static KeyResponse readResponse(byte[] message) {
         return read(message, in -> {
-            var outcome = KeyResponse.Outcome.valueOf(text(in));
+            var outcome = KeyResponse.Outcome.valueOf(readText(in));
             List<KeyEntry> entries = new ArrayList<>();
             for (int left = in.getInt(); left > 0; left--) {
-                entries.add(new KeyEntry(bytes(in), in.getLong(), in.getLong()));
+                entries.add(new KeyEntry(readRequired(in), in.getLong(), in.getLong()));
             }
-            return new KeyResponse(outcome, entries, text(in));
+            return new KeyResponse(outcome, entries, readText(in));
         });
     }
 
@@ -95,19 +93,5 @@ final class QueryFormat {
         } catch (BufferUnderflowException | IllegalArgumentException e) {
             throw new SerializationException("a query message of " + message.length + " bytes is malformed", e);
         }
-    }
-
-    private static String text(ByteBuffer in) {
-        return new String(bytes(in), UTF_8);
-    }
-
-    private static byte[] bytes(ByteBuffer in) {
-        int length = in.getInt();
-        if (length < 0 || length > in.remaining()) {
-            throw new BufferUnderflowException();
-        }
-        byte[] bytes = new byte[length];
-        in.get(bytes);
-        return bytes;
     }
 }

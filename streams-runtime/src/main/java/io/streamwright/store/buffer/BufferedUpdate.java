@@ -1,12 +1,12 @@
 package io.streamwright.store.buffer;
 
+import io.streamwright.bytes.FieldBytes;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.apache.kafka.common.errors.SerializationException;
 import org.apache.kafka.common.header.Header;
-import org.apache.kafka.common.header.internals.RecordHeader;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record BufferedUpdate(
         long timeMs, Cause cause, byte @Nullable [] prior, byte @Nullable [] old, byte @Nullable [] now) {
-    private static final int NULL = -1;
+
     private static final int SAME_AS_PRIOR = -2;
 
     /** The byte offset, in a serialized update, of the timestamp of the record that caused it. */
@@ -46,26 +46,18 @@ public record BufferedUpdate(
         private static Cause read(ByteBuffer bytes) {
             long timestamp = bytes.getLong();
             long offset = bytes.getLong();
-            String topic = text(required(part(bytes)));
+            String topic = FieldBytes.readText(bytes);
             int partition = bytes.getInt();
-            int count = bytes.getInt();
-            if (count < NULL || count > bytes.remaining()) {
-                throw new SerializationException("a record cannot have " + count + " headers");
-            }
-            Header[] headers = new Header[Math.max(0, count)];
-            for (int index = 0; index < headers.length; index++) {
-                headers[index] = new RecordHeader(text(required(part(bytes))), part(bytes));
-            }
-            return new Cause(timestamp, topic, partition, offset, headers);
+            return new Cause(timestamp, topic, partition, offset, FieldBytes.readHeaders(bytes));
         }
 
         private void write(ByteBuffer bytes) {
             bytes.putLong(timestamp).putLong(offset);
-            put(bytes, utf8(topic));
+            FieldBytes.put(bytes, utf8(topic));
             bytes.putInt(partition).putInt(headers.length);
             for (Header header : headers) {
-                put(bytes, utf8(header.key()));
-                put(bytes, header.value());
+                FieldBytes.put(bytes, utf8(header.key()));
+                FieldBytes.put(bytes, header.value());
             }
         }
 
@@ -95,12 +87,12 @@ public record BufferedUpdate(
         ByteBuffer bytes = ByteBuffer.wrap(stored);
         try {
             Cause cause = Cause.read(bytes);
-            byte[] prior = part(bytes);
+            byte[] prior = FieldBytes.readBytes(bytes);
             int oldLength = bytes.getInt();
-            byte[] old = oldLength == SAME_AS_PRIOR ? prior : bytes(bytes, oldLength);
-            byte[] now = part(bytes);
+            byte[] old = oldLength == SAME_AS_PRIOR ? prior : FieldBytes.take(bytes, oldLength);
+            byte[] now = FieldBytes.readBytes(bytes);
             return new BufferedUpdate(bytes.getLong(), cause, prior, old, now);
-        } catch (BufferUnderflowException | SerializationException e) {
+        } catch (BufferUnderflowException e) {
             throw new SerializationException("no update that waits: " + stored.length + " bytes", e);
         }
     }
@@ -115,13 +107,13 @@ public record BufferedUpdate(
         int oldSize = Integer.BYTES + (isOldPrior() ? 0 : lengthOf(old));
         ByteBuffer bytes = ByteBuffer.allocate(cause.size() + sizeOf(prior) + oldSize + sizeOf(now) + Long.BYTES);
         cause.write(bytes);
-        put(bytes, prior);
+        FieldBytes.put(bytes, prior);
         if (isOldPrior()) {
             bytes.putInt(SAME_AS_PRIOR);
         } else {
-            put(bytes, old);
+            FieldBytes.put(bytes, old);
         }
-        put(bytes, now);
+        FieldBytes.put(bytes, now);
         return bytes.putLong(timeMs).array();
     }
 
@@ -143,46 +135,11 @@ public record BufferedUpdate(
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    private static String text(byte[] utf8) {
-        return new String(utf8, StandardCharsets.UTF_8);
-    }
-
     private static int lengthOf(byte @Nullable [] part) {
         return part == null ? 0 : part.length;
     }
 
     private static int sizeOf(byte @Nullable [] part) {
         return Integer.BYTES + lengthOf(part);
-    }
-
-    private static void put(ByteBuffer bytes, byte @Nullable [] part) {
-        if (part == null) {
-            bytes.putInt(NULL);
-        } else {
-            bytes.putInt(part.length).put(part);
-        }
-    }
-
-    private static byte @Nullable [] part(ByteBuffer bytes) {
-        return bytes(bytes, bytes.getInt());
-    }
-
-    private static byte @Nullable [] bytes(ByteBuffer bytes, int length) {
-        if (length == NULL) {
-            return null;
-        }
-        if (length < 0 || length > bytes.remaining()) {
-            throw new SerializationException("a part cannot have " + length + " bytes");
-        }
-        byte[] part = new byte[length];
-        bytes.get(part);
-        return part;
-    }
-
-    private static byte[] required(byte @Nullable [] part) {
-        if (part == null) {
-            throw new SerializationException("a name is missing");
-        }
-        return part;
     }
 }

@@ -1,6 +1,9 @@
 package io.streamwright.store.committed;
 
+import io.streamwright.bytes.FieldBytes;
+import io.streamwright.bytes.Varints;
 import java.io.ByteArrayOutputStream;
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import org.apache.kafka.common.header.Header;
@@ -15,9 +18,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HeaderBytes {
     private static final Header[] NONE = {};
-    private static final int BITS = 7;
-    private static final int MORE = 0x80;
-    private static final int MAX_VARINT_BYTES = 5;
 
     private HeaderBytes() {}
 
@@ -51,12 +51,7 @@ public final class HeaderBytes {
     }
 
     private static void putVarint(ByteArrayOutputStream out, int number) {
-        int rest = (number << 1) ^ (number >> (Integer.SIZE - 1));
-        while ((rest & -MORE) != 0) {
-            out.write((rest & (MORE - 1)) | MORE);
-            rest >>>= BITS;
-        }
-        out.write(rest);
+        Varints.write(out, Varints.zigzag(number));
     }
 
     /** Returns the headers of a stored value, in their order. */
@@ -65,15 +60,10 @@ public final class HeaderBytes {
         if (size(buffer, stored) == 0) {
             return NONE;
         }
-        Header[] headers = new Header[varint(buffer)];
+        Header[] headers = new Header[FieldBytes.checked(buffer, Varints.readSigned(buffer))];
         for (int index = 0; index < headers.length; index++) {
-            byte[] key = new byte[varint(buffer)];
-            buffer.get(key);
-            int length = varint(buffer);
-            byte[] value = length < 0 ? null : new byte[length];
-            if (value != null) {
-                buffer.get(value);
-            }
+            byte[] key = FieldBytes.takeRequired(buffer, Varints.readSigned(buffer));
+            byte[] value = FieldBytes.take(buffer, Varints.readSigned(buffer));
             headers[index] = new RecordHeader(new String(key, StandardCharsets.UTF_8), value);
         }
         return headers;
@@ -87,23 +77,12 @@ public final class HeaderBytes {
     }
 
     private static int size(ByteBuffer buffer, byte[] stored) {
-        int size = varint(buffer);
-        if (size < 0 || size > buffer.remaining()) {
-            throw new StoreInvariantException("a stored value of " + stored.length + " bytes begins with headers of "
-                    + size + " bytes: it was written by a store without headers, or is damaged");
+        try {
+            return FieldBytes.checked(buffer, Varints.readSigned(buffer));
+        } catch (BufferUnderflowException | IllegalArgumentException e) {
+            throw new StoreInvariantException(
+                    "a stored value of " + stored.length
+                            + " bytes does not begin with the size of its headers: it was written by a store without headers, or is damaged");
         }
-        return size;
-    }
-
-    private static int varint(ByteBuffer buffer) {
-        int bits = 0;
-        for (int index = 0; index < MAX_VARINT_BYTES; index++) {
-            int next = buffer.get();
-            bits |= (next & (MORE - 1)) << (BITS * index);
-            if ((next & MORE) == 0) {
-                return (bits >>> 1) ^ -(bits & 1);
-            }
-        }
-        throw new StoreInvariantException("a stored value has a size of more than " + MAX_VARINT_BYTES + " bytes");
     }
 }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import com.google.common.primitives.Longs;
+import io.streamwright.bytes.Varints;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -133,7 +134,7 @@ public final class TimeTable {
     private static void read(ByteBuffer plain, Column column, SavedTimes saved) {
         long[] levels = new long[Byte.toUnsignedInt(plain.get()) + 1];
         for (int level = 1; level < levels.length; level++) {
-            levels[level] = levels[level - 1] + readVarlong(plain);
+            levels[level] = levels[level - 1] + Varints.read(plain);
         }
         for (String name : column.names) {
             int level = Byte.toUnsignedInt(plain.get());
@@ -141,25 +142,6 @@ public final class TimeTable {
                 saved.put(name, levels[level]);
             }
         }
-    }
-
-    private static long readVarlong(ByteBuffer in) {
-        long value = 0;
-        for (int shift = 0; ; shift += 7) {
-            byte next = in.get();
-            value |= (next & 0x7FL) << shift;
-            if (next >= 0) {
-                return value;
-            }
-        }
-    }
-
-    private static void writeVarlong(long value, ByteArrayOutputStream out) {
-        long rest = value;
-        for (; rest >>> 7 != 0; rest >>>= 7) {
-            out.write((int) rest | 0x80);
-        }
-        out.write((int) rest);
     }
 
     /** The values of one column. */
@@ -199,7 +181,7 @@ public final class TimeTable {
             for (int level = 0; level < starts.length; level++) {
                 int end = level + 1 < starts.length ? starts[level + 1] : distinct.length;
                 long value = distinct[rounding == Rounding.DOWN ? starts[level] : end - 1];
-                writeVarlong(value - previous, out);
+                Varints.write(out, value - previous);
                 previous = value;
             }
             for (Long value : values) {

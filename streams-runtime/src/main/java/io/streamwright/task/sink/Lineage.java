@@ -3,11 +3,11 @@ package io.streamwright.task.sink;
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import io.streamwright.StreamsConfig;
+import io.streamwright.bytes.FieldBytes;
 import io.streamwright.sink.SinkPosition;
 import io.streamwright.topology.RawInput;
 import java.util.Optional;
 import java.util.OptionalLong;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Ties a sink's position to the records that it counts. The stored form is the topic's id, then a slash and the offset of
@@ -20,16 +20,9 @@ import org.jspecify.annotations.Nullable;
 record Lineage(String topicId) {
     String after(RawInput last) {
         Hasher content = Hashing.crc32c().newHasher().putLong(last.timestamp());
-        add(content, last.key());
-        add(content, last.value());
+        FieldBytes.hash(content, last.key());
+        FieldBytes.hash(content, last.value());
         return topicId + "/" + last.offset() + "/" + content.hash();
-    }
-
-    private static void add(Hasher content, byte @Nullable [] bytes) {
-        content.putInt(bytes == null ? -1 : bytes.length);
-        if (bytes != null) {
-            content.putBytes(bytes);
-        }
     }
 
     static SinkPosition withTarget(SinkPosition position, OptionalLong targetId) {

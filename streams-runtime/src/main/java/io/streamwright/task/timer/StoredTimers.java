@@ -3,6 +3,7 @@ package io.streamwright.task.timer;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
+import io.streamwright.bytes.FieldBytes;
 import io.streamwright.processor.PunctuationType;
 import io.streamwright.processor.api.ProcessingContext;
 import io.streamwright.processor.api.Timer;
@@ -142,9 +143,7 @@ public final class StoredTimers<K extends @Nullable Object, P extends @Nullable 
             watch = null;
         }
         ByteBuffer id = ByteBuffer.allocate(Integer.BYTES + (bytes == null ? 0 : bytes.length) + text.length);
-        return (bytes == null ? id.putInt(-1) : id.putInt(bytes.length).put(bytes))
-                .put(text)
-                .array();
+        return FieldBytes.put(id, bytes).put(text).array();
     }
 
     /** Returns whether a row of the store says that timers may have trace contexts. It belongs to no timer. */

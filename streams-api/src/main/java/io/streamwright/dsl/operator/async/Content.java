@@ -1,23 +1,23 @@
 package io.streamwright.dsl.operator.async;
 
 import com.google.common.io.ByteArrayDataOutput;
-import io.streamwright.dsl.operator.RowBytes;
+import io.streamwright.bytes.FieldBytes;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
-/** The serialized key, value and headers of a record. They are stored in that order, as {@link RowBytes}. */
+/** The serialized key, value and headers of a record. They are stored in that order, as {@link FieldBytes}. */
 @SuppressWarnings("ArrayRecordComponent") // compared by isSameAs
 record Content(byte @Nullable [] key, byte @Nullable [] value, Header[] headers) {
     static Content read(ByteBuffer in) {
-        return new Content(RowBytes.readBytes(in), RowBytes.readBytes(in), RowBytes.readHeaders(in));
+        return new Content(FieldBytes.readBytes(in), FieldBytes.readBytes(in), FieldBytes.readHeaders(in));
     }
 
     void write(ByteArrayDataOutput out) {
-        RowBytes.write(out, key);
-        RowBytes.write(out, value);
-        RowBytes.write(out, headers);
+        FieldBytes.write(out, key);
+        FieldBytes.write(out, value);
+        FieldBytes.write(out, headers);
     }
 
     Content withHeaders(Header[] newHeaders) {

@@ -7,7 +7,7 @@ import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import com.google.common.io.ByteArrayDataOutput;
 import com.google.common.io.ByteStreams;
-import io.streamwright.dsl.operator.RowBytes;
+import io.streamwright.bytes.FieldBytes;
 import io.streamwright.errors.ProcessorStateException;
 import io.streamwright.topology.Derivation;
 import io.streamwright.topology.InputId;
@@ -85,14 +85,14 @@ record PendingRow(
         out.writeLong(known.nonce());
         out.writeLong(known.path());
         if (!Arrays.equals(content.headers(), serdeHeaders)) {
-            RowBytes.write(out, content.headers());
+            FieldBytes.write(out, content.headers());
         }
         return out.toByteArray();
     }
 
     static void writePosition(ByteArrayDataOutput out, InputId input) {
         TopicPartition partition = input.partition();
-        RowBytes.write(out, partition == null ? null : partition.topic().getBytes(UTF_8));
+        FieldBytes.write(out, partition == null ? null : partition.topic().getBytes(UTF_8));
         out.writeInt(partition == null ? -1 : partition.partition());
         out.writeLong(input.offset());
         out.writeLong(input.timestamp());
@@ -115,7 +115,7 @@ record PendingRow(
         byte place = in.get();
         Content inline = place == INPUT_INLINE ? Content.read(in) : null;
         Derivation derivation = in.hasRemaining() ? new Derivation(in.getLong(), in.getLong()) : null;
-        Content own = in.hasRemaining() ? serialized.withHeaders(RowBytes.readHeaders(in)) : serialized;
+        Content own = in.hasRemaining() ? serialized.withHeaders(FieldBytes.readHeaders(in)) : serialized;
         var inputId = new InputId(partition, offset, inputMs, derivation == null ? 0 : derivation.nonce());
         Content original = in.hasRemaining() ? Content.read(in) : own;
         Content input = place == INPUT_IS_THE_RECORD ? original : inline;
@@ -143,7 +143,7 @@ record PendingRow(
         out.write(row, 0, CONTENT_AT);
         serialized.write(out);
         out.write(row, originAt, in.position() + 2 * Long.BYTES - originAt);
-        RowBytes.write(out, old.content.headers());
+        FieldBytes.write(out, old.content.headers());
         old.original.write(out);
         return out.toByteArray();
     }
@@ -152,12 +152,12 @@ record PendingRow(
     static byte[] moved(byte[] row, long sequence, int formerPartition) {
         ByteBuffer bytes = ByteBuffer.wrap(row.clone()).putLong(1, sequence).position(CONTENT_AT);
         Content.read(bytes);
-        RowBytes.readBytes(bytes);
+        FieldBytes.readBytes(bytes);
         return (bytes.getInt(bytes.position()) < 0 ? bytes.putInt(formerPartition) : bytes).array();
     }
 
     static @Nullable TopicPartition readPartition(ByteBuffer in) {
-        byte[] topic = RowBytes.readBytes(in);
+        byte[] topic = FieldBytes.readBytes(in);
         int number = in.getInt();
         return topic == null ? null : new TopicPartition(new String(topic, UTF_8), number);
     }
@@ -185,11 +185,11 @@ record PendingRow(
     String idempotencyKey(TopicPartition changelog) {
         String scope = changelog.topic() + " " + (partition < 0 ? changelog.partition() : partition);
         ByteArrayDataOutput out = ByteStreams.newDataOutput();
-        RowBytes.write(out, (scope + " " + inputId.partition()).getBytes(UTF_8));
+        FieldBytes.write(out, (scope + " " + inputId.partition()).getBytes(UTF_8));
         out.writeLong(inputId.partition() == null ? timestamp : inputId.offset());
         out.writeInt(ordinal);
-        RowBytes.write(out, original.key());
-        RowBytes.write(out, original.value());
+        FieldBytes.write(out, original.key());
+        FieldBytes.write(out, original.value());
         if (derivation != null && !derivation.isDirect()) {
             out.writeLong(derivation.nonce());
             out.writeLong(derivation.path());

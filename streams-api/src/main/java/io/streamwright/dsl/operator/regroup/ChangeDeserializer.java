@@ -1,9 +1,12 @@
 package io.streamwright.dsl.operator.regroup;
 
+import io.streamwright.bytes.FieldBytes;
+import io.streamwright.bytes.Varints;
 import io.streamwright.dsl.operator.Change;
 import io.streamwright.topology.DefaultSerdesAware;
 import io.streamwright.topology.HeldData;
 import io.streamwright.topology.RowKind;
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.errors.SerializationException;
@@ -21,7 +24,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ChangeDeserializer<V> implements Deserializer<Change<V>>, DefaultSerdesAware, HeldData.OfTopic {
     private static final int FLAGS_WITH_LATEST = 3;
-    private static final int MAX_VARINT_BYTES = 5;
 
     private final String repartitionTopic;
     private @Nullable Deserializer<V> values;
@@ -75,19 +77,11 @@ public final class ChangeDeserializer<V> implements Deserializer<Change<V>>, Def
     }
 
     private static int length(String topic, ByteBuffer body) {
-        int zigZag = 0;
-        for (int index = 0; index < MAX_VARINT_BYTES && body.hasRemaining(); index++) {
-            byte next = body.get();
-            zigZag |= (next & 0x7f) << (7 * index);
-            if (next >= 0) {
-                int length = (zigZag >>> 1) ^ -(zigZag & 1);
-                if (length < 0 || length > body.remaining()) {
-                    throw malformed(topic, "its new value has " + length + " bytes of " + body.remaining());
-                }
-                return length;
-            }
+        try {
+            return FieldBytes.checked(body, Varints.readSigned(body));
+        } catch (BufferUnderflowException | IllegalArgumentException e) {
+            throw malformed(topic, "the length of its new value is malformed");
         }
-        throw malformed(topic, "the length of its new value is malformed");
     }
 
     private V value(String topic, Headers headers, ByteBuffer body, int length) {
@@ -95,9 +89,7 @@ public final class ChangeDeserializer<V> implements Deserializer<Change<V>>, Def
             throw new ConfigException("no value serde for repartition topic " + repartitionTopic
                     + ": pass one with Grouped, or configure default.value.serde");
         }
-        byte[] bytes = new byte[length];
-        body.get(bytes);
-        return values.deserialize(topic, headers, bytes);
+        return values.deserialize(topic, headers, FieldBytes.takeRequired(body, length));
     }
 
     private static SerializationException malformed(String topic, String why) {

@@ -1,5 +1,6 @@
 package io.streamwright.dsl.operator.regroup;
 
+import io.streamwright.bytes.Varints;
 import io.streamwright.dsl.operator.Change;
 import io.streamwright.topology.DefaultSerdesAware;
 import java.nio.ByteBuffer;
@@ -27,7 +28,6 @@ public final class ChangeSerializer<V> implements Serializer<Change<V>>, Default
     static final byte OLD_ONLY = 0;
     static final byte NEW_ONLY = 1;
     static final byte BOTH = 2;
-    private static final int MAX_VARINT_BYTES = 5;
 
     private final String repartitionTopic;
     private @Nullable Serializer<V> values;
@@ -91,16 +91,14 @@ public final class ChangeSerializer<V> implements Serializer<Change<V>>, Default
     }
 
     private static byte[] both(byte[] newData, byte[] oldData) {
-        ByteBuffer buffer = ByteBuffer.allocate(MAX_VARINT_BYTES + newData.length + oldData.length + 1);
-        int rest = newData.length << 1; // zig-zag of a number that is not negative
-        while ((rest & ~0x7f) != 0) {
-            buffer.put((byte) ((rest & 0x7f) | 0x80));
-            rest >>>= 7;
-        }
-        buffer.put((byte) rest).put(newData).put(oldData).put(BOTH);
-        byte[] result = new byte[buffer.position()];
-        buffer.flip().get(result);
-        return result;
+        long length = Varints.zigzag(newData.length);
+        byte[] result = new byte[Varints.sizeOf(length) + newData.length + oldData.length + 1];
+        return ByteBuffer.wrap(result)
+                .position(Varints.put(result, 0, length))
+                .put(newData)
+                .put(oldData)
+                .put(BOTH)
+                .array();
     }
 
     private static byte[] flagged(byte[] data, byte flag) {

@@ -1,5 +1,6 @@
 package io.streamwright.log.embedded.batch;
 
+import io.streamwright.bytes.Varints;
 import io.streamwright.log.LogRecord;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -29,11 +30,11 @@ public final class BatchBuilder {
     }
 
     private static long sizeOf(byte @Nullable [] bytes) {
-        return bytes == null ? 1 : (long) Varints.sizeOfUnsigned(bytes.length + 1) + bytes.length;
+        return bytes == null ? 1 : (long) Varints.sizeOf(bytes.length + 1L) + bytes.length;
     }
 
     private static long sizeOf(Header[] headers) {
-        long size = Varints.sizeOfUnsigned(headers.length);
+        long size = Varints.sizeOf(headers.length);
         for (Header header : headers) {
             size += Varints.MAX_INT_BYTES + utf8(header).length + sizeOf(header.value());
         }
@@ -67,10 +68,10 @@ public final class BatchBuilder {
         }
         int payload = (key == null ? 0 : key.length) + (value == null ? 0 : value.length);
         ensureRoom(MAX_RECORD_OVERHEAD + payload);
-        position = Varints.putSigned(buffer, position, timestamp - baseTimestamp);
+        position = Varints.put(buffer, position, Varints.zigzag(timestamp - baseTimestamp));
         putByteString(key);
         putByteString(value);
-        position = Varints.putUnsigned(buffer, position, headers.length);
+        position = Varints.put(buffer, position, headers.length);
         for (Header header : headers) {
             putHeader(header);
         }
@@ -81,7 +82,7 @@ public final class BatchBuilder {
         byte[] key = utf8(header);
         byte[] value = header.value();
         ensureRoom(2 * Varints.MAX_INT_BYTES + key.length + (value == null ? 0 : value.length));
-        position = Varints.putUnsigned(buffer, position, key.length);
+        position = Varints.put(buffer, position, key.length);
         System.arraycopy(key, 0, buffer, position, key.length);
         position += key.length;
         putByteString(value);
@@ -92,7 +93,7 @@ public final class BatchBuilder {
             buffer[position++] = 0;
             return;
         }
-        position = Varints.putUnsigned(buffer, position, bytes.length + 1);
+        position = Varints.put(buffer, position, bytes.length + 1L);
         System.arraycopy(bytes, 0, buffer, position, bytes.length);
         position += bytes.length;
     }
@@ -122,7 +123,7 @@ public final class BatchBuilder {
      */
     void addCompacted(LogRecord record, long baseOffset) {
         ensureRoom(Varints.MAX_LONG_BYTES);
-        position = Varints.putSigned(buffer, position, record.offset() - baseOffset);
+        position = Varints.put(buffer, position, Varints.zigzag(record.offset() - baseOffset));
         add(record.timestamp(), record.key(), record.value(), record.headers());
     }
 

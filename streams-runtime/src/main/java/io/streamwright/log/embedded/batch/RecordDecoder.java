@@ -1,9 +1,12 @@
 package io.streamwright.log.embedded.batch;
 
+import io.streamwright.bytes.FieldBytes;
+import io.streamwright.bytes.Varints;
 import io.streamwright.log.LogRecord;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.header.Header;
@@ -14,100 +17,58 @@ import org.jspecify.annotations.Nullable;
 final class RecordDecoder {
     private static final byte[] EMPTY = {};
 
-    private final byte[] bytes;
+    private final ByteBuffer in;
     private final long baseOffset;
     private final int count;
     private final long baseTimestamp;
-    private int position = BatchFormat.HEADER_BYTES;
 
     RecordDecoder(byte[] bytes, long baseOffset, int count, long baseTimestamp) {
-        this.bytes = bytes;
+        this.in = ByteBuffer.wrap(bytes).position(BatchFormat.HEADER_BYTES);
         this.baseOffset = baseOffset;
         this.count = count;
         this.baseTimestamp = baseTimestamp;
     }
 
     List<LogRecord> decode(long fromOffset) {
-        boolean compacted = bytes[BatchFormat.MAGIC] == BatchFormat.COMPACTED_MAGIC;
+        boolean compacted = in.get(BatchFormat.MAGIC) == BatchFormat.COMPACTED_MAGIC;
         List<LogRecord> records = new ArrayList<>(count);
         try {
             for (int index = 0; index < count; index++) {
-                LogRecord record = next(baseOffset + (compacted ? signed() : index));
+                LogRecord record = next(baseOffset + (compacted ? Varints.readSigned(in) : index));
                 if (record.offset() >= fromOffset) {
                     records.add(record);
                 }
             }
-        } catch (IndexOutOfBoundsException | IllegalArgumentException | NegativeArraySizeException cause) {
+        } catch (BufferUnderflowException | IllegalArgumentException cause) {
             throw new CorruptRecordException(
-                    "batch at offset " + baseOffset + " ends inside a record, at byte " + position, cause);
+                    "batch at offset " + baseOffset + " ends inside a record, at byte " + in.position(), cause);
         }
-        if (position != bytes.length) {
-            throw new CorruptRecordException("batch at offset " + baseOffset + " has " + (bytes.length - position)
+        if (in.hasRemaining()) {
+            throw new CorruptRecordException("batch at offset " + baseOffset + " has " + in.remaining()
                     + " bytes behind its " + count + " records");
         }
         return records;
     }
 
     private LogRecord next(long offset) {
-        long timestamp = baseTimestamp + signed();
+        long timestamp = baseTimestamp + Varints.readSigned(in);
         byte[] key = byteString();
         byte[] value = byteString();
-        int headers = unsigned();
+        int headers = FieldBytes.checked(in, Varints.read(in));
         return new LogRecord(offset, timestamp, key, value, headers == 0 ? LogRecord.NO_HEADERS : headers(headers));
     }
 
     private Header[] headers(int size) {
-        if (size > bytes.length - position) {
-            throw new IndexOutOfBoundsException(size);
-        }
         Header[] headers = new Header[size];
         for (int index = 0; index < size; index++) {
-            int length = unsigned();
-            String key = new String(bytes, position, length, StandardCharsets.UTF_8);
-            position += length;
+            String key = new String(FieldBytes.takeRequired(in, Varints.read(in)), StandardCharsets.UTF_8);
             headers[index] = new RecordHeader(key, byteString());
         }
         return headers;
     }
 
     private byte @Nullable [] byteString() {
-        int length = unsigned() - 1;
-        if (length < 0) {
-            return null;
-        }
-        int start = position;
-        position += length;
-        if (position > bytes.length) {
-            throw new IndexOutOfBoundsException(position);
-        }
-        return length == 0 ? EMPTY : Arrays.copyOfRange(bytes, start, position);
-    }
-
-    private int unsigned() {
-        int first = bytes[position++];
-        if (first >= 0) {
-            return first;
-        }
-        int value = first & 0x7f;
-        int shift = 7;
-        int next;
-        do {
-            next = bytes[position++];
-            value |= (next & 0x7f) << shift;
-            shift += 7;
-        } while (next < 0);
-        return value;
-    }
-
-    private long signed() {
-        long value = 0;
-        int shift = 0;
-        long next;
-        do {
-            next = bytes[position++];
-            value |= (next & 0x7f) << shift;
-            shift += 7;
-        } while (next < 0);
-        return (value >>> 1) ^ -(value & 1);
+        long length = Varints.read(in) - 1;
+        return length == 0 ? EMPTY : FieldBytes.take(in, length);
     }
 }

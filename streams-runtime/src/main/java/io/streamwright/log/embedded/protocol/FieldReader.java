@@ -1,13 +1,16 @@
 package io.streamwright.log.embedded.protocol;
 
+import io.streamwright.bytes.FieldBytes;
+import io.streamwright.bytes.Varints;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /** Decodes the fields that a {@link FieldWriter} wrote, in the same order. Not thread-safe. */
 public final class FieldReader {
-    private final byte[] bytes;
+    private final ByteBuffer in;
     private final String what;
     private final int kind;
-    private int position;
 
     /**
      * Starts decoding a stored metadata record by reading its first two bytes, the format version and the record type.
@@ -16,7 +19,7 @@ public final class FieldReader {
      * @throws UnreadableRecordException if the version is not {@code knownVersion}
      */
     public FieldReader(byte[] bytes, String what, int knownVersion) {
-        this.bytes = bytes;
+        this.in = ByteBuffer.wrap(bytes);
         this.what = what;
         int version = readByte();
         if (version != knownVersion) {
@@ -32,30 +35,32 @@ public final class FieldReader {
 
     /** Returns a byte as a number from 0 to 255. */
     public int readByte() {
-        if (position >= bytes.length) {
-            throw new UnreadableRecordException(
-                    what + " ends after " + bytes.length + " bytes, in the middle of a field");
+        if (!in.hasRemaining()) {
+            throw endsEarly();
         }
-        return bytes[position++] & 0xFF;
+        return Byte.toUnsignedInt(in.get());
     }
 
     public long readLong() {
-        long value = 0;
-        for (int shift = 0; shift < Long.SIZE; shift += 7) {
-            int next = readByte();
-            value |= (long) (next & 0x7F) << shift;
-            if ((next & 0x80) == 0) {
-                return value;
-            }
+        try {
+            return Varints.read(in);
+        } catch (BufferUnderflowException e) {
+            throw endsEarly();
+        } catch (IllegalArgumentException e) {
+            throw new UnreadableRecordException(
+                    what + " holds a number of more than 64 bits before byte " + in.position());
         }
-        throw new UnreadableRecordException(what + " holds a number of more than 64 bits before byte " + position);
+    }
+
+    private UnreadableRecordException endsEarly() {
+        return new UnreadableRecordException(what + " ends after " + in.limit() + " bytes, in the middle of a field");
     }
 
     /** Reads a varint, which must be between 0 and {@code Integer.MAX_VALUE}. */
     public int readInt() {
         long value = readLong();
         if (value < 0 || value > Integer.MAX_VALUE) {
-            throw new UnreadableRecordException(what + " holds " + value + " before byte " + position
+            throw new UnreadableRecordException(what + " holds " + value + " before byte " + in.position()
                     + " where a number from 0 to " + Integer.MAX_VALUE + " belongs");
         }
         return (int) value;
@@ -64,9 +69,9 @@ public final class FieldReader {
     /** Reads the length of a collection or string, and checks that at least one byte per element is left. */
     public int readCount() {
         int count = readInt();
-        if (count > bytes.length - position) {
+        if (count > in.remaining()) {
             throw new UnreadableRecordException(
-                    what + " announces " + count + " elements where " + (bytes.length - position) + " bytes are left");
+                    what + " announces " + count + " elements where " + in.remaining() + " bytes are left");
         }
         return count;
     }
@@ -76,10 +81,7 @@ public final class FieldReader {
     }
 
     public String readString() {
-        int count = readCount();
-        String value = new String(bytes, position, count, StandardCharsets.UTF_8);
-        position += count;
-        return value;
+        return new String(FieldBytes.takeRequired(in, readCount()), StandardCharsets.UTF_8);
     }
 
     /** Reads a string and returns the enum constant of that name. */
@@ -95,9 +97,8 @@ public final class FieldReader {
 
     /** Checks that nothing is left to read. */
     public void finish() {
-        if (position != bytes.length) {
-            throw new UnreadableRecordException(
-                    what + " has " + (bytes.length - position) + " bytes behind its last field");
+        if (in.hasRemaining()) {
+            throw new UnreadableRecordException(what + " has " + in.remaining() + " bytes behind its last field");
         }
     }
 
@@ -107,7 +108,7 @@ public final class FieldReader {
 
     /** Returns an exception for an unrecognized value. */
     public UnreadableRecordException unreadable(String found) {
-        return new UnreadableRecordException(what + " holds " + found + " before byte " + position
+        return new UnreadableRecordException(what + " holds " + found + " before byte " + in.position()
                 + ", which this release does not know; open the log with the release that wrote it");
     }
 }

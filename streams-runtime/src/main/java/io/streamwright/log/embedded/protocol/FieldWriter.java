@@ -1,12 +1,12 @@
 package io.streamwright.log.embedded.protocol;
 
+import io.streamwright.bytes.Varints;
+import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 
 /** Encodes a record of the embedded log's metadata field by field, with numbers as varints. Not thread-safe. */
 public final class FieldWriter {
-    private byte[] bytes = new byte[64];
-    private int length;
+    private final ByteArrayOutputStream out = new ByteArrayOutputStream(64);
 
     /** Begins a record with its format version and kind. */
     public FieldWriter(int version, int kind) {
@@ -16,21 +16,14 @@ public final class FieldWriter {
 
     /** Writes the lowest eight bits. */
     public FieldWriter writeByte(int value) {
-        if (length == bytes.length) {
-            bytes = Arrays.copyOf(bytes, length * 2);
-        }
-        bytes[length++] = (byte) value;
+        out.write(value);
         return this;
     }
 
     /** Writes an unsigned varint; a negative value takes ten bytes. */
     public FieldWriter writeLong(long value) {
-        long rest = value;
-        while ((rest & ~0x7FL) != 0) {
-            writeByte((int) (rest & 0x7F) | 0x80);
-            rest >>>= 7;
-        }
-        return writeByte((int) rest);
+        Varints.write(out, value);
+        return this;
     }
 
     /** Writes a number that is not negative. */
@@ -48,11 +41,7 @@ public final class FieldWriter {
     public FieldWriter writeString(String value) {
         byte[] utf8 = value.getBytes(StandardCharsets.UTF_8);
         writeInt(utf8.length);
-        if (bytes.length - length < utf8.length) {
-            bytes = Arrays.copyOf(bytes, Math.max(bytes.length * 2, length + utf8.length));
-        }
-        System.arraycopy(utf8, 0, bytes, length, utf8.length);
-        length += utf8.length;
+        out.writeBytes(utf8);
         return this;
     }
 
@@ -63,6 +52,6 @@ public final class FieldWriter {
 
     /** Returns a copy of what was written. */
     public byte[] toBytes() {
-        return Arrays.copyOf(bytes, length);
+        return out.toByteArray();
     }
 }

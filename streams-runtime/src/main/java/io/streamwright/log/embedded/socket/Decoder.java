@@ -2,6 +2,7 @@ package io.streamwright.log.embedded.socket;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.streamwright.bytes.FieldBytes;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.jspecify.annotations.Nullable;
@@ -71,9 +72,7 @@ final class Decoder {
 
     private byte[] take(int length) {
         require(length);
-        byte[] bytes = new byte[length];
-        buffer.get(bytes);
-        return bytes;
+        return FieldBytes.takeRequired(buffer, length);
     }
 
     private void require(int length) {

@@ -2,6 +2,7 @@ package io.streamwright.log.embedded.socket;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.streamwright.bytes.FieldBytes;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -23,10 +24,7 @@ final class Encoder {
 
     /** Writes the length, which is -1 for null, and the bytes. */
     void writeBytes(byte @Nullable [] bytes) {
-        writeInt(bytes == null ? -1 : bytes.length);
-        if (bytes != null) {
-            roomFor(bytes.length).put(bytes);
-        }
+        FieldBytes.put(roomFor(Math.addExact(Integer.BYTES, bytes == null ? 0 : bytes.length)), bytes);
     }
 
     void writeString(String text) {
