@@ -8,8 +8,8 @@ import io.streamwright.log.WriterOptions;
 import io.streamwright.log.embedded.coordinator.EndedTransaction;
 import io.streamwright.log.embedded.coordinator.InitRequest;
 import io.streamwright.log.embedded.coordinator.TransactionMetadata;
-import io.streamwright.log.embedded.execution.DescribeTransactionalId;
 import io.streamwright.log.embedded.execution.OpenTransactionalId;
+import io.streamwright.log.embedded.execution.StateQuery;
 import io.streamwright.log.embedded.protocol.ProducerIdentity;
 import io.streamwright.log.embedded.protocol.TransactionEnd;
 import io.streamwright.log.embedded.socket.ServedLog;
@@ -114,7 +114,7 @@ record DirectoryLog(EmbeddedLog log, List<LogGauge> gauges) implements ServedLog
         Optional<TransactionMetadata> metadata = log.call(
                 "the state of transactional id " + transactionalId,
                 EmbeddedLog.REPLY_TIMEOUT,
-                reply -> new DescribeTransactionalId(transactionalId, reply));
+                reply -> StateQuery.transactionalId(transactionalId, reply));
         return metadata.orElseThrow(() -> new InvalidPidMappingException(
                 "transactional id " + transactionalId + " has expired; reopen the writer"));
     }

@@ -7,7 +7,7 @@ import io.streamwright.log.embedded.cleaner.LogCleaner;
 import io.streamwright.log.embedded.execution.CreateTopic;
 import io.streamwright.log.embedded.execution.LogLoop;
 import io.streamwright.log.embedded.execution.LogRequest;
-import io.streamwright.log.embedded.execution.OpenProbe;
+import io.streamwright.log.embedded.execution.StateQuery;
 import io.streamwright.log.embedded.read.PublishedTopics;
 import io.streamwright.log.embedded.storage.LogStorage;
 import io.streamwright.loop.Clock;
@@ -90,7 +90,7 @@ public final class EmbeddedLog implements AutoCloseable {
 
     private static EmbeddedLog opened(EmbeddedLog log) {
         try {
-            log.<@Nullable Void>call(log.storage.location() + " to be opened", REPLY_TIMEOUT, OpenProbe::new);
+            log.<@Nullable Void>call(log.storage.location() + " to be opened", REPLY_TIMEOUT, StateQuery::probe);
             return log;
         } catch (RuntimeException failure) {
             log.close();

@@ -11,6 +11,7 @@ import io.streamwright.log.ReaderOptions;
 import io.streamwright.log.WriterOptions;
 import io.streamwright.log.embedded.coordinator.InitRequest;
 import io.streamwright.log.embedded.execution.JoinGroup;
+import io.streamwright.log.embedded.execution.LeaveGroup;
 import io.streamwright.log.embedded.execution.OpenTransactionalId;
 import io.streamwright.log.embedded.group.GroupMember;
 import io.streamwright.log.embedded.protocol.ProducerIdentity;
@@ -97,6 +98,18 @@ final class EmbeddedLogClient implements LogClient {
     public void close() {
         if (closed.compareAndSet(false, true)) {
             release.run();
+        }
+    }
+
+    /** A group membership on the embedded log. */
+    private record EmbeddedMembership(EmbeddedLog log, String groupId, String memberId, int generation)
+            implements GroupMembership {
+
+        @Override
+        public void close() {
+            if (!log.isStopping()) {
+                log.post(new LeaveGroup(groupId, memberId));
+            }
         }
     }
 }

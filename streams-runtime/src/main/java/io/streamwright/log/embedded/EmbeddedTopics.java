@@ -11,8 +11,8 @@ import io.streamwright.log.embedded.execution.CreateTopic;
 import io.streamwright.log.embedded.execution.DeleteTopic;
 import io.streamwright.log.embedded.execution.FetchOffsets;
 import io.streamwright.log.embedded.execution.GrowTopic;
-import io.streamwright.log.embedded.execution.ListGroupOffsets;
 import io.streamwright.log.embedded.execution.ListTransactions;
+import io.streamwright.log.embedded.execution.StateQuery;
 import io.streamwright.log.embedded.execution.TrimPartitions;
 import io.streamwright.log.embedded.read.CommittedReader;
 import io.streamwright.log.embedded.read.PartitionVisibility;
@@ -209,7 +209,7 @@ record EmbeddedTopics(EmbeddedLog log) implements LogTopics {
     }
 
     private Map<String, Map<TopicPartition, OffsetAndMetadata>> offsetsByGroup() {
-        return log.call("offsets of all groups", EmbeddedLog.REPLY_TIMEOUT, ListGroupOffsets::new);
+        return log.call("offsets of all groups", EmbeddedLog.REPLY_TIMEOUT, StateQuery::groupOffsets);
     }
 
     @Override

@@ -21,7 +21,7 @@ public sealed interface InitOutcome {
     record TryLater(TransactionState state) implements InitOutcome {
         @Override
         public KafkaException error(String transactionalId) {
-            return CoordinatorErrors.stillEnding(transactionalId, state);
+            return Refusal.TryLater.stillEnding(transactionalId, state);
         }
     }
 

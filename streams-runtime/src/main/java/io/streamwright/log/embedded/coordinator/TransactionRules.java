@@ -31,16 +31,16 @@ final class TransactionRules {
             ProducerIdentity producer, Set<Participant> participants, long nowMs) {
         TransactionMetadata metadata = state.byProducer(producer.producerId());
         if (metadata == null || producer.epoch() > metadata.producer().epoch()) {
-            return Decision.reply(new AddOutcome.UnknownIdentity(producer));
+            return Decision.reply(new Refusal.UnknownIdentity(producer));
         }
         if (producer.epoch() < metadata.producer().epoch()) {
             return Decision.reply(
                     hasTimedOut(metadata, producer)
-                            ? new AddOutcome.TimedOut(metadata.producer())
-                            : new AddOutcome.Fenced(metadata.producer()));
+                            ? new Refusal.TimedOut(metadata.producer())
+                            : new Refusal.Fenced(metadata.producer()));
         }
         if (metadata.state().isPrepared()) {
-            return Decision.reply(new AddOutcome.TryLater(metadata.state()));
+            return Decision.reply(new Refusal.TryLater(metadata.state()));
         }
         boolean isListed = metadata.state() == TransactionState.ONGOING
                 && metadata.participants().all().containsAll(participants);
@@ -65,13 +65,13 @@ final class TransactionRules {
     Decision<CoordinatorRecord, EndOutcome> decideEnd(ProducerIdentity producer, TransactionEnd end, long nowMs) {
         TransactionMetadata metadata = state.byProducer(producer.producerId());
         if (metadata == null || producer.epoch() > metadata.producer().epoch()) {
-            return Decision.reply(new EndOutcome.UnknownIdentity(producer));
+            return Decision.reply(new Refusal.UnknownIdentity(producer));
         }
         if (producer.epoch() < metadata.producer().epoch()) {
             return Decision.reply(respondToLateEnd(metadata, producer, end));
         }
         if (metadata.state().isPrepared()) {
-            return Decision.reply(new EndOutcome.TryLater(metadata.state()));
+            return Decision.reply(new Refusal.TryLater(metadata.state()));
         }
         return Endings.end(
                 state, metadata, end, EndedTransaction.Cause.OWNER, nowMs, new EndOutcome.Ended(producer.next()));
@@ -91,8 +91,8 @@ final class TransactionRules {
             return new EndOutcome.Ended(producer.next());
         }
         return hasTimedOut(metadata, producer)
-                ? new EndOutcome.TimedOut(metadata.producer())
-                : new EndOutcome.Fenced(metadata.producer());
+                ? new Refusal.TimedOut(metadata.producer())
+                : new Refusal.Fenced(metadata.producer());
     }
 
     Decision<CoordinatorRecord, AcknowledgeOutcome> decideAcknowledged(

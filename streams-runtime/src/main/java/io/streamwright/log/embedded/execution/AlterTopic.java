@@ -7,7 +7,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +23,7 @@ public record AlterTopic(
         Set<String> remove,
         boolean confirm,
         CompletableFuture<@Nullable Void> reply)
-        implements LogRequest {
+        implements RequestWithReply<@Nullable Void> {
     public AlterTopic {
         set = Map.copyOf(set);
         remove = Set.copyOf(remove);
@@ -54,10 +53,5 @@ public record AlterTopic(
         }
         StoredTopic altered = new StoredTopic(topic.id(), topic.uuid(), spec, topic.isConfirmed() || confirm);
         CreateTopic.store(altered, log, this, reply);
-    }
-
-    @Override
-    public void fail(KafkaException failure) {
-        reply.completeExceptionally(failure);
     }
 }

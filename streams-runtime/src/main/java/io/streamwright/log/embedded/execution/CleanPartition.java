@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import org.apache.kafka.common.KafkaException;
 
 /**
  * A request to apply one retention or compaction change that the cleaner thread has prepared. It is skipped if the
@@ -27,7 +26,7 @@ public record CleanPartition(
         CleanerCheckpoint expected,
         Step step,
         CompletableFuture<Optional<CleanerCheckpoint>> reply)
-        implements LogRequest {
+        implements RequestWithReply<Optional<CleanerCheckpoint>> {
 
     /**
      * One change by the cleaner below the last stable offset: deleting or replacing batches, or storing its progress.
@@ -101,10 +100,5 @@ public record CleanPartition(
         step.apply(log, partition.state().id());
         CleanerCheckpoint next = partition.usage().checkpoint();
         log.groupCommit().reply(this, () -> reply.complete(Optional.of(next)));
-    }
-
-    @Override
-    public void fail(KafkaException failure) {
-        reply.completeExceptionally(failure);
     }
 }

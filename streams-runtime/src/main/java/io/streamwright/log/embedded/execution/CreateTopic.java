@@ -11,7 +11,6 @@ import io.streamwright.log.embedded.storage.PartitionKey;
 import io.streamwright.log.embedded.storage.StateTable;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * @param spec a legal name, partitions and settings
  * @param reply completes when the topic is durable
  */
-public record CreateTopic(TopicSpec spec, CompletableFuture<@Nullable Void> reply) implements LogRequest {
+public record CreateTopic(TopicSpec spec, CompletableFuture<@Nullable Void> reply)
+        implements RequestWithReply<@Nullable Void> {
 
     @Override
     public void execute(ProtocolExecutor log) {
@@ -57,10 +57,5 @@ public record CreateTopic(TopicSpec spec, CompletableFuture<@Nullable Void> repl
             log.topics().add(topic.published(views));
             reply.complete(null);
         });
-    }
-
-    @Override
-    public void fail(KafkaException failure) {
-        reply.completeExceptionally(failure);
     }
 }

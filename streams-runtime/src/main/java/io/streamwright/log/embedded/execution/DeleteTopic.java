@@ -4,7 +4,6 @@ import com.google.common.primitives.Ints;
 import io.streamwright.log.embedded.storage.StateTable;
 import io.streamwright.log.embedded.storage.StorageWrite;
 import java.util.concurrent.CompletableFuture;
-import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param reply completes when the deletion is durable
  */
-public record DeleteTopic(String name, CompletableFuture<@Nullable Void> reply) implements LogRequest {
+public record DeleteTopic(String name, CompletableFuture<@Nullable Void> reply)
+        implements RequestWithReply<@Nullable Void> {
     /**
      * The key in {@link StateTable#PARTITIONS} under which the next unused topic id is stored, so that ids of deleted
      * topics are not reused.
@@ -50,10 +50,5 @@ public record DeleteTopic(String name, CompletableFuture<@Nullable Void> reply) 
             log.topics().remove(log.topics().existing(name));
             reply.complete(null);
         });
-    }
-
-    @Override
-    public void fail(KafkaException failure) {
-        reply.completeExceptionally(failure);
     }
 }

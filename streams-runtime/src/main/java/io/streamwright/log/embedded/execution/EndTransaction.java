@@ -9,7 +9,7 @@ import org.apache.kafka.common.KafkaException;
 
 /** Commits or aborts a transaction. */
 public record EndTransaction(WriterTransaction transaction, TransactionEnd end, CompletableFuture<Reply> reply)
-        implements LogRequest {
+        implements RequestWithReply<EndTransaction.Reply> {
 
     /**
      * The response to a successful commit or abort, sent once it is durable and, for a commit, visible to readers.
@@ -22,7 +22,7 @@ public record EndTransaction(WriterTransaction transaction, TransactionEnd end, 
     public void execute(ProtocolExecutor log) {
         KafkaException known = transaction.failure();
         if (end == TransactionEnd.COMMIT && known != null) {
-            log.groupCommit().reply(this, () -> reply.completeExceptionally(known));
+            log.groupCommit().reject(this, known);
             return;
         }
         EndOutcome outcome =
@@ -33,12 +33,7 @@ public record EndTransaction(WriterTransaction transaction, TransactionEnd end, 
             Reply success = new Reply(end, ended.next(), transaction.result());
             log.groupCommit().reply(this, () -> reply.complete(success));
         } else if (refused != null) {
-            log.groupCommit().reply(this, () -> reply.completeExceptionally(refused));
+            log.groupCommit().reject(this, refused);
         }
-    }
-
-    @Override
-    public void fail(KafkaException failure) {
-        reply.completeExceptionally(failure);
     }
 }

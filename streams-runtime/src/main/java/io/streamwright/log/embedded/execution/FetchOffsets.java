@@ -15,7 +15,7 @@ import org.apache.kafka.common.TopicPartition;
  */
 public record FetchOffsets(
         String groupId, Set<TopicPartition> partitions, CompletableFuture<Map<TopicPartition, OffsetAndMetadata>> reply)
-        implements LogRequest {
+        implements RequestWithReply<Map<TopicPartition, OffsetAndMetadata>> {
     public FetchOffsets {
         partitions = Set.copyOf(partitions);
     }
@@ -27,12 +27,7 @@ public record FetchOffsets(
         if (outcome instanceof FetchOutcome.Offsets found) {
             log.groupCommit().reply(this, () -> reply.complete(found.offsets()));
         } else if (refused != null) {
-            log.groupCommit().reply(this, () -> reply.completeExceptionally(refused));
+            log.groupCommit().reject(this, refused);
         }
-    }
-
-    @Override
-    public void fail(KafkaException failure) {
-        reply.completeExceptionally(failure);
     }
 }

@@ -2,7 +2,6 @@ package io.streamwright.log.embedded.execution;
 
 import io.streamwright.log.TopicSpec;
 import java.util.concurrent.CompletableFuture;
-import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
 
@@ -11,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param reply completes when the change is durable
  */
-public record GrowTopic(String name, int count, CompletableFuture<@Nullable Void> reply) implements LogRequest {
+public record GrowTopic(String name, int count, CompletableFuture<@Nullable Void> reply)
+        implements RequestWithReply<@Nullable Void> {
     @Override
     public void execute(ProtocolExecutor log) {
         StoredTopic topic = log.state().topic(name);
@@ -22,10 +22,5 @@ public record GrowTopic(String name, int count, CompletableFuture<@Nullable Void
         var spec = new TopicSpec(
                 name, Math.max(count, topic.spec().partitions()), topic.spec().config());
         CreateTopic.store(new StoredTopic(topic.id(), topic.uuid(), spec, topic.isConfirmed()), log, this, reply);
-    }
-
-    @Override
-    public void fail(KafkaException failure) {
-        reply.completeExceptionally(failure);
     }
 }

@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.KafkaException;
 
 /** Joins a group as its only member. */
-public record JoinGroup(String groupId, CompletableFuture<GroupMember> reply) implements LogRequest {
+public record JoinGroup(String groupId, CompletableFuture<GroupMember> reply) implements RequestWithReply<GroupMember> {
 
     @Override
     public void execute(ProtocolExecutor log) {
@@ -23,12 +23,7 @@ public record JoinGroup(String groupId, CompletableFuture<GroupMember> reply) im
                 reply.complete(joined.member());
             });
         } else if (refused != null) {
-            log.groupCommit().reply(this, () -> reply.completeExceptionally(refused));
+            log.groupCommit().reject(this, refused);
         }
-    }
-
-    @Override
-    public void fail(KafkaException failure) {
-        reply.completeExceptionally(failure);
     }
 }

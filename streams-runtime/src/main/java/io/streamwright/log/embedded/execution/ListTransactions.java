@@ -11,11 +11,11 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
 /** Requests the latest transaction of every transactional id. */
-public record ListTransactions(CompletableFuture<List<TransactionListing>> reply) implements LogRequest {
+public record ListTransactions(CompletableFuture<List<TransactionListing>> reply)
+        implements RequestWithReply<List<TransactionListing>> {
     @Override
     public void execute(ProtocolExecutor log) {
         List<TransactionListing> all = log.state().coordinator().all().stream()
@@ -42,10 +42,5 @@ public record ListTransactions(CompletableFuture<List<TransactionListing>> reply
                         ? OptionalLong.of(metadata.sinceMs())
                         : OptionalLong.empty(),
                 partitions);
-    }
-
-    @Override
-    public void fail(KafkaException failure) {
-        reply.completeExceptionally(failure);
     }
 }

@@ -11,7 +11,7 @@ import org.apache.kafka.common.KafkaException;
  * open under the transactional id.
  */
 public record OpenTransactionalId(InitRequest request, CompletableFuture<ProducerIdentity> reply)
-        implements LogRequest {
+        implements RequestWithReply<ProducerIdentity> {
 
     @Override
     public void execute(ProtocolExecutor log) {
@@ -25,16 +25,11 @@ public record OpenTransactionalId(InitRequest request, CompletableFuture<Produce
         if (outcome instanceof InitOutcome.Opened opened) {
             log.groupCommit().reply(this, () -> reply.complete(opened.producer()));
         } else if (refused != null) {
-            log.groupCommit().reply(this, () -> reply.completeExceptionally(refused));
+            log.groupCommit().reject(this, refused);
         }
     }
 
     private InitOutcome decide(ProtocolExecutor log) {
         return log.coordinate(log.state().coordinator().decideInit(request, log.nowMs()));
-    }
-
-    @Override
-    public void fail(KafkaException failure) {
-        reply.completeExceptionally(failure);
     }
 }

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param reply completes when the earlier records are no longer readable
  */
 public record TrimPartitions(Map<PartitionKey, Long> offsets, CompletableFuture<@Nullable Void> reply)
-        implements LogRequest {
+        implements RequestWithReply<@Nullable Void> {
     public TrimPartitions {
         offsets = Map.copyOf(offsets);
     }
@@ -34,10 +33,5 @@ public record TrimPartitions(Map<PartitionKey, Long> offsets, CompletableFuture<
         log.groupCommit().flush();
         trimmed.forEach(partition -> log.groupCommit().dropTrimmed(partition, OptionalLong.empty()));
         log.groupCommit().reply(this, () -> reply.complete(null));
-    }
-
-    @Override
-    public void fail(KafkaException failure) {
-        reply.completeExceptionally(failure);
     }
 }

@@ -42,8 +42,8 @@ class OwnershipTest {
         ProducerIdentity current = fixture.open();
         // then
         assertThat(current).isEqualTo(old.next());
-        assertThat(fixture.add(old, P0)).isEqualTo(new AddOutcome.Fenced(current));
-        assertThat(fixture.commit(old)).isEqualTo(new EndOutcome.Fenced(current));
+        assertThat(fixture.add(old, P0)).isEqualTo(new Refusal.Fenced(current));
+        assertThat(fixture.commit(old)).isEqualTo(new Refusal.Fenced(current));
         assertThat(fixture.init(old)).isEqualTo(new Fenced(old));
     }
 
@@ -98,8 +98,8 @@ class OwnershipTest {
         fixture.init();
         fixture.acknowledge(old.transaction(), P0);
         // when, then: neither an end request nor the known identity gives it the next epoch
-        assertThat(fixture.abort(old)).isEqualTo(new EndOutcome.Fenced(old.next()));
-        assertThat(fixture.commit(old)).isEqualTo(new EndOutcome.Fenced(old.next()));
+        assertThat(fixture.abort(old)).isEqualTo(new Refusal.Fenced(old.next()));
+        assertThat(fixture.commit(old)).isEqualTo(new Refusal.Fenced(old.next()));
         assertThat(fixture.init(old)).isEqualTo(new Fenced(old));
     }
 
@@ -218,8 +218,8 @@ class OwnershipTest {
         // then
         assertThat(justBefore).isEmpty();
         assertThat(onTime).containsExactly(ID);
-        assertThat(fixture.add(old, P0)).isEqualTo(new AddOutcome.UnknownIdentity(old));
-        assertThat(fixture.commit(old)).isEqualTo(new EndOutcome.UnknownIdentity(old));
+        assertThat(fixture.add(old, P0)).isEqualTo(new Refusal.UnknownIdentity(old));
+        assertThat(fixture.commit(old)).isEqualTo(new Refusal.UnknownIdentity(old));
         fixture.failOver();
         assertThat(fixture.open().producerId()).isGreaterThan(old.producerId());
     }

@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.log.embedded.coordinator.AddOutcome.Listed;
 import io.streamwright.log.embedded.coordinator.EndOutcome.Ended;
-import io.streamwright.log.embedded.coordinator.EndOutcome.TimedOut;
+import io.streamwright.log.embedded.coordinator.Refusal.TimedOut;
 import io.streamwright.log.embedded.protocol.ProducerIdentity;
 import io.streamwright.log.embedded.protocol.TransactionEnd;
 import java.util.List;
@@ -99,9 +99,8 @@ class TransactionTest {
         ProducerIdentity identity = fixture.openWith(P0);
         fixture.commit(identity);
         // when, then
-        assertThat(fixture.add(identity.next(), P0))
-                .isEqualTo(new AddOutcome.TryLater(TransactionState.PREPARE_COMMIT));
-        assertThat(fixture.abort(identity.next())).isEqualTo(new EndOutcome.TryLater(TransactionState.PREPARE_COMMIT));
+        assertThat(fixture.add(identity.next(), P0)).isEqualTo(new Refusal.TryLater(TransactionState.PREPARE_COMMIT));
+        assertThat(fixture.abort(identity.next())).isEqualTo(new Refusal.TryLater(TransactionState.PREPARE_COMMIT));
         fixture.acknowledge(identity.transaction(), P0);
         assertThat(fixture.add(identity.next(), P0)).isEqualTo(new Listed());
     }
@@ -159,7 +158,7 @@ class TransactionTest {
         // then it did commit, but its next identity is of no use
         assertThat(again).isEqualTo(new Ended(identity.next()));
         assertThat(owner).isNotEqualTo(identity.next());
-        assertThat(fixture.add(identity.next(), P0)).isEqualTo(new AddOutcome.Fenced(owner));
+        assertThat(fixture.add(identity.next(), P0)).isEqualTo(new Refusal.Fenced(owner));
     }
 
     @Test
@@ -168,10 +167,10 @@ class TransactionTest {
         ProducerIdentity identity = fixture.openWith(P0);
         fixture.commit(identity);
         // when, then
-        assertThat(fixture.abort(identity)).isEqualTo(new EndOutcome.Fenced(identity.next()));
+        assertThat(fixture.abort(identity)).isEqualTo(new Refusal.Fenced(identity.next()));
         assertThat(fixture.state()).isEqualTo(TransactionState.PREPARE_COMMIT);
         fixture.acknowledge(identity.transaction(), P0);
-        assertThat(fixture.abort(identity)).isEqualTo(new EndOutcome.Fenced(identity.next()));
+        assertThat(fixture.abort(identity)).isEqualTo(new Refusal.Fenced(identity.next()));
         assertThat(fixture.state()).isEqualTo(TransactionState.COMPLETE_COMMIT);
     }
 
@@ -181,7 +180,7 @@ class TransactionTest {
         ProducerIdentity identity = fixture.openWith(P0);
         fixture.abort(identity);
         // when, then
-        assertThat(fixture.commit(identity)).isEqualTo(new EndOutcome.Fenced(identity.next()));
+        assertThat(fixture.commit(identity)).isEqualTo(new Refusal.Fenced(identity.next()));
     }
 
     @Test
@@ -194,7 +193,7 @@ class TransactionTest {
         assertThat(outcome).isEqualTo(new Ended(identity.next()));
         assertThat(fixture.effects).isEmpty();
         assertThat(fixture.state()).isEqualTo(TransactionState.COMPLETE_ABORT);
-        assertThat(fixture.add(identity, P0)).isEqualTo(new AddOutcome.Fenced(identity.next()));
+        assertThat(fixture.add(identity, P0)).isEqualTo(new Refusal.Fenced(identity.next()));
     }
 
     @Test
@@ -215,8 +214,8 @@ class TransactionTest {
         ProducerIdentity identity = fixture.openWith(P0);
         ProducerIdentity future = identity.next();
         // when, then
-        assertThat(fixture.add(future, P0)).isEqualTo(new AddOutcome.UnknownIdentity(future));
-        assertThat(fixture.commit(future)).isEqualTo(new EndOutcome.UnknownIdentity(future));
+        assertThat(fixture.add(future, P0)).isEqualTo(new Refusal.UnknownIdentity(future));
+        assertThat(fixture.commit(future)).isEqualTo(new Refusal.UnknownIdentity(future));
         assertThat(fixture.state()).isEqualTo(TransactionState.ONGOING);
     }
 
@@ -244,7 +243,7 @@ class TransactionTest {
         fixture.timeOut();
         // when, then: while markers are on their way and afterwards
         assertThat(fixture.commit(identity)).isEqualTo(new TimedOut(identity.next()));
-        assertThat(fixture.add(identity, P1)).isEqualTo(new AddOutcome.TimedOut(identity.next()));
+        assertThat(fixture.add(identity, P1)).isEqualTo(new Refusal.TimedOut(identity.next()));
         fixture.acknowledge(identity.transaction(), P0);
         assertThat(fixture.commit(identity)).isEqualTo(new TimedOut(identity.next()));
         assertThat(fixture.abort(identity)).isEqualTo(new Ended(identity.next()));
@@ -259,8 +258,8 @@ class TransactionTest {
         fixture.acknowledge(identity.transaction(), P0);
         ProducerIdentity owner = fixture.open();
         // when, then
-        assertThat(fixture.commit(identity)).isEqualTo(new EndOutcome.Fenced(owner));
-        assertThat(fixture.add(identity, P0)).isEqualTo(new AddOutcome.Fenced(owner));
+        assertThat(fixture.commit(identity)).isEqualTo(new Refusal.Fenced(owner));
+        assertThat(fixture.add(identity, P0)).isEqualTo(new Refusal.Fenced(owner));
     }
 
     @Test

@@ -29,7 +29,7 @@ final class LogLoopCloseTest {
 
     private CompletableFuture<@Nullable Void> posted() {
         CompletableFuture<@Nullable Void> reply = new CompletableFuture<>();
-        loop.post(new OpenProbe(reply));
+        loop.post(StateQuery.probe(reply));
         return reply;
     }
 

@@ -2,11 +2,10 @@ package io.streamwright.log.embedded.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.streamwright.log.embedded.coordinator.AddOutcome;
 import io.streamwright.log.embedded.coordinator.CoordinatorRecord;
-import io.streamwright.log.embedded.coordinator.EndOutcome;
 import io.streamwright.log.embedded.coordinator.EndedTransaction;
 import io.streamwright.log.embedded.coordinator.InitOutcome;
+import io.streamwright.log.embedded.coordinator.Refusal;
 import io.streamwright.log.embedded.coordinator.TransactionState;
 import io.streamwright.log.embedded.group.FetchOutcome;
 import io.streamwright.log.embedded.group.GroupRecord;
@@ -47,15 +46,15 @@ class EveryFaultStrikesTest {
     private final Set<Object> missingRetries = new HashSet<>(List.of(
             new InitOutcome.TryLater(TransactionState.PREPARE_COMMIT),
             new InitOutcome.TryLater(TransactionState.PREPARE_ABORT),
-            new AddOutcome.TryLater(TransactionState.PREPARE_COMMIT)));
+            new Refusal.TryLater(TransactionState.PREPARE_COMMIT)));
     private final Set<Class<?>> missingResponses = new HashSet<>(List.of(
             InitOutcome.Fenced.class,
-            AddOutcome.Fenced.class,
-            AddOutcome.TimedOut.class,
-            AddOutcome.UnknownIdentity.class,
-            EndOutcome.Fenced.class,
-            EndOutcome.TimedOut.class,
-            EndOutcome.UnknownIdentity.class,
+            Refusal.Fenced.class,
+            Refusal.TimedOut.class,
+            Refusal.UnknownIdentity.class,
+            Refusal.Fenced.class,
+            Refusal.TimedOut.class,
+            Refusal.UnknownIdentity.class,
             MarkerOutcome.AlreadyEnded.class,
             MarkerOutcome.StaleCoordinator.class,
             FetchOutcome.Unstable.class,

@@ -2,6 +2,7 @@ package io.streamwright.log.embedded.simulation.broken;
 
 import io.streamwright.log.embedded.coordinator.AddOutcome;
 import io.streamwright.log.embedded.coordinator.CoordinatorRecord;
+import io.streamwright.log.embedded.coordinator.Refusal;
 import io.streamwright.log.embedded.coordinator.TransactionCoordinator;
 import io.streamwright.log.embedded.partition.AppendOutcome;
 import io.streamwright.log.embedded.partition.AppendRequest;
@@ -19,7 +20,7 @@ final class FencedAppends extends Protocol {
     protected Decision<CoordinatorRecord, AddOutcome> add(
             TransactionCoordinator coordinator, ProducerIdentity producer, Set<Participant> added, long nowMs) {
         Decision<CoordinatorRecord, AddOutcome> right = super.add(coordinator, producer, added, nowMs);
-        return right.outcome() instanceof AddOutcome.Fenced ? Decision.reply(new AddOutcome.Listed()) : right;
+        return right.outcome() instanceof Refusal.Fenced ? Decision.reply(new AddOutcome.Listed()) : right;
     }
 
     @Override

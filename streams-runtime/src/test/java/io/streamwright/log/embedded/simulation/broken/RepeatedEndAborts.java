@@ -4,6 +4,7 @@ import io.streamwright.log.embedded.coordinator.CoordinatorRecord;
 import io.streamwright.log.embedded.coordinator.CoordinatorRecord.IdUpdated;
 import io.streamwright.log.embedded.coordinator.EndOutcome;
 import io.streamwright.log.embedded.coordinator.EndedTransaction;
+import io.streamwright.log.embedded.coordinator.Refusal;
 import io.streamwright.log.embedded.coordinator.TransactionCoordinator;
 import io.streamwright.log.embedded.coordinator.TransactionMetadata;
 import io.streamwright.log.embedded.coordinator.TransactionMetadata.Participants;
@@ -26,7 +27,7 @@ final class RepeatedEndAborts extends Protocol {
                 .findFirst();
         return committed.isPresent() && end == TransactionEnd.COMMIT
                 ? Decision.write(
-                        List.of(new IdUpdated(aborted(committed.get(), producer))), new EndOutcome.Fenced(producer))
+                        List.of(new IdUpdated(aborted(committed.get(), producer))), new Refusal.Fenced(producer))
                 : super.end(coordinator, producer, end, nowMs);
     }
 

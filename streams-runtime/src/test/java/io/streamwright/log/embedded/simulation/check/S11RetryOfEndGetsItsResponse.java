@@ -5,6 +5,7 @@ import static io.streamwright.log.embedded.simulation.check.Violation.unless;
 import io.streamwright.log.embedded.coordinator.CoordinatorRecord;
 import io.streamwright.log.embedded.coordinator.EndOutcome;
 import io.streamwright.log.embedded.coordinator.EndedTransaction;
+import io.streamwright.log.embedded.coordinator.Refusal;
 import io.streamwright.log.embedded.protocol.ProducerIdentity;
 import io.streamwright.log.embedded.protocol.TransactionEnd;
 import io.streamwright.log.embedded.simulation.cluster.World;
@@ -41,9 +42,8 @@ final class S11RetryOfEndGetsItsResponse implements Checker {
         boolean wasDecidedSo =
                 decision != null && decision.end() == end && decision.cause() != EndedTransaction.Cause.TAKEOVER;
         unless(!wasGranted || wasDecidedSo, this, "%s %s: granted, and decided is %s", producer, end, decision);
-        boolean isForgotten =
-                outcome instanceof EndOutcome.UnknownIdentity && forgotten.contains(producer.producerId());
-        if (outcome instanceof EndOutcome.TryLater) {
+        boolean isForgotten = outcome instanceof Refusal.UnknownIdentity && forgotten.contains(producer.producerId());
+        if (outcome instanceof Refusal.TryLater) {
             return; // perhaps said before it was decided; that retries come to an end is checked elsewhere
         }
         boolean isLatest = world.durable().machines().coordinator().all().stream()

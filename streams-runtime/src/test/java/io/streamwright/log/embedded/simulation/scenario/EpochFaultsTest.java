@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.streamwright.errors.ErrorCategory;
 import io.streamwright.log.embedded.coordinator.EndOutcome;
 import io.streamwright.log.embedded.coordinator.InitOutcome;
+import io.streamwright.log.embedded.coordinator.Refusal;
 import io.streamwright.log.embedded.coordinator.TransactionState;
 import io.streamwright.log.embedded.protocol.ProducerIdentity;
 import io.streamwright.log.embedded.protocol.TransactionEnd;
@@ -41,7 +42,7 @@ class EpochFaultsTest {
         assertThat(next.identity()).isEqualTo(before.next().next());
         assertThat(old.isRefused(P0, 11)).isEqualTo(ErrorCategory.APPLICATION_RECOVERABLE);
         assertThat(old.isRefused(P1, 21)).isEqualTo(ErrorCategory.APPLICATION_RECOVERABLE);
-        assertThat(old.responseToEnd(TransactionEnd.COMMIT)).isEqualTo(new EndOutcome.Fenced(next.identity()));
+        assertThat(old.responseToEnd(TransactionEnd.COMMIT)).isEqualTo(new Refusal.Fenced(next.identity()));
         next.writes(P0, 12).commits();
         scenario.comesToRest();
         assertThat(scenario.partition(P0).endOffset())
@@ -62,7 +63,7 @@ class EpochFaultsTest {
         // when
         EndOutcome outcome = liar.responseToEnd(end);
         // then
-        assertThat(outcome).isEqualTo(new EndOutcome.UnknownIdentity(higher));
+        assertThat(outcome).isEqualTo(new Refusal.UnknownIdentity(higher));
         assertThat(liar.categoryOf(outcome)).isEqualTo(ErrorCategory.APPLICATION_RECOVERABLE);
         assertThat(liar.isRefused(P1, 20)).isEqualTo(ErrorCategory.APPLICATION_RECOVERABLE);
         assertThat(liar.offsetIsRefused(5)).isEqualTo(ErrorCategory.APPLICATION_RECOVERABLE);
@@ -86,7 +87,7 @@ class EpochFaultsTest {
         // when
         EndOutcome outcome = client.responseToEnd(TransactionEnd.ABORT);
         // then
-        assertThat(outcome).isInstanceOf(EndOutcome.TryLater.class);
+        assertThat(outcome).isInstanceOf(Refusal.TryLater.class);
         assertThat(client.categoryOf(outcome)).isEqualTo(ErrorCategory.PRODUCER_RETRIABLE);
         scenario.lose(markers);
         client.aborts();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.errors.ErrorCategory;
 import io.streamwright.log.embedded.coordinator.EndOutcome;
+import io.streamwright.log.embedded.coordinator.Refusal;
 import io.streamwright.log.embedded.coordinator.TransactionState;
 import io.streamwright.log.embedded.protocol.ProducerIdentity;
 import io.streamwright.log.embedded.protocol.TransactionEnd;
@@ -76,7 +77,7 @@ class TimeoutFaultsTest {
         // when
         EndOutcome outcome = client.responseToEnd(TransactionEnd.COMMIT);
         // then
-        assertThat(outcome).isEqualTo(new EndOutcome.TimedOut(before.next()));
+        assertThat(outcome).isEqualTo(new Refusal.TimedOut(before.next()));
         assertThat(client.categoryOf(outcome)).isEqualTo(ErrorCategory.ABORTABLE);
         client.aborts();
         assertThat(client.identity()).as("the abort raised it once").isEqualTo(before.next());
@@ -107,7 +108,7 @@ class TimeoutFaultsTest {
         scenario.comesToRest();
         // then
         boolean committed = outcome instanceof EndOutcome.Ended;
-        assertThat(committed || outcome instanceof EndOutcome.TimedOut).isTrue();
+        assertThat(committed || outcome instanceof Refusal.TimedOut).isTrue();
         assertThat(scenario.read(P0)).isEqualTo(committed ? List.of(10L) : List.of());
         assertThat(scenario.read(P1)).isEqualTo(committed ? List.of(20L) : List.of());
         assertThat(scenario.partition(P0).endOffset())
@@ -151,7 +152,7 @@ class TimeoutFaultsTest {
         assertThat(stalled.isRefused(P0, 11)).isEqualTo(ErrorCategory.APPLICATION_RECOVERABLE);
         assertThat(stalled.isRefused(P1, 21)).isEqualTo(ErrorCategory.APPLICATION_RECOVERABLE);
         assertThat(stalled.offsetIsRefused(5)).isEqualTo(ErrorCategory.APPLICATION_RECOVERABLE);
-        assertThat(stalled.responseToEnd(TransactionEnd.COMMIT)).isEqualTo(new EndOutcome.Fenced(next.identity()));
+        assertThat(stalled.responseToEnd(TransactionEnd.COMMIT)).isEqualTo(new Refusal.Fenced(next.identity()));
         next.writes(P0, 12).commits();
         scenario.comesToRest();
         assertThat(scenario.read(P0)).containsExactly(12L);
@@ -159,7 +160,7 @@ class TimeoutFaultsTest {
 
     private static Stream<Arguments> situationsBeforeAnAbort() {
         Class<?> granted = EndOutcome.Ended.class;
-        Class<?> fenced = EndOutcome.Fenced.class;
+        Class<?> fenced = Refusal.Fenced.class;
         return Stream.concat(
                 abortsByTimeout().map(situation -> Arguments.of(situation, granted)),
                 Stream.of(
@@ -204,7 +205,7 @@ class TimeoutFaultsTest {
                                     scenario.setClocks(A_DAY_MS);
                                     scenario.runUntil(() -> !scenario.isKnown("id"));
                                 }),
-                                EndOutcome.UnknownIdentity.class)));
+                                Refusal.UnknownIdentity.class)));
     }
 
     /** KAFKA-19250; librdkafka's issues 3297 and 4849. */
