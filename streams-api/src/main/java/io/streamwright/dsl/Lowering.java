@@ -17,7 +17,7 @@ import io.streamwright.dsl.operator.join.TableLookup;
 import io.streamwright.dsl.operator.regroup.ChangeDeserializer;
 import io.streamwright.dsl.operator.regroup.ChangeSerializer;
 import io.streamwright.dsl.operator.stateless.FilterRecords;
-import io.streamwright.dsl.operator.stateless.PassRecords;
+import io.streamwright.dsl.operator.stateless.RecordSteps;
 import io.streamwright.dsl.operator.suppress.SuppressTable;
 import io.streamwright.dsl.operator.window.WindowedSinkSerializer;
 import io.streamwright.dsl.plan.Aggregation;
@@ -283,7 +283,7 @@ final class Lowering implements PlanNode.Cases {
         });
         addStored(names.left(), node.work().left(), searchedByLeft, keepsLeft);
         addStored(names.right(), node.work().right(), searchedByRight, keepsRight);
-        graph.addProcessor(names.merge(), PassRecords.all(), List.of(names.left(), names.right()));
+        graph.addProcessor(names.merge(), RecordSteps.pass(), List.of(names.left(), names.right()));
         copartition(node.left(), node.right());
     }
 

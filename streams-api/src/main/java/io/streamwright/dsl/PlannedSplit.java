@@ -3,7 +3,7 @@ package io.streamwright.dsl;
 import static java.util.Objects.requireNonNull;
 
 import io.streamwright.Dialect;
-import io.streamwright.dsl.operator.stateless.PassRecords;
+import io.streamwright.dsl.operator.stateless.RecordSteps;
 import io.streamwright.dsl.operator.stateless.SplitRecords;
 import io.streamwright.dsl.operator.stateless.SplitRecords.Branch;
 import io.streamwright.dsl.plan.Effect;
@@ -83,7 +83,7 @@ final class PlannedSplit<K extends @Nullable Object, V extends @Nullable Object>
 
     private void record(String child, BranchedSettings<K, V> settings) {
         source.recorder().nodeName("KSTREAM-BRANCHCHILD-");
-        StreamStep step = splitter.step(child, Effect.NONE, PassRecords.all());
+        StreamStep step = splitter.step(child, Effect.NONE, RecordSteps.pass());
         settings.handOver(splitter.after(step, source.serdes(), source.rekeyed()))
                 .ifPresent(result -> results.put(child, result));
     }

@@ -10,14 +10,7 @@ import io.streamwright.dsl.operator.global.JoinStreamGlobalTable;
 import io.streamwright.dsl.operator.join.GracePeriod;
 import io.streamwright.dsl.operator.join.JoinType;
 import io.streamwright.dsl.operator.stateless.FilterRecords;
-import io.streamwright.dsl.operator.stateless.FlatMapRecordValues;
-import io.streamwright.dsl.operator.stateless.FlatMapRecords;
-import io.streamwright.dsl.operator.stateless.MapRecordValues;
-import io.streamwright.dsl.operator.stateless.MapRecords;
-import io.streamwright.dsl.operator.stateless.PassRecords;
-import io.streamwright.dsl.operator.stateless.PeekRecords;
-import io.streamwright.dsl.operator.stateless.SelectKey;
-import io.streamwright.dsl.operator.stateless.VisitRecords;
+import io.streamwright.dsl.operator.stateless.RecordSteps;
 import io.streamwright.dsl.plan.Effect;
 import io.streamwright.dsl.plan.GlobalTableJoin;
 import io.streamwright.dsl.plan.Repartition;
@@ -117,7 +110,7 @@ record PlannedStream<K extends @Nullable Object, V extends @Nullable Object>(
     public <KOut extends @Nullable Object> KStream<KOut, V> selectKey(
             KeyValueMapper<? super K, ? super V, ? extends KOut> mapper, Named named) {
         requireNonNull(mapper, "mapper cannot be null");
-        StreamStep step = step(named, "KSTREAM-KEY-SELECT-", Effect.CHANGES_KEYS, SelectKey.with(mapper));
+        StreamStep step = step(named, "KSTREAM-KEY-SELECT-", Effect.CHANGES_KEYS, RecordSteps.selectKey(mapper));
         return after(step, new SerdePair<KOut, V>(null, serdes.value()), true);
     }
 
@@ -125,7 +118,7 @@ record PlannedStream<K extends @Nullable Object, V extends @Nullable Object>(
     public <VOut extends @Nullable Object> KStream<K, VOut> mapValues(
             ValueMapperWithKey<? super K, ? super V, ? extends VOut> mapper, Named named) {
         requireNonNull(mapper, "mapper cannot be null");
-        FixedKeyProcessorSupplier<K, V, VOut> work = MapRecordValues.with(mapper);
+        FixedKeyProcessorSupplier<K, V, VOut> work = RecordSteps.mapValues(mapper);
         StreamStep step = step(named, "KSTREAM-MAPVALUES-", Effect.CHANGES_VALUES, work);
         return after(step, new SerdePair<K, VOut>(serdes.key(), null), rekeyed);
     }
@@ -135,7 +128,7 @@ record PlannedStream<K extends @Nullable Object, V extends @Nullable Object>(
             KeyValueMapper<? super K, ? super V, ? extends KeyValue<? extends KOut, ? extends VOut>> mapper,
             Named named) {
         requireNonNull(mapper, "mapper cannot be null");
-        StreamStep step = step(named, "KSTREAM-MAP-", Effect.CHANGES_KEYS, MapRecords.with(mapper));
+        StreamStep step = step(named, "KSTREAM-MAP-", Effect.CHANGES_KEYS, RecordSteps.map(mapper));
         return after(step, new SerdePair<KOut, VOut>(null, null), true);
     }
 
@@ -145,7 +138,7 @@ record PlannedStream<K extends @Nullable Object, V extends @Nullable Object>(
                     mapper,
             Named named) {
         requireNonNull(mapper, "mapper cannot be null");
-        StreamStep step = step(named, "KSTREAM-FLATMAP-", Effect.CHANGES_KEYS, FlatMapRecords.with(mapper));
+        StreamStep step = step(named, "KSTREAM-FLATMAP-", Effect.CHANGES_KEYS, RecordSteps.flatMap(mapper));
         return after(step, new SerdePair<KOut, VOut>(null, null), true);
     }
 
@@ -153,7 +146,7 @@ record PlannedStream<K extends @Nullable Object, V extends @Nullable Object>(
     public <VOut extends @Nullable Object> KStream<K, VOut> flatMapValues(
             ValueMapperWithKey<? super K, ? super V, ? extends Iterable<? extends VOut>> mapper, Named named) {
         requireNonNull(mapper, "mapper cannot be null");
-        FixedKeyProcessorSupplier<K, V, VOut> work = FlatMapRecordValues.with(mapper);
+        FixedKeyProcessorSupplier<K, V, VOut> work = RecordSteps.flatMapValues(mapper);
         StreamStep step = step(named, "KSTREAM-FLATMAPVALUES-", Effect.CHANGES_VALUES, work);
         return after(step, new SerdePair<K, VOut>(serdes.key(), null), rekeyed);
     }
@@ -162,20 +155,20 @@ record PlannedStream<K extends @Nullable Object, V extends @Nullable Object>(
     public void print(Printed<K, V> printed) {
         PrintedSettings<K, V> settings = new PrintedSettings<>(requireNonNull(printed, "printed cannot be null"));
         String node = recorder.nodeName(settings.name(), "KSTREAM-PRINTER-");
-        step(node, Effect.NONE, VisitRecords.with(settings.printer(name)));
+        step(node, Effect.NONE, RecordSteps.visit(settings.printer(name)));
     }
 
     @Override
     public void foreach(ForeachAction<? super K, ? super V> action, Named named) {
         requireNonNull(action, "action cannot be null");
-        ProcessorSupplier<K, V, Void, Void> work = VisitRecords.with(action);
+        ProcessorSupplier<K, V, Void, Void> work = RecordSteps.visit(action);
         step(named, "KSTREAM-FOREACH-", Effect.NONE, work);
     }
 
     @Override
     public KStream<K, V> peek(ForeachAction<? super K, ? super V> action, Named named) {
         requireNonNull(action, "action cannot be null");
-        FixedKeyProcessorSupplier<K, V, V> work = PeekRecords.with(action);
+        FixedKeyProcessorSupplier<K, V, V> work = RecordSteps.peek(action);
         return after(step(named, "KSTREAM-PEEK-", Effect.NONE, work), serdes, rekeyed);
     }
 
@@ -214,7 +207,7 @@ record PlannedStream<K extends @Nullable Object, V extends @Nullable Object>(
         String node = recorder.nodeName(nameOf(named), "KSTREAM-MERGE-");
         List<Integer> parents = Stream.of(origin, other.origin).distinct().toList();
         StreamStep step = recorder.add(id ->
-                new StreamStep(id, node, parents, Effect.MERGES, new StepWork.FreeKey(PassRecords.all()), List.of()));
+                new StreamStep(id, node, parents, Effect.MERGES, new StepWork.FreeKey(RecordSteps.pass()), List.of()));
         return after(step, new SerdePair<>(null, null), rekeyed || other.rekeyed);
     }
 
@@ -497,7 +490,7 @@ record PlannedStream<K extends @Nullable Object, V extends @Nullable Object>(
         requireNonNull(keySelector, "key selector cannot be null");
         GroupedSettings<KOut, V> settings = new GroupedSettings<>(requireNonNull(grouped, "grouped cannot be null"));
         String node = recorder.nodeName(settings.name(), "KSTREAM-KEY-SELECT-");
-        StreamStep step = step(node, Effect.CHANGES_KEYS, SelectKey.with(keySelector));
+        StreamStep step = step(node, Effect.CHANGES_KEYS, RecordSteps.selectKey(keySelector));
         PlannedStream<KOut, V> selected = after(step, settings.serdes(), true);
         return new PlannedGroupedStream<>(selected, settings);
     }

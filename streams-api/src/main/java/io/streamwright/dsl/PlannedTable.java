@@ -10,7 +10,7 @@ import io.streamwright.dsl.operator.RowOperation;
 import io.streamwright.dsl.operator.TableOperation;
 import io.streamwright.dsl.operator.join.JoinType;
 import io.streamwright.dsl.operator.regroup.RegroupTable;
-import io.streamwright.dsl.operator.stateless.MapRecordValues;
+import io.streamwright.dsl.operator.stateless.RecordSteps;
 import io.streamwright.dsl.operator.suppress.SuppressTable;
 import io.streamwright.dsl.operator.transform.TransformRows;
 import io.streamwright.dsl.operator.transform.TransformTableValues;
@@ -450,7 +450,7 @@ final class PlannedTable<K extends @Nullable Object, V extends @Nullable Object>
                 new NamedSettings(requireNonNull(named, "named cannot be null")).name(), "KTABLE-TOSTREAM-");
         ValueMapperWithKey<K, Change<V>, @Nullable V> newest = (key, change) -> change.newValue();
         FixedKeyProcessorSupplier<K, Change<V>, @Nullable V> work =
-                MapRecordValues.<K, Change<V>, @Nullable V>with(newest);
+                RecordSteps.<K, Change<V>, @Nullable V>mapValues(newest);
         StreamStep step = recorder.add(
                 id -> new StreamStep(id, node, List.of(origin), Effect.NONE, new StepWork.FixedKey(work), List.of()));
         return new PlannedStream<>(recorder, step.id(), node, serdes, false);

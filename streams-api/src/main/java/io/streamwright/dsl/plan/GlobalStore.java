@@ -3,7 +3,6 @@ package io.streamwright.dsl.plan;
 import io.streamwright.dsl.settings.Consumption;
 import io.streamwright.processor.api.ProcessorSupplier;
 import io.streamwright.state.StoreBuilder;
-import java.util.List;
 import java.util.function.Supplier;
 
 /**
@@ -20,17 +19,7 @@ public record GlobalStore(
         Consumption consumption,
         ProcessorSupplier<?, ?, ?, ?> work,
         Supplier<? extends StoreBuilder<?>> builder)
-        implements PlanNode {
-
-    @Override
-    public List<Integer> parents() {
-        return List.of();
-    }
-
-    @Override
-    public GlobalStore withParents(List<Integer> newParents) {
-        throw new IllegalStateException("global store of topic " + topic + " cannot get parents " + newParents);
-    }
+        implements RootNode {
 
     @Override
     public void match(Cases cases) {

@@ -4,7 +4,7 @@ import java.util.List;
 
 /** An immutable description of one DSL operation, from which its processors are created. */
 public sealed interface PlanNode
-        permits StreamSource,
+        permits RootNode,
                 StreamStep,
                 StreamSink,
                 StreamJoin,
@@ -12,9 +12,7 @@ public sealed interface PlanNode
                 Repartition,
                 TableNode,
                 Regrouping,
-                GlobalStore,
-                GlobalTableJoin,
-                StoreDeclaration {
+                GlobalTableJoin {
 
     /** Returns the node's id, which is unique in the logical plan. Ids increase in the order of the DSL calls. */
     int id();

@@ -7,20 +7,10 @@ import java.util.regex.Pattern;
 
 /** Reads a stream from either a list of topics or a topic pattern; the other component is empty. */
 public record StreamSource(int id, String name, List<String> topics, Optional<Pattern> pattern, Consumption consumption)
-        implements PlanNode {
+        implements RootNode {
 
     public StreamSource {
         topics = List.copyOf(topics);
-    }
-
-    @Override
-    public List<Integer> parents() {
-        return List.of();
-    }
-
-    @Override
-    public StreamSource withParents(List<Integer> newParents) {
-        throw new IllegalStateException("source " + name + " cannot get parents " + newParents);
     }
 
     @Override

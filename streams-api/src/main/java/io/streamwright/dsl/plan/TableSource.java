@@ -3,7 +3,6 @@ package io.streamwright.dsl.plan;
 import io.streamwright.dsl.operator.TableOperation;
 import io.streamwright.dsl.settings.Consumption;
 import io.streamwright.dsl.settings.Materialization;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -21,17 +20,7 @@ public record TableSource(
         TableOperation operation,
         Materialization store,
         boolean topicIsChangelog)
-        implements TableNode {
-
-    @Override
-    public List<Integer> parents() {
-        return List.of();
-    }
-
-    @Override
-    public TableSource withParents(List<Integer> newParents) {
-        throw new IllegalStateException("source " + name + " cannot get parents " + newParents);
-    }
+        implements TableNode, RootNode {
 
     /** Returns a copy that uses the source topic as its changelog. */
     public TableSource withTopicAsChangelog() {

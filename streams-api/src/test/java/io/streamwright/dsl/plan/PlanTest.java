@@ -3,7 +3,7 @@ package io.streamwright.dsl.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.streamwright.dsl.operator.stateless.PassRecords;
+import io.streamwright.dsl.operator.stateless.RecordSteps;
 import io.streamwright.dsl.settings.Consumption;
 import io.streamwright.dsl.settings.SerdePair;
 import java.util.List;
@@ -25,7 +25,7 @@ final class PlanTest {
 
     private static StreamStep step(int id, Integer... parents) {
         return new StreamStep(
-                id, "step" + id, List.of(parents), Effect.NONE, new StepWork.FreeKey(PassRecords.all()), List.of());
+                id, "step" + id, List.of(parents), Effect.NONE, new StepWork.FreeKey(RecordSteps.pass()), List.of());
     }
 
     private static Repartition repartition(int id, int turn, int parent) {

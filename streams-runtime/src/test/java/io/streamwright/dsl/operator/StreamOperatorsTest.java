@@ -5,15 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.streamwright.KeyValue;
 import io.streamwright.dsl.operator.stateless.FilterRecords;
-import io.streamwright.dsl.operator.stateless.FlatMapRecordValues;
-import io.streamwright.dsl.operator.stateless.FlatMapRecords;
-import io.streamwright.dsl.operator.stateless.MapRecordValues;
-import io.streamwright.dsl.operator.stateless.MapRecords;
-import io.streamwright.dsl.operator.stateless.PeekRecords;
 import io.streamwright.dsl.operator.stateless.PrintRecords;
+import io.streamwright.dsl.operator.stateless.RecordSteps;
 import io.streamwright.dsl.operator.stateless.SplitRecords;
 import io.streamwright.dsl.operator.stateless.SplitRecords.Branch;
-import io.streamwright.dsl.operator.stateless.VisitRecords;
 import io.streamwright.processor.api.FixedKeyProcessor;
 import io.streamwright.processor.api.FixedKeyProcessorContext;
 import io.streamwright.processor.api.FixedKeyProcessorSupplier;
@@ -47,7 +42,7 @@ final class StreamOperatorsTest {
     void mappedRecord_keepsTimestampAndHeaders() {
         // given
         Processor<String, String, Object, Object> map =
-                started(MapRecords.<String, String, String, Integer>with((key, value) -> KeyValue.pair(value, 1)));
+                started(RecordSteps.<String, String, String, Integer>map((key, value) -> KeyValue.pair(value, 1)));
         // when
         map.process(record);
         // then
@@ -58,7 +53,7 @@ final class StreamOperatorsTest {
     void mapperThatReturnsNoPair_isRefusedWithTheRemedy() {
         // given
         Processor<String, String, Object, Object> map =
-                started(MapRecords.<String, String, String, String>with((key, value) -> null));
+                started(RecordSteps.<String, String, String, String>map((key, value) -> null));
         // when, then
         assertThatThrownBy(() -> map.process(record))
                 .isInstanceOf(NullPointerException.class)
@@ -69,7 +64,7 @@ final class StreamOperatorsTest {
     @Test
     void flatMapper_makesRecordsInOrder() {
         // given
-        Processor<String, String, Object, Object> flatMap = started(FlatMapRecords.<String, String, String, String>with(
+        Processor<String, String, Object, Object> flatMap = started(RecordSteps.<String, String, String, String>flatMap(
                 (key, value) -> List.of(KeyValue.pair("1", value), KeyValue.pair("2", key))));
         // when
         flatMap.process(record);
@@ -83,9 +78,9 @@ final class StreamOperatorsTest {
     void flatMappersThatReturnNull_areRefusedWithTheRemedy() {
         // given
         Processor<String, String, Object, Object> flatMap =
-                started(FlatMapRecords.<String, String, String, String>with((key, value) -> null));
+                started(RecordSteps.<String, String, String, String>flatMap((key, value) -> null));
         FixedKeyProcessor<String, String, Object> flatMapValues =
-                fixed(FlatMapRecordValues.<String, String, String>with((key, value) -> null));
+                fixed(RecordSteps.<String, String, String>flatMapValues((key, value) -> null));
         // when, then
         assertThatThrownBy(() -> flatMap.process(record)).hasMessageContaining("flatMap()");
         assertThatThrownBy(() -> flatMapValues.process(FixedKeyRecord.of(record)))
@@ -97,7 +92,7 @@ final class StreamOperatorsTest {
         // given
         IllegalStateException failure = new IllegalStateException("from user code");
         FixedKeyProcessor<String, String, Object> map =
-                fixed(MapRecordValues.<String, String, String>with((key, value) -> {
+                fixed(RecordSteps.<String, String, String>mapValues((key, value) -> {
                     throw failure;
                 }));
         // when, then
@@ -138,7 +133,7 @@ final class StreamOperatorsTest {
         // given
         List<String> seen = new ArrayList<>();
         FixedKeyProcessor<String, String, Object> peek =
-                fixed(PeekRecords.<String, String>with((key, value) -> seen.add(key + value)));
+                fixed(RecordSteps.<String, String>peek((key, value) -> seen.add(key + value)));
         // when
         peek.process(FixedKeyRecord.of(record));
         // then
@@ -151,7 +146,7 @@ final class StreamOperatorsTest {
         // given
         List<String> seen = new ArrayList<>();
         Processor<String, String, Object, Object> end =
-                started(VisitRecords.<String, String>with((key, value) -> seen.add(key + value)));
+                started(RecordSteps.<String, String>visit((key, value) -> seen.add(key + value)));
         // when
         end.process(record);
         // then
