@@ -13,6 +13,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Normalizes settings as users supply them. For internal use. */
 public final class RawSettings {
+    /**
+     * A class added in kafka-clients 3.9, whose absence indicates an older version. Kafka's version file is not used,
+     * because a fat jar may drop it.
+     */
+    private static final String REQUIRED_CLASS = "org.apache.kafka.common.errors.VoterNotFoundException";
+
     private RawSettings() {}
 
     /**
@@ -22,7 +28,7 @@ public final class RawSettings {
      * @throws ConfigException if a key is not a string
      */
     public static Map<String, Object> of(Map<?, ?> given) {
-        ClientsVersion.check(); // every application and log client passes through here first
+        checkClientsVersion(); // every application and log client passes through here first
         Dialect.CURRENT.checkClassPath();
         Map<String, Object> settings = new HashMap<>();
         given.forEach((key, value) -> {
@@ -36,6 +42,18 @@ public final class RawSettings {
             of(DefaultsReader.defaultsOf(properties)).forEach(settings::putIfAbsent);
         }
         return settings;
+    }
+
+    /** Rejects a kafka-clients that is too old before it causes a linkage error. */
+    private static void checkClientsVersion() {
+        try {
+            Class.forName(REQUIRED_CLASS);
+        } catch (ClassNotFoundException e) {
+            throw new IllegalStateException(
+                    "Streamwright needs kafka-clients 3.9.1 or later, but the class path has an older one."
+                            + " If a BOM chooses the version, override it there (Spring Boot: the property kafka.version)",
+                    e);
+        }
     }
 
     /**

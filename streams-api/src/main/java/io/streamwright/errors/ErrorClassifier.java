@@ -32,7 +32,7 @@ public interface ErrorClassifier {
      * ErrorCategory#APPLICATION_RECOVERABLE}.
      */
     static ErrorClassifier standard() {
-        return StandardErrorClassifier.INSTANCE;
+        return StandardErrorCategories.CLASSIFIER;
     }
 
     /**

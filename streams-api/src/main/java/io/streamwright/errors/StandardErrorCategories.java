@@ -82,7 +82,22 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
  * producer's identity or group membership requires a new producer.
  */
 final class StandardErrorCategories {
+    /** Looks an error up by its class, or else its nearest superclass. */
+    static final ErrorClassifier CLASSIFIER = StandardErrorCategories::classify;
+
+    private static final ImmutableMap<String, Row> ROWS = byClassName();
+
     private StandardErrorCategories() {}
+
+    private static ErrorCategory classify(Throwable error, TransactionApi api) {
+        for (Class<?> type = ErrorWrappers.unwrap(error).getClass(); type != null; type = type.getSuperclass()) {
+            Row row = ROWS.get(type.getName());
+            if (row != null) {
+                return row.category(api);
+            }
+        }
+        return APPLICATION_RECOVERABLE;
+    }
 
     /**
      * The error categories of one exception class, depending on which call raised it.

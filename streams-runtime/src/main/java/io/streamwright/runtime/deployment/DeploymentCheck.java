@@ -63,7 +63,6 @@ public final class DeploymentCheck {
     private final DeploymentTopic deploymentTopic;
     private final MergedInputsCheck mergedInputs;
     private final PendingWorkCheck pending;
-    private final CombiningCheck combining;
     private final SerdeCheck serdes;
     private boolean needsRecording;
     private boolean hasJoined;
@@ -80,7 +79,6 @@ public final class DeploymentCheck {
         this.deploymentTopic = new DeploymentTopic(log, applicationId, clock);
         this.mergedInputs = new MergedInputsCheck(topology, layout, topics, applicationId);
         this.pending = new PendingWorkCheck(log, applicationId);
-        this.combining = new CombiningCheck(pending, layout);
         this.serdes = new SerdeCheck(log, config);
         this.config = config;
     }
@@ -309,7 +307,7 @@ public final class DeploymentCheck {
         for (String name : unused) {
             report.orphaned("topic " + name);
             if (!acceptedChanges.contains(name)) {
-                combining.verify(name, existing, before, report);
+                pending.verifyCombining(name, layout, existing, before, report);
                 if (wasReadUntilNow(name, existing, before) && pending.hasUnreadRecords(name)) {
                     report.unread(name);
                 }
@@ -341,9 +339,7 @@ public final class DeploymentCheck {
 
     /** Refuses to abandon results that are committed to a sink's topic. A topic without offsets may be another application's. */
     private void checkWritten(String sink, String topic, DeploymentReport report) {
-        Map<TopicPartition, OffsetAndMetadata> committed = Maps.filterKeys(
-                topics.lastCommittedOffsets(applicationId),
-                partition -> partition.topic().equals(topic));
+        Map<TopicPartition, OffsetAndMetadata> committed = pending.committedOffsets(topic);
         long lag = topics.stableOffsets(committed.keySet()).entrySet().stream()
                 .mapToLong(end -> end.getValue()
                         - Objects.requireNonNull(committed.get(end.getKey())).offset())

@@ -3,17 +3,19 @@ package io.streamwright.runtime.deployment;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Maps;
+import io.streamwright.assign.TaskLayout;
 import io.streamwright.log.LogClient;
+import io.streamwright.log.TopicSpec;
 import io.streamwright.log.client.CommittedScan;
 import io.streamwright.task.input.CommittedTime;
+import io.streamwright.topology.RepartitionTopic;
 import io.streamwright.topology.RowKind;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -98,7 +100,7 @@ record PendingWorkCheck(LogClient log, String applicationId) {
     }
 
     private boolean hasLiveRows(String changelog, RowKind kind) {
-        return log.topics().stableOffsets(partitionsOf(changelog)).entrySet().stream()
+        return log.topics().stableOffsets(RowSample.partitionsOf(log, changelog)).entrySet().stream()
                 .anyMatch(end -> LiveRows.existIn(
                         visitor -> CommittedScan.scan(log, end.getKey(), end.getValue(), visitor),
                         kind,
@@ -114,7 +116,7 @@ record PendingWorkCheck(LogClient log, String applicationId) {
     /** Returns whether a repartition topic has unread records, or an open transaction that may hide some. */
     boolean hasUnreadRecords(String topic) {
         Map<TopicPartition, OffsetAndMetadata> committed = committedOffsets(topic);
-        Set<TopicPartition> partitions = partitionsOf(topic);
+        List<TopicPartition> partitions = RowSample.partitionsOf(log, topic);
         Map<TopicPartition, Long> stable = log.topics().stableOffsets(partitions);
         return !stable.equals(log.topics().endOffsets(partitions))
                 || partitions.stream().anyMatch(partition -> {
@@ -125,9 +127,44 @@ record PendingWorkCheck(LogClient log, String applicationId) {
                 });
     }
 
-    private Set<TopicPartition> partitionsOf(String topic) {
-        return IntStream.range(0, log.topics().partitionCounts(Set.of(topic)).getOrDefault(topic, 0))
-                .mapToObj(partition -> new TopicPartition(topic, partition))
-                .collect(Collectors.toSet());
+    /**
+     * Checks that a repartition topic can be abandoned when its aggregation starts or stops combining. It must have no unread
+     * records. And no operator may still wait for older ones: its time is committed with the topic's offsets, and without
+     * those it continues from its newest record.
+     *
+     * <p>It is checked only until its successor has run, because its offsets expire afterwards.
+     *
+     * @param former a topic that the topology does not use
+     * @param before the stores of the previous deployment
+     */
+    void verifyCombining(
+            String former,
+            TaskLayout layout,
+            Set<String> existing,
+            Map<String, StoreRecord> before,
+            DeploymentReport report) {
+        for (TopicSpec successor : layout.internalTopics()) {
+            String name = successor.name();
+            boolean replaces = RepartitionTopic.combined(former).equals(name)
+                    || RepartitionTopic.combined(name).equals(former);
+            if (!replaces
+                    || (existing.contains(name)
+                            && before.values().stream()
+                                    .noneMatch(store -> store.inputs().containsKey(former)))) {
+                continue;
+            }
+            if (hasUnreadRecords(former)) {
+                report.replacedTooEarly(former, name, "it has unread records or an open transaction");
+            } else if (committedOffsets(former).values().stream()
+                    .anyMatch(offset -> waitsForOlderRecords(offset, before.keySet()))) {
+                report.replacedTooEarly(former, name, "event time behind it still waits for older records");
+            }
+        }
+    }
+
+    private static boolean waitsForOlderRecords(OffsetAndMetadata committed, Set<String> stores) {
+        CommittedTime time = CommittedTime.decode(committed.metadata());
+        return stores.stream()
+                .anyMatch(store -> time.saved().get("clock/" + store, Long.MAX_VALUE) < time.partitionTime());
     }
 }

@@ -182,7 +182,7 @@ final class RowSample {
         return ROW_OVERHEAD_BYTES + (value == null ? 0 : value.length);
     }
 
-    private static List<TopicPartition> partitionsOf(LogClient log, String topic) {
+    static List<TopicPartition> partitionsOf(LogClient log, String topic) {
         return IntStream.range(0, log.topics().partitionCounts(Set.of(topic)).getOrDefault(topic, 0))
                 .mapToObj(number -> new TopicPartition(topic, number))
                 .toList();

@@ -174,36 +174,12 @@ public record StoreRecord(
     }
 
     StoreRecord orphaned() {
-        return new StoreRecord(
-                shape,
-                topic,
-                topicId,
-                writtenTo,
-                inputs,
-                sources,
-                outputs,
-                serdes,
-                partitioning,
-                grown,
-                emitsOnClose,
-                true);
+        return with(topic, inputs, serdes, grown, true);
     }
 
     /** Returns this record with its serdes, and with the history of the record that it replaces. */
     StoreRecord following(@Nullable StoreRecord before, RecordedSerdes changed) {
-        return new StoreRecord(
-                shape,
-                topic,
-                topicId,
-                writtenTo,
-                inputs,
-                sources,
-                outputs,
-                changed,
-                partitioning,
-                before == null ? grown : before.grown,
-                emitsOnClose,
-                isOrphaned);
+        return with(topic, inputs, changed, before == null ? grown : before.grown, isOrphaned);
     }
 
     /** Returns the record for the store after keys or values were converted, which may have changed their type. */
@@ -219,19 +195,29 @@ public record StoreRecord(
                 .entriesDiffering()
                 .keySet()
                 .forEach(input -> all.put(input, hashedInputs.contains(input)));
+        return with(changelog, counts, serdes, all, isOrphaned);
+    }
+
+    /** Replaces the parts that change during a store's life. */
+    private StoreRecord with(
+            String newTopic,
+            Map<String, Integer> newInputs,
+            RecordedSerdes newSerdes,
+            Map<String, Boolean> newGrown,
+            boolean orphaned) {
         return new StoreRecord(
                 shape,
-                changelog,
+                newTopic,
                 topicId,
                 writtenTo,
-                counts,
+                newInputs,
                 sources,
                 outputs,
-                serdes,
+                newSerdes,
                 partitioning,
-                all,
+                newGrown,
                 emitsOnClose,
-                isOrphaned);
+                orphaned);
     }
 
     /** Returns the record for a copy of the store, whose internal topics are new and may have other names. */
