@@ -4,11 +4,9 @@ import static org.apache.kafka.common.config.ConfigDef.Importance.HIGH;
 import static org.apache.kafka.common.config.ConfigDef.Importance.LOW;
 import static org.apache.kafka.common.config.ConfigDef.Importance.MEDIUM;
 import static org.apache.kafka.common.config.ConfigDef.Type.INT;
-import static org.apache.kafka.common.config.ConfigDef.Type.LIST;
-import static org.apache.kafka.common.config.ConfigDef.Type.LONG;
 import static org.apache.kafka.common.config.ConfigDef.Type.STRING;
 
-import io.streamwright.Setting.Presence;
+import io.streamwright.Setting.Values;
 import io.streamwright.topology.SinkDefinition;
 import java.util.List;
 import java.util.Map;
@@ -28,10 +26,10 @@ final class ClusterSettings {
     static final List<Setting> CONNECTIONS = List.of(
             new Setting(
                     StreamsConfig.SECURITY_PROTOCOL_CONFIG,
-                    STRING,
-                    Presence.defaultsTo(CommonClientConfigs.DEFAULT_SECURITY_PROTOCOL),
+                    Values.defaultsTo(
+                            CommonClientConfigs.DEFAULT_SECURITY_PROTOCOL,
+                            Rule.oneOfAnyCase("PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL")),
                     MEDIUM,
-                    Rule.oneOfAnyCase("PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"),
                     "The protocol of broker connections."),
             Setting.ms(
                     StreamsConfig.CONNECTIONS_MAX_IDLE_MS_CONFIG,
@@ -47,10 +45,8 @@ final class ClusterSettings {
                     "The longest time between metadata refreshes, which detect new partitions and topics."),
             new Setting(
                     CommonClientConfigs.METADATA_RECOVERY_STRATEGY_CONFIG,
-                    STRING,
-                    Presence.defaultsTo("rebootstrap"),
+                    Values.oneOfAnyCase("rebootstrap", "none"),
                     LOW,
-                    Rule.oneOfAnyCase("rebootstrap", "none"),
                     "Whether clients return to the bootstrap servers when no known broker is reachable."),
             Setting.ms(
                     CommonClientConfigs.METADATA_RECOVERY_REBOOTSTRAP_TRIGGER_MS_CONFIG,
@@ -77,18 +73,14 @@ final class ClusterSettings {
                     "The maximum backoff before reconnecting to a broker."),
             new Setting(
                     StreamsConfig.RECEIVE_BUFFER_CONFIG,
-                    INT,
-                    Presence.defaultsTo(32_768),
+                    Values.number(32_768, -1, "bytes"),
                     LOW,
-                    Rule.atLeast(-1, "bytes"),
                     "The socket receive buffer size. -1 leaves it to the operating system, as consumers do "
                             + "unless this is set."),
             new Setting(
                     StreamsConfig.SEND_BUFFER_CONFIG,
-                    INT,
-                    Presence.defaultsTo(131_072),
+                    Values.number(131_072, -1, "bytes"),
                     LOW,
-                    Rule.atLeast(-1, "bytes"),
                     "The socket send buffer size. -1 leaves it to the operating system, as producers do "
                             + "unless this is set."),
             Setting.flag(
@@ -113,38 +105,31 @@ final class ClusterSettings {
     static final List<Setting> ASSIGNMENT = List.of(
             new Setting(
                     StreamsConfig.GROUP_PROTOCOL_CONFIG,
-                    STRING,
-                    Presence.defaultsTo(StreamsConfig.DEFAULT_GROUP_PROTOCOL),
+                    Values.defaultsTo(
+                            StreamsConfig.DEFAULT_GROUP_PROTOCOL,
+                            Rule.oneOfAnyCase(GroupProtocol.CLASSIC.name, GroupProtocol.STREAMS.name)),
                     MEDIUM,
-                    Rule.oneOfAnyCase(GroupProtocol.CLASSIC.name, GroupProtocol.STREAMS.name),
                     "Has no effect: the classic protocol is always used."),
             new Setting(
                     StreamsConfig.TASK_ASSIGNOR_CLASS_CONFIG,
-                    STRING,
-                    Presence.optional("Leave it out for the default of the assignor."),
+                    Values.optional(
+                            STRING, Rule.any("the name of a class"), "Leave it out for the default of the assignor."),
                     MEDIUM,
-                    Rule.any("the name of a class"),
                     "The task assignor. If unset, HighAvailabilityTaskAssignor is used."),
             new Setting(
                     StreamsConfig.NUM_STANDBY_REPLICAS_CONFIG,
-                    INT,
-                    Presence.defaultsTo(0),
+                    Values.number(0, 0, ""),
                     HIGH,
-                    Rule.atLeast(0, ""),
                     "The number of standby replicas of each stateful task."),
             new Setting(
                     StreamsConfig.MAX_WARMUP_REPLICAS_CONFIG,
-                    INT,
-                    Presence.defaultsTo(2),
+                    Values.number(2, 1, ""),
                     MEDIUM,
-                    Rule.atLeast(1, ""),
                     "The maximum number of warm-up replicas across all instances."),
             new Setting(
                     StreamsConfig.ACCEPTABLE_RECOVERY_LAG_CONFIG,
-                    LONG,
-                    Presence.defaultsTo(10_000L),
+                    Values.number(10_000L, 0, "records"),
                     MEDIUM,
-                    Rule.atLeast(0, "records"),
                     "The maximum lag at which a replica may take over the active task."),
             Setting.ms(
                     StreamsConfig.PROBING_REBALANCE_INTERVAL_MS_CONFIG,
@@ -154,36 +139,28 @@ final class ClusterSettings {
                     "The longest time between rebalances while warm-up replicas catch up."),
             new Setting(
                     StreamsConfig.RACK_AWARE_ASSIGNMENT_TAGS_CONFIG,
-                    LIST,
-                    Presence.defaultsTo(List.of()),
+                    Values.defaultsTo(List.of(), TAGS),
                     LOW,
-                    TAGS,
                     "The client tags across whose values standbys are spread. Each must be set on every "
                             + "instance."),
             new Setting(
                     StreamsConfig.RACK_AWARE_ASSIGNMENT_STRATEGY_CONFIG,
-                    STRING,
-                    Presence.defaultsTo(StreamsConfig.RACK_AWARE_ASSIGNMENT_STRATEGY_NONE),
-                    LOW,
-                    Rule.oneOf(
+                    Values.oneOf(
                             StreamsConfig.RACK_AWARE_ASSIGNMENT_STRATEGY_NONE,
                             StreamsConfig.RACK_AWARE_ASSIGNMENT_STRATEGY_MIN_TRAFFIC,
                             StreamsConfig.RACK_AWARE_ASSIGNMENT_STRATEGY_BALANCE_SUBTOPOLOGY),
+                    LOW,
                     "With min_traffic, tasks are placed to minimize cross-rack reads. With "
                             + "balance_subtopology, each sub-topology is also spread evenly."),
             new Setting(
                     StreamsConfig.RACK_AWARE_ASSIGNMENT_TRAFFIC_COST_CONFIG,
-                    INT,
-                    Presence.optional("Leave it out for the default of the assignor."),
+                    Values.optional(INT, Rule.any("a whole number"), "Leave it out for the default of the assignor."),
                     LOW,
-                    Rule.any("a whole number"),
                     "The cost of reading a partition across racks. If unset, 10, or 1 for the sticky " + "assignor."),
             new Setting(
                     StreamsConfig.RACK_AWARE_ASSIGNMENT_NON_OVERLAP_COST_CONFIG,
-                    INT,
-                    Presence.optional("Leave it out for the default of the assignor."),
+                    Values.optional(INT, Rule.any("a whole number"), "Leave it out for the default of the assignor."),
                     LOW,
-                    Rule.any("a whole number"),
                     "The cost of moving a task to save traffic. If unset, 1, or 10 for the sticky assignor."));
 
     /**

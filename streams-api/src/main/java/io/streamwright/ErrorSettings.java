@@ -5,7 +5,7 @@ import static org.apache.kafka.common.config.ConfigDef.Importance.MEDIUM;
 import static org.apache.kafka.common.config.ConfigDef.Type.CLASS;
 import static org.apache.kafka.common.config.ConfigDef.Type.STRING;
 
-import io.streamwright.Setting.Presence;
+import io.streamwright.Setting.Values;
 import io.streamwright.errors.CategoryTransactionErrorHandler;
 import io.streamwright.errors.DefaultProductionExceptionHandler;
 import io.streamwright.errors.DeserializationExceptionHandler;
@@ -36,10 +36,11 @@ final class ErrorSettings {
                     "Chooses the response to a transaction error."),
             new Setting(
                     StreamsConfig.TRANSACTION_ERROR_CLASSIFIER_CONFIG,
-                    CLASS,
-                    Presence.optional("Leave it out for the categories of KIP-1050."),
+                    Values.optional(
+                            CLASS,
+                            Rule.classOrObjectThatIs(ErrorClassifier.class),
+                            "Leave it out for the categories of KIP-1050."),
                     MEDIUM,
-                    Rule.classOrObjectThatIs(ErrorClassifier.class),
                     "Assigns a category to a transaction error. If unset, the categories of KIP-1050 apply."),
             handlers(
                     StreamsConfig.DESERIALIZATION_EXCEPTION_HANDLER_CLASS_CONFIG,
@@ -68,17 +69,13 @@ final class ErrorSettings {
                     "Deprecated name of " + StreamsConfig.PRODUCTION_EXCEPTION_HANDLER_CLASS_CONFIG + "."),
             new Setting(
                     StreamsConfig.ERRORS_DEAD_LETTER_QUEUE_TOPIC_NAME_CONFIG,
-                    STRING,
-                    Presence.optional("Leave it out to write no dead letters."),
+                    Values.optional(STRING, Rule.topicName(), "Leave it out to write no dead letters."),
                     MEDIUM,
-                    Rule.topicName(),
                     "The topic to which the built-in handlers write failed records."),
             new Setting(
                     StreamsConfig.ERRORS_SKIP_SCOPE_CONFIG,
-                    STRING,
-                    Presence.defaultsTo(StreamsConfig.ERRORS_SKIP_SCOPE_STEP),
+                    Values.oneOfAnyCase(StreamsConfig.ERRORS_SKIP_SCOPE_STEP, StreamsConfig.ERRORS_SKIP_SCOPE_RECORD),
                     MEDIUM,
-                    Rule.oneOfAnyCase(StreamsConfig.ERRORS_SKIP_SCOPE_STEP, StreamsConfig.ERRORS_SKIP_SCOPE_RECORD),
                     "Whether a handler that resumes skips only the failing step, or undoes all that the record has done in its task."),
             Setting.flag(
                     PROCESSING_EXCEPTION_HANDLER_GLOBAL_ENABLED,
@@ -88,7 +85,6 @@ final class ErrorSettings {
 
     private static <T> Setting handlers(
             String name, Class<T> type, Class<? extends T> defaultType, String documentation) {
-        return new Setting(
-                name, CLASS, Presence.defaultsTo(defaultType), MEDIUM, Rule.classOrObjectThatIs(type), documentation);
+        return new Setting(name, Values.defaultsTo(defaultType, Rule.classOrObjectThatIs(type)), MEDIUM, documentation);
     }
 }

@@ -3,6 +3,7 @@ package io.streamwright;
 import static org.apache.kafka.common.config.ConfigDef.Importance.MEDIUM;
 import static org.apache.kafka.common.config.ConfigDef.Type.STRING;
 
+import io.streamwright.Setting.Values;
 import java.util.List;
 
 /** The definitions of the settings about event time. */
@@ -33,10 +34,8 @@ final class EventTimeSettings {
                     "How far a timestamp may be ahead of the wall clock; -1: no limit."),
             new Setting(
                     StreamsConfig.LATE_RECORDS_TOPIC_CONFIG,
-                    STRING,
-                    Setting.Presence.optional("Leave it out to only count late records."),
+                    Values.optional(STRING, Rule.topicName(), "Leave it out to only count late records."),
                     MEDIUM,
-                    Rule.topicName(),
                     "Topic to which late records are written."));
 
     private EventTimeSettings() {}

@@ -1,11 +1,9 @@
 package io.streamwright;
 
 import static org.apache.kafka.common.config.ConfigDef.Importance.LOW;
-import static org.apache.kafka.common.config.ConfigDef.Type.LIST;
 import static org.apache.kafka.common.config.ConfigDef.Type.PASSWORD;
-import static org.apache.kafka.common.config.ConfigDef.Type.STRING;
 
-import io.streamwright.Setting.Presence;
+import io.streamwright.Setting.Values;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -22,10 +20,11 @@ final class InspectorSettings {
     static final List<Setting> SETTINGS = List.of(
             new Setting(
                     StreamsConfig.INSPECT_LISTEN_CONFIG,
-                    STRING,
-                    new Presence(false, "", "For example, 127.0.0.1:8080 serves this machine only."),
+                    Values.text(
+                            new Rule(
+                                    "host:port; port 0 takes any free port", value -> problemOfAddress((String) value)),
+                            "For example, 127.0.0.1:8080 serves this machine only."),
                     LOW,
-                    new Rule("host:port; port 0 takes any free port", value -> problemOfAddress((String) value)),
                     "The address of the inspector's page, metrics and health checks. If empty, it is off. "
                             + "Needs the artifact streams-inspector."),
             Setting.flag(
@@ -35,22 +34,22 @@ final class InspectorSettings {
                     "Whether the inspector shows the records of topics and the entries of stores."),
             new Setting(
                     StreamsConfig.INSPECT_TOKEN_CONFIG,
-                    PASSWORD,
-                    Presence.optional("Use a long random text."),
+                    Values.optional(
+                            PASSWORD,
+                            new Rule(
+                                    "ASCII letters, digits and punctuation",
+                                    value -> TOKEN.matcher(((Password) value).value())
+                                                    .matches()
+                                            ? null
+                                            : "is empty or has other characters"),
+                            "Use a long random text."),
                     LOW,
-                    new Rule(
-                            "ASCII letters, digits and punctuation",
-                            value -> TOKEN.matcher(((Password) value).value()).matches()
-                                    ? null
-                                    : "is empty or has other characters"),
                     "The secret that requests to the inspector must carry, except health checks. "
                             + "Pages and metrics need it on an address other than loopback, and with query.secret."),
             new Setting(
                     StreamsConfig.INSPECT_ALLOWED_HOSTS_CONFIG,
-                    LIST,
-                    Presence.defaultsTo(List.of()),
+                    Values.defaultsTo(List.of(), Rule.any("host names")),
                     LOW,
-                    Rule.any("host names"),
                     "The names under which the inspector may be addressed, besides localhost, the host of "
                             + "inspect.listen and, on an address other than loopback, IP addresses."));
 

@@ -1,12 +1,8 @@
 package io.streamwright;
 
 import static org.apache.kafka.common.config.ConfigDef.Importance.LOW;
-import static org.apache.kafka.common.config.ConfigDef.Type.INT;
-import static org.apache.kafka.common.config.ConfigDef.Type.LIST;
-import static org.apache.kafka.common.config.ConfigDef.Type.LONG;
-import static org.apache.kafka.common.config.ConfigDef.Type.STRING;
 
-import io.streamwright.Setting.Presence;
+import io.streamwright.Setting.Values;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.metrics.JmxReporter;
@@ -21,38 +17,30 @@ final class MetricSettings {
     static final List<Setting> SETTINGS = List.of(
             new Setting(
                     StreamsConfig.METRIC_REPORTER_CLASSES_CONFIG,
-                    LIST,
-                    Presence.defaultsTo(List.of(JmxReporter.class.getName())),
+                    Values.defaultsTo(
+                            List.of(JmxReporter.class.getName()),
+                            Rule.any("names of classes that implement " + MetricsReporter.class.getName())),
                     LOW,
-                    Rule.any("names of classes that implement " + MetricsReporter.class.getName()),
                     "The metrics reporters. An empty list disables JMX."),
             new Setting(
                     StreamsConfig.METRICS_RECORDING_LEVEL_CONFIG,
-                    STRING,
-                    Presence.defaultsTo(RecordingLevel.INFO.name()),
+                    Values.oneOf(RecordingLevel.INFO.name(), RecordingLevel.DEBUG.name(), RecordingLevel.TRACE.name()),
                     LOW,
-                    Rule.oneOf(RecordingLevel.INFO.name(), RecordingLevel.DEBUG.name(), RecordingLevel.TRACE.name()),
                     "The most detailed level of sensors that record."),
             new Setting(
                     StreamsConfig.METRICS_NUM_SAMPLES_CONFIG,
-                    INT,
-                    Presence.defaultsTo(2),
+                    Values.number(2, 1, "samples"),
                     LOW,
-                    Rule.atLeast(1, "samples"),
                     "The number of samples behind rates, averages and maxima."),
             new Setting(
                     StreamsConfig.METRICS_SAMPLE_WINDOW_MS_CONFIG,
-                    LONG,
-                    Presence.defaultsTo(TimeUnit.SECONDS.toMillis(30)),
+                    Values.number(TimeUnit.SECONDS.toMillis(30), 1, "ms"),
                     LOW,
-                    Rule.atLeast(1, "ms"),
                     "The length of a sample."),
             new Setting(
                     StreamsConfig.BUILT_IN_METRICS_VERSION_CONFIG,
-                    STRING,
-                    Presence.defaultsTo(StreamsConfig.METRICS_LATEST),
+                    Values.oneOf(StreamsConfig.METRICS_LATEST),
                     LOW,
-                    Rule.oneOf(StreamsConfig.METRICS_LATEST),
                     "The version of the metric names."));
 
     static MetricConfig config(StreamsConfig config) {

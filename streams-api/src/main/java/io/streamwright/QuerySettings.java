@@ -2,9 +2,8 @@ package io.streamwright;
 
 import static org.apache.kafka.common.config.ConfigDef.Importance.LOW;
 import static org.apache.kafka.common.config.ConfigDef.Type.PASSWORD;
-import static org.apache.kafka.common.config.ConfigDef.Type.STRING;
 
-import io.streamwright.Setting.Presence;
+import io.streamwright.Setting.Values;
 import io.streamwright.state.HostInfo;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -28,34 +27,37 @@ final class QuerySettings {
     static final List<Setting> SETTINGS = List.of(
             new Setting(
                     StreamsConfig.APPLICATION_SERVER_CONFIG,
-                    STRING,
-                    new Presence(false, "", "Leave it out if this instance serves no remote queries."),
+                    Values.text(
+                            new Rule("host:port", value -> problemOfEndpoint((String) value)),
+                            "Leave it out if this instance serves no remote queries."),
                     LOW,
-                    new Rule("host:port", value -> problemOfEndpoint((String) value)),
                     "The endpoint advertised to other instances for queries. The library does not listen on " + "it."),
             new Setting(
                     StreamsConfig.DEFAULT_INTERACTIVE_QUERY_ISOLATION_LEVEL_CONFIG,
-                    STRING,
-                    Presence.defaultsTo(StreamsConfig.DEFAULT_INTERACTIVE_QUERY_ISOLATION_LEVEL_DEFAULT),
+                    Values.defaultsTo(
+                            StreamsConfig.DEFAULT_INTERACTIVE_QUERY_ISOLATION_LEVEL_DEFAULT,
+                            new Rule(LEVELS, value -> isLevel((String) value) ? null : "is not an allowed value")),
                     LOW,
-                    new Rule(LEVELS, value -> isLevel((String) value) ? null : "is not an allowed value"),
                     "Queries see only committed data at either level."),
             new Setting(
                     StreamsConfig.QUERY_SECRET_CONFIG,
-                    PASSWORD,
-                    Presence.optional("Use a long random text."),
+                    Values.optional(
+                            PASSWORD,
+                            new Rule(
+                                    "at least " + MIN_SECRET_CHARS + " characters",
+                                    value -> ((Password) value).value().length() < MIN_SECRET_CHARS
+                                            ? "is too short"
+                                            : null),
+                            "Use a long random text."),
                     LOW,
-                    new Rule(
-                            "at least " + MIN_SECRET_CHARS + " characters",
-                            value -> ((Password) value).value().length() < MIN_SECRET_CHARS ? "is too short" : null),
                     "The secret with which instances sign routed queries. If unset, "
                             + "none are sent or served. Needs inspect.listen."),
             new Setting(
                     StreamsConfig.QUERY_ADVERTISED_ADDRESS_CONFIG,
-                    STRING,
-                    new Presence(false, "", "For example, 10.0.0.7:8080."),
+                    Values.text(
+                            new Rule("host:port", value -> problemOfHttpAddress((String) value)),
+                            "For example, 10.0.0.7:8080."),
                     LOW,
-                    new Rule("host:port", value -> problemOfHttpAddress((String) value)),
                     "Where other instances reach inspect.listen. If empty, that address; a wildcard becomes "
                             + "the host of application.server, or else the machine's address."));
 

@@ -1,5 +1,7 @@
 package io.streamwright;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigDef;
@@ -8,59 +10,82 @@ import org.apache.kafka.common.config.types.Password;
 import org.jspecify.annotations.Nullable;
 
 /** The definition and validation of one {@link StreamsConfig} setting. */
-record Setting(
-        String name,
-        ConfigDef.Type type,
-        Presence presence,
-        ConfigDef.Importance importance,
-        Rule rule,
-        String documentation) {
-
+record Setting(String name, Values values, ConfigDef.Importance importance, String documentation) {
     /**
-     * Whether a setting is required, and its default if it is not.
+     * The values that a setting can have, and its default if it is not required.
      *
      * @param defaultValue null if the setting has no default
      * @param remedy the advice that ends the error message about a missing or invalid value
      */
-    record Presence(boolean isRequired, @Nullable Object defaultValue, String remedy) {
+    record Values(
+            ConfigDef.Type type,
+            Rule rule,
+            boolean isRequired,
+            @Nullable Object defaultValue,
+            String remedy) {
+        private static final Map<Class<?>, ConfigDef.Type> TYPES = Map.of(
+                Boolean.class, ConfigDef.Type.BOOLEAN,
+                Integer.class, ConfigDef.Type.INT,
+                Long.class, ConfigDef.Type.LONG,
+                String.class, ConfigDef.Type.STRING,
+                Class.class, ConfigDef.Type.CLASS);
 
-        static Presence required(String remedy) {
-            return new Presence(true, null, remedy);
+        static Values required(ConfigDef.Type type, Rule rule, String remedy) {
+            return new Values(type, rule, true, null, remedy);
         }
 
-        static Presence defaultsTo(Object value) {
+        static Values optional(ConfigDef.Type type, Rule rule, String remedy) {
+            return new Values(type, rule, false, null, remedy);
+        }
+
+        static Values optionalClass(Class<?> supertype, String remedy) {
+            return optional(ConfigDef.Type.CLASS, Rule.classThatIs(supertype), remedy);
+        }
+
+        /** The default is empty. */
+        static Values text(Rule rule, String remedy) {
+            return new Values(ConfigDef.Type.STRING, rule, false, "", remedy);
+        }
+
+        /** The type is that of the default. */
+        static Values defaultsTo(Object value, Rule rule) {
             String text = value instanceof Class<?> type ? type.getName() : value.toString();
-            return new Presence(false, value, "Leave it out for the default, " + text + ".");
+            ConfigDef.Type type =
+                    value instanceof List ? ConfigDef.Type.LIST : requireNonNull(TYPES.get(value.getClass()));
+            return new Values(type, rule, false, value, "Leave it out for the default, " + text + ".");
         }
 
-        static Presence optional(String remedy) {
-            return new Presence(false, null, remedy);
+        static Values number(Number defaultValue, long lowest, String unit) {
+            return defaultsTo(defaultValue, Rule.atLeast(lowest, unit));
+        }
+
+        /** The first word is the default. */
+        static Values oneOf(String... words) {
+            return defaultsTo(words[0], Rule.oneOf(words));
+        }
+
+        /** The first word is the default. */
+        static Values oneOfAnyCase(String... words) {
+            return defaultsTo(words[0], Rule.oneOfAnyCase(words));
         }
     }
 
     /** Defines a setting in milliseconds. */
     static Setting ms(String name, long defaultMs, long lowest, ConfigDef.Importance importance, String documentation) {
-        Rule rule = Rule.atLeast(lowest, "milliseconds");
-        return new Setting(name, ConfigDef.Type.LONG, Presence.defaultsTo(defaultMs), importance, rule, documentation);
+        return new Setting(name, Values.number(defaultMs, lowest, "milliseconds"), importance, documentation);
     }
 
     static Setting flag(String name, boolean defaultValue, ConfigDef.Importance importance, String documentation) {
-        return new Setting(
-                name,
-                ConfigDef.Type.BOOLEAN,
-                Presence.defaultsTo(defaultValue),
-                importance,
-                Rule.any("true, false"),
-                documentation);
+        return new Setting(name, Values.defaultsTo(defaultValue, Rule.any("true, false")), importance, documentation);
     }
 
     void defineIn(ConfigDef definition) {
-        Object defaultValue = presence.isRequired() ? ConfigDef.NO_DEFAULT_VALUE : presence.defaultValue();
+        Object defaultValue = values.isRequired() ? ConfigDef.NO_DEFAULT_VALUE : values.defaultValue();
         definition.define(
                 name,
-                type,
+                values.type(),
                 defaultValue,
-                ConfigDef.LambdaValidator.with((key, value) -> checkParsed(value, value), rule::allowed),
+                ConfigDef.LambdaValidator.with((key, value) -> checkParsed(value, value), values.rule()::allowed),
                 importance,
                 documentation);
     }
@@ -74,9 +99,10 @@ record Setting(
         Object given = settings.get(name);
         if (given != null) {
             checkParsed(given, parse(given));
-        } else if (presence.isRequired()) {
-            throw new ConfigException(name + " is missing. Allowed: " + rule.allowed() + ". " + presence.remedy());
-        } else if (settings.containsKey(name) && presence.defaultValue() != null) {
+        } else if (values.isRequired()) {
+            throw new ConfigException(
+                    name + " is missing. Allowed: " + values.rule().allowed() + ". " + values.remedy());
+        } else if (settings.containsKey(name) && values.defaultValue() != null) {
             throw refusal("null", "has no value");
         }
     }
@@ -87,15 +113,15 @@ record Setting(
     }
 
     Object parse(Object given) {
-        if (type == ConfigDef.Type.CLASS && isObject(given)) {
+        if (values.type() == ConfigDef.Type.CLASS && isObject(given)) {
             return given; // the rule says whether it may be one
         }
         try {
-            if (type == ConfigDef.Type.CLASS && given instanceof String className) {
+            if (values.type() == ConfigDef.Type.CLASS && given instanceof String className) {
                 // Not initialized yet: its static fields may need RocksDB's native library.
                 return Class.forName(className.trim(), false, ClassLoading.currentLoader());
             }
-            return ConfigDef.parseType(name, given, type);
+            return ConfigDef.parseType(name, given, values.type());
         } catch (ConfigException | ClassNotFoundException e) {
             throw refusal(given, problemOfType());
         }
@@ -105,7 +131,7 @@ record Setting(
         if (given == null || parsed == null) {
             return;
         }
-        String problem = rule.problem().apply(parsed);
+        String problem = values.rule().problem().apply(parsed);
         if (problem != null) {
             throw refusal(given, problem);
         }
@@ -115,13 +141,13 @@ record Setting(
         String text = given instanceof List<?> list
                 ? String.join(",", list.stream().map(String::valueOf).toList())
                 : given instanceof Class<?> c ? c.getName() : given.toString();
-        String shown = type == ConfigDef.Type.PASSWORD ? Password.HIDDEN : text;
-        return new ConfigException(name + " = " + shown + " is refused: it " + problem + ". Allowed: " + rule.allowed()
-                + ". " + presence.remedy());
+        String shown = values.type() == ConfigDef.Type.PASSWORD ? Password.HIDDEN : text;
+        return new ConfigException(name + " = " + shown + " is refused: it " + problem + ". Allowed: "
+                + values.rule().allowed() + ". " + values.remedy());
     }
 
     private String problemOfType() {
-        return switch (type) {
+        return switch (values.type()) {
             case SHORT, INT, LONG -> "is not a whole number, or too large for one";
             case DOUBLE -> "is not a number";
             case BOOLEAN -> "is neither true nor false";

@@ -51,7 +51,7 @@ final class SettingsDefinition extends ConfigDef {
                 (isAcceptedByKafka(setting, given) ? Strictness.of(props) : Strictness.STRICT).reject(refusal);
                 others.remove(setting.name()); // the default applies, except that a class fails when it is used
             }
-            if (setting.type() == Type.CLASS && given != null) {
+            if (setting.values().type() == Type.CLASS && given != null) {
                 others.remove(setting.name());
                 classesAndInstances.put(setting.name(), setting.parse(given));
             }
@@ -63,7 +63,7 @@ final class SettingsDefinition extends ConfigDef {
 
     private static boolean isAcceptedByKafka(Setting setting, @Nullable Object given) {
         return given == null
-                ? !setting.presence().isRequired()
+                ? !setting.values().isRequired()
                 : setting.parse(given) instanceof Class<?> || WITH_OWN_RULE.contains(setting.name());
     }
 }

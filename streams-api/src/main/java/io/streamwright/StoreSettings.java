@@ -3,11 +3,9 @@ package io.streamwright;
 import static org.apache.kafka.common.config.ConfigDef.Importance.HIGH;
 import static org.apache.kafka.common.config.ConfigDef.Importance.LOW;
 import static org.apache.kafka.common.config.ConfigDef.Importance.MEDIUM;
-import static org.apache.kafka.common.config.ConfigDef.Type.CLASS;
-import static org.apache.kafka.common.config.ConfigDef.Type.LONG;
 import static org.apache.kafka.common.config.ConfigDef.Type.STRING;
 
-import io.streamwright.Setting.Presence;
+import io.streamwright.Setting.Values;
 import io.streamwright.state.DslStoreSuppliers;
 import io.streamwright.state.RocksDBConfigSetter;
 import java.util.List;
@@ -39,10 +37,8 @@ final class StoreSettings {
     static final List<Setting> SETTINGS = List.of(
             new Setting(
                     StreamsConfig.STATE_DIR_CONFIG,
-                    STRING,
-                    Presence.optional("Leave it out for the default directory."),
+                    Values.optional(STRING, DIRECTORY, "Leave it out for the default directory."),
                     HIGH,
-                    DIRECTORY,
                     "The parent of each application's state directory. If unset: PATH-state for "
                             + "embedded:PATH, a temporary directory for memory:NAME, and ~/.streamwright/state for "
                             + "Kafka."),
@@ -61,10 +57,12 @@ final class StoreSettings {
                     "Heap for committed state, shared by all tasks in the process."),
             new Setting(
                     StreamsConfig.STATE_SNAPSHOT_LOCATION_CONFIG,
-                    STRING,
-                    Presence.defaultsTo(""),
+                    Values.defaultsTo(
+                            "",
+                            new Rule(
+                                    "a directory, or s3://BUCKET/PREFIX",
+                                    value -> problemOfSnapshotLocation((String) value))),
                     MEDIUM,
-                    new Rule("a directory, or s3://BUCKET/PREFIX", value -> problemOfSnapshotLocation((String) value)),
                     "Where snapshots of the stores are kept, from which an empty disk starts. Empty for none."),
             Setting.ms(
                     StreamsConfig.STATE_SNAPSHOT_INTERVAL_MS_CONFIG,
@@ -115,32 +113,24 @@ final class StoreSettings {
                     "How much longer than a window or session store its changelog retains records, in stream time."),
             new Setting(
                     StreamsConfig.ROCKSDB_CONFIG_SETTER_CLASS_CONFIG,
-                    CLASS,
-                    Presence.optional("Leave it out for the built-in options."),
+                    Values.optionalClass(RocksDBConfigSetter.class, "Leave it out for the built-in options."),
                     LOW,
-                    Rule.classThatIs(RocksDBConfigSetter.class),
                     "Customizes the RocksDB options of each store."),
             new Setting(
                     StreamsConfig.DSL_STORE_SUPPLIERS_CLASS_CONFIG,
-                    CLASS,
-                    Presence.optional("Leave it out for persistent stores."),
+                    Values.optionalClass(DslStoreSuppliers.class, "Leave it out for persistent stores."),
                     LOW,
-                    Rule.classThatIs(DslStoreSuppliers.class),
                     "Supplies the stores of DSL operators that have no supplier. If unset, they are " + "persistent."),
             new Setting(
                     DEFAULT_DSL_STORE,
-                    STRING,
-                    Presence.defaultsTo(ROCKS_DB),
+                    Values.oneOf(ROCKS_DB, IN_MEMORY),
                     LOW,
-                    Rule.oneOf(ROCKS_DB, IN_MEMORY),
                     "Deprecated. The store type of a topology that is built with a TopologyConfig, unless "
                             + "dsl.store.suppliers.class is set."),
             new Setting(
                     StreamsConfig.DSL_STORE_FORMAT_CONFIG,
-                    STRING,
-                    Presence.defaultsTo(StreamsConfig.DSL_STORE_FORMAT_DEFAULT),
+                    Values.oneOfAnyCase(StreamsConfig.DSL_STORE_FORMAT_DEFAULT, StreamsConfig.DSL_STORE_FORMAT_HEADERS),
                     LOW,
-                    Rule.oneOfAnyCase(StreamsConfig.DSL_STORE_FORMAT_DEFAULT, StreamsConfig.DSL_STORE_FORMAT_HEADERS),
                     "Whether stores of DSL operators keep headers (KIP-1285)."));
 
     private static @Nullable String problemOfSnapshotLocation(String location) {
@@ -154,12 +144,6 @@ final class StoreSettings {
 
     private static Setting bytes(
             String name, long defaultBytes, long lowest, ConfigDef.Importance importance, String documentation) {
-        return new Setting(
-                name,
-                LONG,
-                Presence.defaultsTo(defaultBytes),
-                importance,
-                Rule.atLeast(lowest, "bytes"),
-                documentation);
+        return new Setting(name, Values.number(defaultBytes, lowest, "bytes"), importance, documentation);
     }
 }

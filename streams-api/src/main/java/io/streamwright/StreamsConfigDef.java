@@ -3,14 +3,12 @@ package io.streamwright;
 import static org.apache.kafka.common.config.ConfigDef.Importance.HIGH;
 import static org.apache.kafka.common.config.ConfigDef.Importance.LOW;
 import static org.apache.kafka.common.config.ConfigDef.Importance.MEDIUM;
-import static org.apache.kafka.common.config.ConfigDef.Type.CLASS;
-import static org.apache.kafka.common.config.ConfigDef.Type.INT;
 import static org.apache.kafka.common.config.ConfigDef.Type.LIST;
 import static org.apache.kafka.common.config.ConfigDef.Type.LONG;
 import static org.apache.kafka.common.config.ConfigDef.Type.STRING;
 
 import com.google.common.collect.ImmutableMap;
-import io.streamwright.Setting.Presence;
+import io.streamwright.Setting.Values;
 import io.streamwright.kstream.TimeWindowedDeserializer;
 import io.streamwright.processor.FailOnInvalidTimestamp;
 import io.streamwright.processor.TimestampExtractor;
@@ -52,33 +50,25 @@ final class StreamsConfigDef {
     private static final List<Setting> GENERAL = List.of(
             new Setting(
                     StreamsConfig.APPLICATION_ID_CONFIG,
-                    STRING,
-                    Presence.required("Name the application, for example word-count."),
+                    Values.required(STRING, APPLICATION_ID, "Name the application, for example word-count."),
                     HIGH,
-                    APPLICATION_ID,
                     "Identifies the application. It is the consumer group id and the prefix of internal "
                             + "topics and transactional ids."),
             new Setting(
                     StreamsConfig.BOOTSTRAP_SERVERS_CONFIG,
-                    LIST,
-                    Presence.required("For a local log, use embedded:./data."),
+                    Values.required(LIST, ADDRESS, "For a local log, use embedded:./data."),
                     HIGH,
-                    ADDRESS,
                     "The log: a local directory, process memory, or Kafka brokers. Broker addresses are "
                             + "checked when the application starts."),
             new Setting(
                     StreamsConfig.CLIENT_ID_CONFIG,
-                    STRING,
-                    new Presence(false, "", "Leave it out to take the application's id."),
+                    Values.text(Rule.any("any text"), "Leave it out to take the application's id."),
                     MEDIUM,
-                    Rule.any("any text"),
                     "The prefix of thread names and client ids. If empty, the application id is used."),
             new Setting(
                     StreamsConfig.NUM_STREAM_THREADS_CONFIG,
-                    INT,
-                    Presence.defaultsTo(1),
+                    Values.number(1, 1, ""),
                     MEDIUM,
-                    Rule.atLeast(1, ""),
                     "The number of worker threads in this instance."),
             Setting.ms(
                     StreamsConfig.COMMIT_INTERVAL_MS_CONFIG,
@@ -113,24 +103,18 @@ final class StreamsConfigDef {
                     "The element serde of that ListSerde."),
             new Setting(
                     WINDOWED_INNER_SERDE,
-                    STRING,
-                    Presence.optional("Only windowed serdes read it."),
+                    Values.optional(STRING, Rule.any("a class name"), "Only windowed serdes read it."),
                     LOW,
-                    Rule.any("a class name"),
                     "Deprecated. The key serde inside a default windowed serde."),
             new Setting(
                     TimeWindowedDeserializer.WINDOW_SIZE_MS_CONFIG,
-                    LONG,
-                    Presence.optional("Only windowed serdes read it."),
+                    Values.optional(LONG, Rule.any("a whole number, in milliseconds"), "Only windowed serdes read it."),
                     LOW,
-                    Rule.any("a whole number, in milliseconds"),
                     "The window size of a default time-windowed serde."),
             new Setting(
                     StreamsConfig.DEFAULT_TIMESTAMP_EXTRACTOR_CLASS_CONFIG,
-                    CLASS,
-                    Presence.defaultsTo(FailOnInvalidTimestamp.class),
+                    Values.defaultsTo(FailOnInvalidTimestamp.class, Rule.classThatIs(TimestampExtractor.class)),
                     MEDIUM,
-                    Rule.classThatIs(TimestampExtractor.class),
                     "The timestamp extractor of sources that have none."),
             Setting.ms(
                     StreamsConfig.MAX_TASK_IDLE_MS_CONFIG,
@@ -141,10 +125,8 @@ final class StreamsConfigDef {
                             + "waits only for records already in the log; -1 never waits."),
             new Setting(
                     StreamsConfig.BUFFERED_RECORDS_PER_PARTITION_CONFIG,
-                    INT,
-                    Presence.defaultsTo(1000),
+                    Values.number(1000, 1, "records"),
                     LOW,
-                    Rule.atLeast(1, "records"),
                     "How many records are fetched ahead for each input partition."),
             Setting.ms(StreamsConfig.POLL_MS_CONFIG, 100, 0, LOW, "How long an idle worker waits for input at a time."),
             Setting.ms(
@@ -155,25 +137,19 @@ final class StreamsConfigDef {
                     "How long a task retries failed calls without committing. 0 disables retries."),
             new Setting(
                     StreamsConfig.PROCESSING_GUARANTEE_CONFIG,
-                    STRING,
-                    Presence.defaultsTo(StreamsConfig.EXACTLY_ONCE_V2),
+                    Values.oneOf(StreamsConfig.EXACTLY_ONCE_V2, StreamsConfig.AT_LEAST_ONCE),
                     MEDIUM,
-                    Rule.oneOf(StreamsConfig.EXACTLY_ONCE_V2, StreamsConfig.AT_LEAST_ONCE),
                     "Processing is exactly-once with either value; at_least_once logs a warning."),
             new Setting(
                     StreamsConfig.STRICT_CONFIG,
-                    ConfigDef.Type.BOOLEAN,
-                    Presence.optional("Leave it out for the default."),
+                    Values.optional(ConfigDef.Type.BOOLEAN, Rule.any("true, false"), "Leave it out for the default."),
                     MEDIUM,
-                    Rule.any("true, false"),
                     "Whether checks that Kafka Streams lacks are errors rather than warnings. If unset, the system property of this name"
                             + " applies, and without it false in the replacement jars and true elsewhere."),
             new Setting(
                     StreamsConfig.TRANSACTION_SCOPE_CONFIG,
-                    STRING,
-                    Presence.defaultsTo(StreamsConfig.TRANSACTION_SCOPE_INSTANCE),
+                    Values.oneOfAnyCase(StreamsConfig.TRANSACTION_SCOPE_INSTANCE, StreamsConfig.TRANSACTION_SCOPE_TASK),
                     MEDIUM,
-                    Rule.oneOfAnyCase(StreamsConfig.TRANSACTION_SCOPE_INSTANCE, StreamsConfig.TRANSACTION_SCOPE_TASK),
                     "Whether the tasks of an instance share transactions, or each has a transactional id of its own."),
             Setting.flag(
                     StreamsConfig.REPARTITION_HAND_OVER_CONFIG,
@@ -182,25 +158,19 @@ final class StreamsConfigDef {
                     "Whether records bypass a repartition topic if their reader runs in the same instance."),
             new Setting(
                     StreamsConfig.FAILOVER_TIMEOUT_MS_CONFIG,
-                    LONG,
-                    Presence.optional("Leave it out for the default."),
+                    Values.optional(LONG, Rule.atLeast(0, "milliseconds"), "Leave it out for the default."),
                     MEDIUM,
-                    Rule.atLeast(0, "milliseconds"),
                     "The silence after which other instances take this one's tasks, at least 1500; 0 waits for the session timeout."
                             + " If unset, 2000, or 0 with group.instance.id or session.timeout.ms."),
             new Setting(
                     StreamsConfig.REPLICATION_FACTOR_CONFIG,
-                    INT,
-                    Presence.defaultsTo(-1),
+                    Values.defaultsTo(-1, REPLICATION_FACTOR),
                     MEDIUM,
-                    REPLICATION_FACTOR,
                     "The replication factor of internal topics."),
             new Setting(
                     StreamsConfig.DEFAULT_CLIENT_SUPPLIER_CONFIG,
-                    CLASS,
-                    Presence.defaultsTo(DefaultKafkaClientSupplier.class),
+                    Values.defaultsTo(DefaultKafkaClientSupplier.class, Rule.classThatIs(KafkaClientSupplier.class)),
                     LOW,
-                    Rule.classThatIs(KafkaClientSupplier.class),
                     "Creates the Kafka clients."),
             Setting.ms(
                     StreamsConfig.RETRY_BACKOFF_MS_CONFIG,
@@ -210,10 +180,8 @@ final class StreamsConfigDef {
                     "How long to wait before a failed call is repeated."),
             new Setting(
                     StreamsConfig.REQUEST_TIMEOUT_MS_CONFIG,
-                    INT,
-                    Presence.defaultsTo(40_000),
+                    Values.number(40_000, 0, "milliseconds"),
                     LOW,
-                    Rule.atLeast(0, "milliseconds"),
                     "How long to wait for the response to a request."),
             Setting.ms(
                     StreamsConfig.LOG_SUMMARY_INTERVAL_MS_CONFIG,
@@ -223,19 +191,15 @@ final class StreamsConfigDef {
                     "The interval at which the instance logs its counts, its lag and what its tasks wait for. -1 disables this."),
             new Setting(
                     AbstractConfig.CONFIG_PROVIDERS_CONFIG,
-                    LIST,
-                    Presence.defaultsTo(List.of()),
+                    Values.defaultsTo(List.of(), Rule.any("names of configuration providers")),
                     LOW,
-                    Rule.any("names of configuration providers"),
                     "Kafka config providers, which resolve variables such as passwords in other settings."));
 
     private static final List<Setting> EMBEDDED = List.of(
             new Setting(
                     StreamsConfig.EMBEDDED_FLUSH_CONFIG,
-                    STRING,
-                    Presence.defaultsTo(StreamsConfig.EMBEDDED_FLUSH_SYNC),
+                    Values.oneOf(StreamsConfig.EMBEDDED_FLUSH_SYNC, StreamsConfig.EMBEDDED_FLUSH_OS),
                     MEDIUM,
-                    Rule.oneOf(StreamsConfig.EMBEDDED_FLUSH_SYNC, StreamsConfig.EMBEDDED_FLUSH_OS),
                     "With sync, a commit survives a power loss. With os, it survives only a crash of the "
                             + "process."),
             Setting.flag(
@@ -245,17 +209,13 @@ final class StreamsConfigDef {
                     "Whether missing output topics are created."),
             new Setting(
                     StreamsConfig.EMBEDDED_DEFAULT_PARTITIONS_CONFIG,
-                    INT,
-                    Presence.defaultsTo(1),
+                    Values.number(1, 1, "partitions"),
                     LOW,
-                    Rule.atLeast(1, "partitions"),
                     "The partition count of automatically created topics."),
             new Setting(
                     "embedded.tail.cache.bytes",
-                    LONG,
-                    Presence.defaultsTo(64L << 20),
+                    Values.number(64L << 20, 0, "bytes"),
                     LOW,
-                    Rule.atLeast(0, "bytes"),
                     "Memory for the newest records, which readers then get without disk access."),
             Setting.ms(
                     "embedded.transaction.max.timeout.ms",
@@ -289,21 +249,17 @@ final class StreamsConfigDef {
     private static Setting listSerde(String name, Class<?> type, String documentation) {
         return new Setting(
                 name,
-                CLASS,
-                Presence.optional(
-                        "Leave it out if the default serdes are not " + Serdes.ListSerde.class.getName() + "."),
+                Values.optionalClass(
+                        type, "Leave it out if the default serdes are not " + Serdes.ListSerde.class.getName() + "."),
                 MEDIUM,
-                Rule.classThatIs(type),
                 documentation);
     }
 
     private static Setting classes(String name, Class<?> type, String documentation) {
         return new Setting(
                 name,
-                CLASS,
-                Presence.optional("Leave it out if every operator has its own serdes."),
+                Values.optionalClass(type, "Leave it out if every operator has its own serdes."),
                 MEDIUM,
-                Rule.classThatIs(type),
                 documentation);
     }
 

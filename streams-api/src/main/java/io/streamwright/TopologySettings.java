@@ -3,11 +3,8 @@ package io.streamwright;
 import static org.apache.kafka.common.config.ConfigDef.Importance.HIGH;
 import static org.apache.kafka.common.config.ConfigDef.Importance.LOW;
 import static org.apache.kafka.common.config.ConfigDef.Importance.MEDIUM;
-import static org.apache.kafka.common.config.ConfigDef.Type.CLASS;
-import static org.apache.kafka.common.config.ConfigDef.Type.LIST;
-import static org.apache.kafka.common.config.ConfigDef.Type.STRING;
 
-import io.streamwright.Setting.Presence;
+import io.streamwright.Setting.Values;
 import io.streamwright.processor.api.ProcessorWrapper;
 import java.util.List;
 
@@ -21,10 +18,8 @@ final class TopologySettings {
     static final List<Setting> SETTINGS = List.of(
             new Setting(
                     StreamsConfig.TOPOLOGY_OPTIMIZATION_CONFIG,
-                    STRING,
-                    Presence.defaultsTo(StreamsConfig.NO_OPTIMIZATION),
+                    Values.defaultsTo(StreamsConfig.NO_OPTIMIZATION, OPTIMIZATIONS),
                     MEDIUM,
-                    OPTIMIZATIONS,
                     "The optimizations to apply. Pass the settings to StreamsBuilder.build as well."),
             Setting.flag(
                     StreamsConfig.DSL_COMBINE_COUNTS_CONFIG,
@@ -43,16 +38,12 @@ final class TopologySettings {
                     "Whether internal topics and stores whose names are generated are refused."),
             new Setting(
                     StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG,
-                    LIST,
-                    Presence.defaultsTo(List.of()),
+                    Values.defaultsTo(List.of(), Rule.any("names of stores, sinks and topics")),
                     LOW,
-                    Rule.any("names of stores, sinks and topics"),
                     "Stores, sinks and former repartition topics for which an incompatible change is accepted."),
             new Setting(
                     StreamsConfig.PROCESSOR_WRAPPER_CLASS_CONFIG,
-                    CLASS,
-                    Presence.optional("Leave it out to leave processors as they are."),
+                    Values.optionalClass(ProcessorWrapper.class, "Leave it out to leave processors as they are."),
                     LOW,
-                    Rule.classThatIs(ProcessorWrapper.class),
                     "Wraps every processor of a topology that is built with a TopologyConfig."));
 }

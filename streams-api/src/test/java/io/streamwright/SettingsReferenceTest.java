@@ -36,19 +36,20 @@ final class SettingsReferenceTest {
     }
 
     private static String defaultOf(Setting setting) {
-        Object value = setting.presence().defaultValue();
+        Object value = setting.values().defaultValue();
         if (value == null) {
-            return setting.presence().isRequired() ? "**required**" : "unset";
+            return setting.values().isRequired() ? "**required**" : "unset";
         }
         String text = value instanceof List<?>
-                ? ConfigDef.convertToString(value, setting.type())
+                ? ConfigDef.convertToString(value, setting.values().type())
                 : value instanceof Class<?> type ? type.getSimpleName() : value.toString();
         return HEAP_DEPENDENT_DEFAULTS.getOrDefault(setting.name(), text.isEmpty() ? "empty" : "`" + text + "`");
     }
 
     /** Shortens the wording of error messages to fit a table. */
     private static String valuesOf(Setting setting) {
-        return setting.rule()
+        return setting.values()
+                .rule()
                 .allowed()
                 .replaceFirst("^an object that implements [a-z.]+(\\w+).*", "`$1` class or instance")
                 .replaceFirst("^a class on the class path that implements [a-z.]+(\\w+).*", "`$1` class")
