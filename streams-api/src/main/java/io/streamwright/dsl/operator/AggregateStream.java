@@ -3,9 +3,6 @@ package io.streamwright.dsl.operator;
 import io.streamwright.kstream.Aggregator;
 import io.streamwright.kstream.Initializer;
 import io.streamwright.kstream.Reducer;
-import io.streamwright.processor.api.ContextualProcessor;
-import io.streamwright.processor.api.EmitOnCommit;
-import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.ProcessorSupplier;
 import io.streamwright.processor.api.Record;
 import io.streamwright.state.ValueAndTimestamp;
@@ -24,17 +21,14 @@ import org.slf4j.LoggerFactory;
  * @param <V> the values
  * @param <A> the aggregates
  */
-public final class AggregateStream<K, V, A> extends ContextualProcessor<@Nullable K, @Nullable V, K, Change<A>>
-        implements EmitOnCommit {
+public final class AggregateStream<K, V, A> extends TableProcessor<@Nullable K, @Nullable V, K, A> {
     private static final Logger logger = LoggerFactory.getLogger(AggregateStream.class);
 
     private final AggregateStep<K, V, A> adding;
-    private final TableRole role;
-    private @Nullable StoredTable<K, A> table;
 
     private AggregateStream(AggregateStep<K, V, A> adding, TableRole role) {
+        super(role);
         this.adding = adding;
-        this.role = role;
     }
 
     /**
@@ -63,9 +57,8 @@ public final class AggregateStream<K, V, A> extends ContextualProcessor<@Nullabl
     }
 
     @Override
-    public void init(ProcessorContext<K, Change<A>> context) {
-        super.init(context);
-        table = StoredTable.ofAggregates(context, role);
+    boolean aggregates() {
+        return true;
     }
 
     @Override
@@ -85,12 +78,5 @@ public final class AggregateStream<K, V, A> extends ContextualProcessor<@Nullabl
         @SuppressWarnings("NullAway") // the key was checked above, and withKey() would copy the record
         Record<K, ?> keyed = record;
         aggregates.update(keyed, after, timestamp, stored);
-    }
-
-    @Override
-    public void emitPending() {
-        if (table != null) {
-            table.emitPending();
-        }
     }
 }

@@ -4,9 +4,6 @@ import io.streamwright.errors.StreamsException;
 import io.streamwright.kstream.Aggregator;
 import io.streamwright.kstream.Initializer;
 import io.streamwright.kstream.Reducer;
-import io.streamwright.processor.api.ContextualProcessor;
-import io.streamwright.processor.api.EmitOnCommit;
-import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.ProcessorSupplier;
 import io.streamwright.processor.api.Record;
 import io.streamwright.state.ValueAndTimestamp;
@@ -19,17 +16,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Confined to the task's thread.
  */
-public final class AggregateTable<K, V, A> extends ContextualProcessor<K, Change<V>, K, Change<A>>
-        implements EmitOnCommit {
+public final class AggregateTable<K, V, A> extends TableProcessor<K, Change<V>, K, A> {
     private final AggregateStep<K, V, A> adding;
     private final AggregateStep<K, V, A> subtracting;
-    private final TableRole role;
-    private @Nullable StoredTable<K, A> table;
 
     private AggregateTable(AggregateStep<K, V, A> adding, AggregateStep<K, V, A> subtracting, TableRole role) {
+        super(role);
         this.adding = adding;
         this.subtracting = subtracting;
-        this.role = role;
     }
 
     /**
@@ -60,9 +54,8 @@ public final class AggregateTable<K, V, A> extends ContextualProcessor<K, Change
     }
 
     @Override
-    public void init(ProcessorContext<K, Change<A>> context) {
-        super.init(context);
-        table = StoredTable.ofAggregates(context, role);
+    boolean aggregates() {
+        return true;
     }
 
     @Override
@@ -85,12 +78,5 @@ public final class AggregateTable<K, V, A> extends ContextualProcessor<K, Change
     private static <K, V, A> @Nullable A apply(
             AggregateStep<K, V, A> step, K key, @Nullable V value, @Nullable A aggregate) {
         return value == null ? aggregate : step.apply(key, value, aggregate);
-    }
-
-    @Override
-    public void emitPending() {
-        if (table != null) {
-            table.emitPending();
-        }
     }
 }

@@ -1,9 +1,6 @@
 package io.streamwright.dsl.operator;
 
 import io.streamwright.kstream.Predicate;
-import io.streamwright.processor.api.ContextualProcessor;
-import io.streamwright.processor.api.EmitOnCommit;
-import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.ProcessorSupplier;
 import io.streamwright.processor.api.Record;
 import org.jspecify.annotations.Nullable;
@@ -16,16 +13,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Confined to the task's thread.
  */
-public final class FilterTable<K, V> extends ContextualProcessor<K, Change<V>, K, Change<V>> implements EmitOnCommit {
+public final class FilterTable<K, V> extends TableProcessor<K, Change<V>, K, V> {
     private final Predicate<? super K, ? super V> predicate;
     private final boolean accepted;
-    private final TableRole role;
-    private @Nullable StoredTable<K, V> table;
 
     private FilterTable(Predicate<? super K, ? super V> predicate, boolean accepted, TableRole role) {
+        super(role);
         this.predicate = predicate;
         this.accepted = accepted;
-        this.role = role;
     }
 
     /**
@@ -37,12 +32,6 @@ public final class FilterTable<K, V> extends ContextualProcessor<K, Change<V>, K
     public static <K, V> ProcessorSupplier<K, Change<V>, K, Change<V>> where(
             Predicate<? super K, ? super V> predicate, boolean accepted, TableRole role) {
         return () -> new FilterTable<>(predicate, accepted, role);
-    }
-
-    @Override
-    public void init(ProcessorContext<K, Change<V>> context) {
-        super.init(context);
-        table = StoredTable.open(context, role);
     }
 
     @Override
@@ -64,12 +53,5 @@ public final class FilterTable<K, V> extends ContextualProcessor<K, Change<V>, K
 
     private @Nullable V kept(K key, @Nullable V value) {
         return value != null && predicate.test(key, value) == accepted ? value : null;
-    }
-
-    @Override
-    public void emitPending() {
-        if (table != null) {
-            table.emitPending();
-        }
     }
 }

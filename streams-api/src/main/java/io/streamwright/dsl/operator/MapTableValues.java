@@ -1,9 +1,6 @@
 package io.streamwright.dsl.operator;
 
 import io.streamwright.kstream.ValueMapperWithKey;
-import io.streamwright.processor.api.ContextualProcessor;
-import io.streamwright.processor.api.EmitOnCommit;
-import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.ProcessorSupplier;
 import io.streamwright.processor.api.Record;
 import org.jspecify.annotations.Nullable;
@@ -13,15 +10,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Confined to the task's thread.
  */
-public final class MapTableValues<K, V, VOut> extends ContextualProcessor<K, Change<V>, K, Change<VOut>>
-        implements EmitOnCommit {
+public final class MapTableValues<K, V, VOut> extends TableProcessor<K, Change<V>, K, VOut> {
     private final ValueMapperWithKey<? super K, ? super V, ? extends @Nullable VOut> mapper;
-    private final TableRole role;
-    private @Nullable StoredTable<K, VOut> table;
 
     private MapTableValues(ValueMapperWithKey<? super K, ? super V, ? extends @Nullable VOut> mapper, TableRole role) {
+        super(role);
         this.mapper = mapper;
-        this.role = role;
     }
 
     /**
@@ -32,12 +26,6 @@ public final class MapTableValues<K, V, VOut> extends ContextualProcessor<K, Cha
     public static <K, V, VOut> ProcessorSupplier<K, Change<V>, K, Change<VOut>> with(
             ValueMapperWithKey<? super K, ? super V, ? extends @Nullable VOut> mapper, TableRole role) {
         return () -> new MapTableValues<K, V, VOut>(mapper, role);
-    }
-
-    @Override
-    public void init(ProcessorContext<K, Change<VOut>> context) {
-        super.init(context);
-        table = StoredTable.open(context, role);
     }
 
     @Override
@@ -57,12 +45,5 @@ public final class MapTableValues<K, V, VOut> extends ContextualProcessor<K, Cha
 
     private @Nullable VOut mapped(K key, @Nullable V value) {
         return value == null ? null : mapper.apply(key, value);
-    }
-
-    @Override
-    public void emitPending() {
-        if (table != null) {
-            table.emitPending();
-        }
     }
 }

@@ -1,8 +1,5 @@
 package io.streamwright.dsl.operator;
 
-import io.streamwright.processor.api.ContextualProcessor;
-import io.streamwright.processor.api.EmitOnCommit;
-import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.ProcessorSupplier;
 import io.streamwright.processor.api.Record;
 import io.streamwright.state.ValueAndTimestamp;
@@ -15,25 +12,15 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Confined to the task's thread.
  */
-public final class SourceTable<K, V> extends ContextualProcessor<@Nullable K, @Nullable V, K, Change<V>>
-        implements EmitOnCommit {
+public final class SourceTable<K, V> extends TableProcessor<@Nullable K, @Nullable V, K, V> {
     private static final Logger logger = LoggerFactory.getLogger(SourceTable.class);
 
-    private final TableRole role;
-    private @Nullable StoredTable<K, V> table;
-
     private SourceTable(TableRole role) {
-        this.role = role;
+        super(role);
     }
 
     public static <K, V> ProcessorSupplier<@Nullable K, @Nullable V, K, Change<V>> of(TableRole role) {
         return () -> new SourceTable<>(role);
-    }
-
-    @Override
-    public void init(ProcessorContext<K, Change<V>> context) {
-        super.init(context);
-        table = StoredTable.open(context, role);
     }
 
     @Override
@@ -60,12 +47,5 @@ public final class SourceTable<K, V> extends ContextualProcessor<@Nullable K, @N
                     context().recordMetadata());
         }
         table.update(keyed, record.value());
-    }
-
-    @Override
-    public void emitPending() {
-        if (table != null) {
-            table.emitPending();
-        }
     }
 }

@@ -57,17 +57,12 @@ public final class StoredTable<K, V> {
         this.ttl = ttl;
     }
 
-    /** Opens the table of an aggregation, which reads each {@link #row} before it updates it. */
-    static <K, V> @Nullable StoredTable<K, V> ofAggregates(ProcessorContext<K, Change<V>> context, TableRole role) {
-        return open(context, role, true);
-    }
-
-    /** Opens an operator's table; returns null if it is not materialized. */
-    public static <K, V> @Nullable StoredTable<K, V> open(ProcessorContext<K, Change<V>> context, TableRole role) {
-        return open(context, role, false);
-    }
-
-    private static <K, V> @Nullable StoredTable<K, V> open(
+    /**
+     * Opens an operator's table; returns null if it is not materialized.
+     *
+     * @param aggregates whether the operator reads each {@link #row} before it updates it
+     */
+    static <K, V> @Nullable StoredTable<K, V> open(
             ProcessorContext<K, Change<V>> context, TableRole role, boolean aggregates) {
         if (role.store().isEmpty()) {
             return null;

@@ -3,13 +3,11 @@ package io.streamwright.dsl.operator.transform;
 import static java.util.Objects.requireNonNull;
 
 import io.streamwright.dsl.operator.Change;
-import io.streamwright.dsl.operator.StoredTable;
+import io.streamwright.dsl.operator.TableProcessor;
 import io.streamwright.dsl.operator.TableRole;
 import io.streamwright.dsl.operator.transform.TransformerContext.CurrentRecord;
 import io.streamwright.kstream.ValueTransformerWithKey;
 import io.streamwright.kstream.ValueTransformerWithKeySupplier;
-import io.streamwright.processor.api.ContextualProcessor;
-import io.streamwright.processor.api.EmitOnCommit;
 import io.streamwright.processor.api.Processor;
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.ProcessorSupplier;
@@ -25,17 +23,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Confined to the task's thread.
  */
-public final class TransformTableValues<K, V, VOut> extends ContextualProcessor<K, Change<V>, K, Change<VOut>>
-        implements EmitOnCommit {
+public final class TransformTableValues<K, V, VOut> extends TableProcessor<K, Change<V>, K, VOut> {
     private final ValueTransformerWithKey<? super K, ? super V, ? extends VOut> transformer;
-    private final TableRole role;
     private @Nullable TransformerContext view;
-    private @Nullable StoredTable<K, VOut> table;
 
     private TransformTableValues(
             ValueTransformerWithKey<? super K, ? super V, ? extends VOut> transformer, TableRole role) {
+        super(role);
         this.transformer = requireNonNull(transformer, "transformer of a supplier");
-        this.role = role;
     }
 
     /** Returns a processor supplier that declares the same stores as the transformer supplier. */
@@ -57,7 +52,6 @@ public final class TransformTableValues<K, V, VOut> extends ContextualProcessor<
     @Override
     public void init(ProcessorContext<K, Change<VOut>> context) {
         super.init(context);
-        table = StoredTable.open(context, role);
         view = new TransformerContext(context);
         transformer.init(view);
     }
@@ -82,13 +76,6 @@ public final class TransformTableValues<K, V, VOut> extends ContextualProcessor<
                 record.timestamp(), record.headers(), context().recordMetadata());
         return requireNonNull(view, "context of a transformer")
                 .<K, V, VOut>transform(transformer, work, record.key(), value);
-    }
-
-    @Override
-    public void emitPending() {
-        if (table != null) {
-            table.emitPending();
-        }
     }
 
     @Override

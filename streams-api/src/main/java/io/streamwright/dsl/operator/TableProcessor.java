@@ -1,0 +1,37 @@
+package io.streamwright.dsl.operator;
+
+import io.streamwright.processor.api.ContextualProcessor;
+import io.streamwright.processor.api.EmitOnCommit;
+import io.streamwright.processor.api.ProcessorContext;
+import org.jspecify.annotations.Nullable;
+
+/** An operator whose result is a table, which it keeps in a store if its role has one. Confined to the task's thread. */
+public abstract class TableProcessor<KIn extends @Nullable Object, VIn extends @Nullable Object, K, V>
+        extends ContextualProcessor<KIn, VIn, K, Change<V>> implements EmitOnCommit {
+    protected final TableRole role;
+
+    /** Null if the table is not materialized. */
+    protected @Nullable StoredTable<K, V> table;
+
+    protected TableProcessor(TableRole role) {
+        this.role = role;
+    }
+
+    /** Returns whether it reads each row before it updates it, as an aggregation does. */
+    boolean aggregates() {
+        return false;
+    }
+
+    @Override
+    public void init(ProcessorContext<K, Change<V>> context) {
+        super.init(context);
+        table = StoredTable.open(context, role, aggregates());
+    }
+
+    @Override
+    public void emitPending() {
+        if (table != null) {
+            table.emitPending();
+        }
+    }
+}
