@@ -72,11 +72,11 @@ public final class TopicDecoder {
         return readerOf(source -> source.names(topic, applicationId))
                 .or(() -> topology.storeRestoredFrom(topic, applicationId)
                         .map(store -> store.role().data()))
+                .or(() -> readerOf(source -> source.matches(topic)))
                 .or(() -> topology.writersOf(Set.of(TopicRef.external(topic))).stream()
                         .flatMap(sink -> sink.serdes().stream())
                         .map(serdes -> HeldData.of(RowKind.RECORDS, serdes.keys(), serdes.values()))
-                        .findFirst())
-                .or(() -> readerOf(source -> source.matches(topic)));
+                        .findFirst());
     }
 
     private Optional<HeldData> readerOf(Predicate<SourceNode> reads) {
