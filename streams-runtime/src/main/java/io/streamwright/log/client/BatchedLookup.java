@@ -46,12 +46,7 @@ final class BatchedLookup<V> {
                 });
             }
         }
-        return CompletableFuture.allOf(results.values().toArray(CompletableFuture<?>[]::new))
-                .thenApply(done -> {
-                    Map<TopicPartition, V> values = new HashMap<>();
-                    results.forEach((partition, result) -> values.put(partition, result.join()));
-                    return values;
-                });
+        return PartitionLookups.all(results);
     }
 
     /** Returns whether the caller must start to send. */

@@ -3,11 +3,14 @@ package io.streamwright.log.client;
 import com.google.common.base.Throwables;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Multimaps;
 import io.streamwright.log.LogClient;
+import io.streamwright.log.LogTopics;
 import io.streamwright.log.OffsetQuery;
 import io.streamwright.loop.Clock;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -18,6 +21,7 @@ import java.util.function.Function;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /**
@@ -148,6 +152,32 @@ public final class PartitionLookups {
                 return CompletableFuture.completedFuture(offset == null ? new OffsetAndMetadata(0) : offset);
             });
         });
+    }
+
+    /**
+     * Requests offsets on the calling thread, as {@link LogTopics#requestOffsets} does. A topic that is missing or denied
+     * fails only its own results.
+     */
+    public static Map<TopicPartition, CompletableFuture<Long>> request(
+            LogTopics topics, Collection<TopicPartition> partitions, OffsetQuery query) {
+        try {
+            return topics.requestOffsets(partitions, query);
+        } catch (UnknownTopicOrPartitionException | AuthorizationException e) {
+            var byTopic =
+                    Multimaps.index(partitions, TopicPartition::topic).asMap().values();
+            if (byTopic.size() == 1) {
+                return Maps.toMap(partitions, partition -> CompletableFuture.failedFuture(e));
+            }
+            Map<TopicPartition, CompletableFuture<Long>> results = new HashMap<>();
+            byTopic.forEach(ofTopic -> results.putAll(request(topics, ofTopic, query)));
+            return Map.copyOf(results);
+        }
+    }
+
+    /** Combines the results of several partitions, once all are complete. Fails if any has failed. */
+    public static <V> CompletableFuture<Map<TopicPartition, V>> all(Map<TopicPartition, CompletableFuture<V>> results) {
+        return CompletableFuture.allOf(results.values().toArray(CompletableFuture<?>[]::new))
+                .thenApply(done -> new HashMap<>(Maps.transformValues(results, CompletableFuture::join)));
     }
 
     private static <V> CompletableFuture<V> only(CompletableFuture<Map<TopicPartition, V>> lookup) {

@@ -34,15 +34,7 @@ public final class TopicSamples {
 
     /** Starts to read a sample. Partitions that do not respond soon are left out. */
     public CompletableFuture<ListMultimap<TopicPartition, LogRecord>> of(String topic) {
-        CompletableFuture<ListMultimap<TopicPartition, LogRecord>> sample = new CompletableFuture<>();
-        log.blockingCalls().execute(() -> {
-            try {
-                sample.complete(read(topic));
-            } catch (Throwable e) {
-                sample.completeExceptionally(e);
-            }
-        });
-        return sample;
+        return BoundedLookup.send(log.blockingCalls(), () -> read(topic));
     }
 
     private ListMultimap<TopicPartition, LogRecord> read(String topic) {

@@ -9,6 +9,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.function.Supplier;
+import org.apache.kafka.clients.admin.DescribeTransactionsResult;
+import org.apache.kafka.clients.admin.TransactionDescription;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.errors.ApiException;
@@ -18,6 +20,7 @@ import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TransactionAbortableException;
+import org.apache.kafka.common.errors.TransactionalIdNotFoundException;
 
 /**
  * Translates Kafka client exceptions to those that {@code LogClient} specifies: unwraps them, and makes failures
@@ -110,6 +113,16 @@ final class KafkaFailures {
             return result.get();
         } catch (ExecutionException | InterruptedException failure) {
             throw of(failure);
+        }
+    }
+
+    /** Waits for the last transaction of an id; empty if the id is new, or has expired after its last transaction. */
+    static Optional<TransactionDescription> awaitTransaction(
+            DescribeTransactionsResult results, String transactionalId) {
+        try {
+            return Optional.of(await(results.description(transactionalId)));
+        } catch (TransactionalIdNotFoundException unknown) {
+            return Optional.empty();
         }
     }
 

@@ -28,7 +28,6 @@ import org.apache.kafka.clients.admin.TransactionState;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.TransactionalIdAuthorizationException;
-import org.apache.kafka.common.errors.TransactionalIdNotFoundException;
 
 /**
  * Supports group commit on Kafka. Thread-safe.
@@ -145,10 +144,7 @@ record KafkaGroupCommit(
 
     private Optional<TransactionState> stateOf(DescribeTransactionsResult described, String transactionalId) {
         try {
-            return Optional.of(
-                    KafkaFailures.await(described.description(transactionalId)).state());
-        } catch (TransactionalIdNotFoundException unknown) {
-            return Optional.empty();
+            return KafkaFailures.awaitTransaction(described, transactionalId).map(TransactionDescription::state);
         } catch (RuntimeException failure) {
             throw acls.explainTransactionalId(failure, transactionalId);
         }

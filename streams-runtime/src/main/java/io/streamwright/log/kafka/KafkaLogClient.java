@@ -46,6 +46,7 @@ import org.apache.kafka.common.MetricName;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
+import org.apache.kafka.common.errors.InvalidTxnTimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -213,7 +214,7 @@ final class KafkaLogClient implements LogClient {
         } catch (RuntimeException failure) {
             producer.close(Duration.ZERO);
             throw acls.explainTransactionalId(
-                    new OpenFailures(topics.settings(), options).of(failure), options.transactionalId());
+                    explainOpening(KafkaFailures.of(failure), options), options.transactionalId());
         }
         ends.missingMarkers().opened(options.transactionalId());
         KafkaWriter writer = new KafkaWriter(
@@ -230,6 +231,22 @@ final class KafkaLogClient implements LogClient {
         writers.removeIf(old -> old.awaitClosed(Duration.ZERO)); // every reopening of a transactional id adds a writer
         writers.add(writer);
         return writer;
+    }
+
+    /** Gives a specific type to the producer's generic error for an excessive transaction timeout. */
+    private RuntimeException explainOpening(RuntimeException failure, WriterOptions options) {
+        long timeoutMs = options.transactionTimeout().toMillis();
+        long limitMs = failure.getClass() == KafkaException.class
+                ? topics.settings().read(BrokerSettings.MAX_TRANSACTION_TIMEOUT).orElse(timeoutMs)
+                : timeoutMs;
+        if (timeoutMs <= limitMs) {
+            return failure;
+        }
+        return new InvalidTxnTimeoutException(
+                "transaction timeout of " + options.transactionalId() + " is " + timeoutMs + " ms; the broker allows "
+                        + BrokerSettings.MAX_TRANSACTION_TIMEOUT + "=" + limitMs
+                        + ": lower the writer's timeout, or raise the broker's limit",
+                failure);
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.streamwright.log.kafka.access.AclFailures;
 import io.streamwright.loop.LoopThread;
 import io.streamwright.loop.Pause;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,9 +26,11 @@ import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
+import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Metric;
 import org.apache.kafka.common.MetricName;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.AuthorizationException;
@@ -419,5 +422,22 @@ final class KafkaMembership implements GroupMembership {
             LOG.warn("member of group {} has not left in time; its session will time out", options.groupId());
         }
         onClose.run();
+    }
+
+    /** Keeps a group member's consumer from fetching its partitions, which the workers read with their own consumers. */
+    private record UnreadPartitions(Consumer<?, ?> consumer) implements ConsumerRebalanceListener {
+        /** Without a position, even a paused consumer looks up committed offsets, and fails if there are none. */
+        private static final long UNUSED_POSITION = Long.MAX_VALUE;
+
+        @Override
+        public void onPartitionsAssigned(Collection<TopicPartition> partitions) {
+            consumer.pause(partitions);
+            partitions.forEach(partition -> consumer.seek(partition, UNUSED_POSITION));
+        }
+
+        @Override
+        public void onPartitionsRevoked(Collection<TopicPartition> partitions) {
+            // Tasks keep running during a rebalance, and commit their offsets themselves.
+        }
     }
 }

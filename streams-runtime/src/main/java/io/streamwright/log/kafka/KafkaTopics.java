@@ -51,7 +51,6 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.admin.TopicDescription;
-import org.apache.kafka.clients.admin.TransactionDescription;
 import org.apache.kafka.clients.admin.TransactionState;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.Producer;
@@ -69,7 +68,6 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.TransactionalIdAuthorizationException;
-import org.apache.kafka.common.errors.TransactionalIdNotFoundException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.errors.UnstableOffsetCommitException;
 import org.apache.kafka.common.resource.ResourceType;
@@ -632,18 +630,16 @@ record KafkaTopics(
     }
 
     private static Optional<TransactionListing> transaction(DescribeTransactionsResult response, String id) {
-        try {
-            TransactionDescription found = await(response.description(id));
-            return Optional.of(new TransactionListing(
-                    id,
-                    found.producerId(),
-                    found.producerEpoch(),
-                    found.state().toString(),
-                    found.transactionTimeoutMs(),
-                    found.state() == TransactionState.ONGOING ? found.transactionStartTimeMs() : OptionalLong.empty(),
-                    found.topicPartitions()));
-        } catch (TransactionalIdNotFoundException expiredMeanwhile) {
-            return Optional.empty();
-        }
+        return KafkaFailures.awaitTransaction(response, id)
+                .map(found -> new TransactionListing(
+                        id,
+                        found.producerId(),
+                        found.producerEpoch(),
+                        found.state().toString(),
+                        found.transactionTimeoutMs(),
+                        found.state() == TransactionState.ONGOING
+                                ? found.transactionStartTimeMs()
+                                : OptionalLong.empty(),
+                        found.topicPartitions()));
     }
 }

@@ -15,9 +15,9 @@ import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeTransactionsOptions;
 import org.apache.kafka.clients.admin.DescribeTransactionsResult;
+import org.apache.kafka.clients.admin.TransactionDescription;
 import org.apache.kafka.clients.admin.TransactionState;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.TransactionalIdNotFoundException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -141,12 +141,9 @@ final class TransactionEnds {
     }
 
     private static boolean isBeingEnded(DescribeTransactionsResult states, String transactionalId) {
-        try {
-            TransactionState state =
-                    KafkaFailures.await(states.description(transactionalId)).state();
-            return state == TransactionState.PREPARE_COMMIT || state == TransactionState.PREPARE_ABORT;
-        } catch (TransactionalIdNotFoundException expired) {
-            return false; // an id expires only after its last transaction is complete
-        }
+        return KafkaFailures.awaitTransaction(states, transactionalId)
+                .map(TransactionDescription::state)
+                .filter(state -> state == TransactionState.PREPARE_COMMIT || state == TransactionState.PREPARE_ABORT)
+                .isPresent();
     }
 }

@@ -1,10 +1,10 @@
 package io.streamwright.runtime.status;
 
-import com.google.common.collect.Maps;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.OffsetQuery;
 import io.streamwright.log.TransactionListing;
+import io.streamwright.log.client.PartitionLookups;
 import io.streamwright.loop.Clock;
 import java.util.Collection;
 import java.util.Collections;
@@ -17,7 +17,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
@@ -136,18 +135,13 @@ public final class LogProbe {
 
     private Map<TopicPartition, Long> offsetsOf(
             LogTopics topics, Collection<TopicPartition> partitions, OffsetQuery query) {
-        Map<TopicPartition, CompletableFuture<Long>> results = new HashMap<>(topics.requestOffsets(partitions, query));
+        Map<TopicPartition, CompletableFuture<Long>> results =
+                new HashMap<>(PartitionLookups.request(topics, partitions, query));
         synchronized (this) {
             awaits(partitions);
             results.replaceAll((partition, result) -> result.thenApply(offset -> answered(partition, offset)));
         }
-        try {
-            CompletableFuture.allOf(results.values().toArray(CompletableFuture<?>[]::new))
-                    .join();
-            return Map.copyOf(Maps.transformValues(results, CompletableFuture::join));
-        } catch (CompletionException e) {
-            throw e.getCause() instanceof RuntimeException cause ? cause : e;
-        }
+        return PartitionLookups.resultOf(PartitionLookups.all(results));
     }
 
     private synchronized void awaits(Collection<TopicPartition> partitions) {

@@ -5,6 +5,7 @@ import com.google.common.collect.Multimaps;
 import com.google.common.collect.Sets;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.OffsetQuery;
+import io.streamwright.log.client.PartitionLookups;
 import io.streamwright.loop.Clock;
 import io.streamwright.task.input.CommittedTime;
 import io.streamwright.task.time.Reading.Position;
@@ -18,9 +19,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.InterruptException;
-import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -105,7 +104,7 @@ final class OffsetReader {
         Multimaps.index(asked, partition -> failures.containsKey(partition.topic()) ? partition.topic() : "")
                 .asMap()
                 .values()
-                .forEach(together -> results.putAll(request(together, query)));
+                .forEach(together -> results.putAll(PartitionLookups.request(topics, together, query)));
         awaitMost(results.values());
 
         Map<TopicPartition, Long> offsets = new HashMap<>();
@@ -124,22 +123,6 @@ final class OffsetReader {
             newFailures.putIfAbsent(late.topic(), "topic " + late.topic() + ": no response for " + late);
         }
         return offsets;
-    }
-
-    private Map<TopicPartition, CompletableFuture<Long>> request(
-            Collection<TopicPartition> partitions, OffsetQuery query) {
-        try {
-            return topics.requestOffsets(partitions, query);
-        } catch (UnknownTopicOrPartitionException | AuthorizationException e) {
-            var byTopic =
-                    Multimaps.index(partitions, TopicPartition::topic).asMap().values();
-            if (byTopic.size() == 1) {
-                return Maps.toMap(partitions, partition -> CompletableFuture.failedFuture(e));
-            }
-            Map<TopicPartition, CompletableFuture<Long>> results = new HashMap<>();
-            byTopic.forEach(ofTopic -> results.putAll(request(ofTopic, query)));
-            return Map.copyOf(results);
-        }
     }
 
     /** Waits for the first result, and at most {@link #SLOW_MS} longer for the others. */
