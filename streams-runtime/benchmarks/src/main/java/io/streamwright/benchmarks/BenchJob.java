@@ -73,6 +73,11 @@ public final class BenchJob extends Job {
     Optional<Integer> measuredSeconds = Optional.empty();
 
     @Option(
+            names = "--idle",
+            description = "Also counts the requests of the workload partitions after its input has ended.")
+    boolean idle;
+
+    @Option(
             names = "--partitions",
             paramLabel = "N",
             arity = "1..*",
@@ -144,7 +149,7 @@ public final class BenchJob extends Job {
                 scale);
         try (Testbed testbed =
                 new Testbed(directory, jvmOptions, settings, seconds, measuredSeconds.orElse(NEXMARK_SECONDS))) {
-            Suite suite = new Suite(testbed, console, runs, scale, ledgerInputs);
+            Suite suite = new Suite(testbed, console, runs, scale, ledgerInputs, idle);
             if (plan.entrySet().stream()
                             .filter(part -> part.getKey() != Workload.RESTORE) // it has its own brokers
                             .flatMap(part -> part.getValue().stream())

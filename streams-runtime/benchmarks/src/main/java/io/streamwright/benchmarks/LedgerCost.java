@@ -5,15 +5,23 @@ import io.streamwright.benchmarks.trial.Footprint;
 import io.streamwright.benchmarks.trial.Latency;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The cost of running the ledger at a fixed rate.
  *
  * @param startSeconds from the launch of the JVM until the first balance of every account is visible
+ * @param idle the load after the input has ended, if that was measured
  * @param droppedPercent the share of the money that came too late for its window
  */
 record LedgerCost(
-        double startSeconds, Footprint footprint, Load load, Latency latency, boolean keptUp, double droppedPercent) {
+        double startSeconds,
+        Footprint footprint,
+        Load load,
+        Optional<Load> idle,
+        Latency latency,
+        boolean keptUp,
+        double droppedPercent) {
     /** The latency of an engine that processes a tenth less than it is fed grows by about this much per unit of time. */
     private static final double MAX_LATENCY_GROWTH = 0.1;
 
@@ -36,8 +44,9 @@ record LedgerCost(
      * @param requests by kind
      */
     record Load(double commits, Map<String, Double> requests, double appCores, double brokerCores) {
-        double allRequests() {
-            return requests.values().stream().mapToDouble(Double::doubleValue).sum();
+        double requestsButHeartbeats() {
+            return requests.values().stream().mapToDouble(Double::doubleValue).sum()
+                    - requests.getOrDefault("Heartbeat", 0.0);
         }
     }
 }

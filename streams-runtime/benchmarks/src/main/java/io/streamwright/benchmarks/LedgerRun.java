@@ -12,6 +12,7 @@ import io.streamwright.benchmarks.trial.Trial;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -31,6 +32,9 @@ final class LedgerRun {
     private static final int ACCOUNTS = 10_000;
     private static final Duration SILENCE_LIMIT = Duration.ofMinutes(2);
     private static final Duration POLL_TIMEOUT = Duration.ofMillis(100);
+
+    /** The longest interval of either engine's periodic requests, and the time in which they slow down when idle. */
+    private static final Duration IDLE_WAIT = Duration.ofSeconds(30);
 
     private final Trial trial;
     private final Payments payments;
@@ -55,7 +59,7 @@ final class LedgerRun {
         return new Input(Pipeline.LEDGER, 2 * ACCOUNTS + 3 * seconds * rate, partitions, ACCOUNTS, rate);
     }
 
-    static LedgerCost measure(Testbed testbed, Trial trial) throws IOException, InterruptedException {
+    static LedgerCost measure(Testbed testbed, Trial trial, boolean idles) throws IOException, InterruptedException {
         Map<String, Object> settings = Map.of(
                 "bootstrap.servers", trial.address(),
                 "isolation.level", "read_committed",
@@ -66,11 +70,11 @@ final class LedgerRun {
             output.assign(IntStream.range(0, trial.input().partitions())
                     .mapToObj(partition -> new TopicPartition(trial.outputTopic(), partition))
                     .toList());
-            return new LedgerRun(trial, feed, output).run(testbed, meter);
+            return new LedgerRun(trial, feed, output).run(testbed, meter, idles);
         }
     }
 
-    private LedgerCost run(Testbed testbed, BrokerMeter meter) throws IOException, InterruptedException {
+    private LedgerCost run(Testbed testbed, BrokerMeter meter, boolean idles) throws IOException, InterruptedException {
         feed.write(0, ACCOUNTS, payments::timestampMs);
         long launchMs = System.currentTimeMillis();
         try (TrialProcess process = testbed.launch(trial)) {
@@ -78,6 +82,7 @@ final class LedgerRun {
             long startMs = System.currentTimeMillis();
             LedgerCost.Load load = runPaced(startMs, process, meter);
             closeWindows(process);
+            Optional<LedgerCost.Load> idle = idles ? Optional.of(runIdle(process, meter)) : Optional.empty();
             process.requestResult();
             Footprint footprint = process.awaitResult(Footprint.class);
             readRest(process);
@@ -92,6 +97,7 @@ final class LedgerRun {
                     (startMs - launchMs) / 1e3,
                     footprint,
                     load,
+                    idle,
                     Latency.of(latenciesMs),
                     LedgerCost.keptUp(latenciesMs, trial.seconds()),
                     audit.droppedPercent());
@@ -126,6 +132,13 @@ final class LedgerRun {
             feeder.cancel(true);
             sampler.cancel(true);
         }
+    }
+
+    private LedgerCost.Load runIdle(TrialProcess process, BrokerMeter meter) throws IOException, InterruptedException {
+        Thread.sleep(IDLE_WAIT.toMillis());
+        Sample first = sample(process, meter);
+        Thread.sleep(IDLE_WAIT.toMillis());
+        return sample(process, meter).since(first);
     }
 
     private Sample sample(TrialProcess process, BrokerMeter meter) throws IOException {

@@ -54,16 +54,18 @@ final class Suite {
     private final int runs;
     private final int scalePercent;
     private final List<Input> ledgerInputs;
+    private final boolean ledgerIdles;
     private Results<Throughput> sumAtFourPartitions = new Results<>();
     private final List<Results<SteadyState>> queries = new ArrayList<>();
     private boolean allPassed = true;
 
-    Suite(Testbed testbed, Console console, int runs, int scalePercent, List<Input> ledgerInputs) {
+    Suite(Testbed testbed, Console console, int runs, int scalePercent, List<Input> ledgerInputs, boolean ledgerIdles) {
         this.testbed = testbed;
         this.console = console;
         this.runs = runs;
         this.scalePercent = scalePercent;
         this.ledgerInputs = ledgerInputs;
+        this.ledgerIdles = ledgerIdles;
     }
 
     boolean allPassed() {
@@ -305,19 +307,24 @@ final class Suite {
                 engines,
                 Trial.Mode.DRIVEN,
                 engine -> input,
-                Map.of("num.stream.threads", "2"),
-                trial -> LedgerRun.measure(testbed, trial));
+                Map.of("num.stream.threads", "2", "client.id", "ledger"),
+                trial -> LedgerRun.measure(testbed, trial, ledgerIdles));
         ToDoubleFunction<LedgerCost> heap = run -> run.footprint().liveHeapMegabytes();
         ToDoubleFunction<LedgerCost> p50 = run -> run.latency().p50Ms();
         ToDoubleFunction<LedgerCost> p99 = run -> run.latency().p99Ms();
+        ToDoubleFunction<LedgerCost> requests = run -> run.load().requestsButHeartbeats();
+        ToDoubleFunction<LedgerCost> idleRequests =
+                run -> run.idle().map(LedgerCost.Load::requestsButHeartbeats).orElse(Double.NaN);
+        ToDoubleFunction<LedgerCost> sockets = run -> run.footprint().sockets();
         String title = String.format(Locale.ROOT, "partitions: %d, %,d records/s", input.partitions(), input.rate());
         new Table<>(title, results)
                 .median("start s", "%.1f", LedgerCost::startSeconds)
                 .median("threads", "%.0f", run -> run.footprint().threads())
-                .median("sockets", "%.0f", run -> run.footprint().sockets())
+                .median("sockets", "%.0f", sockets)
                 .median("live heap MB", "%.0f", heap)
                 .median("commits/s", "%.1f", run -> run.load().commits())
-                .median("requests/s", "%.0f", run -> run.load().allRequests())
+                .median("requests/s", "%.0f", requests)
+                .median("idle requests/s", "%.1f", idleRequests)
                 .median("p50 ms", "%.0f", p50)
                 .median("p99 ms", "%.0f", p99)
                 .spread(p99)
@@ -326,6 +333,9 @@ final class Suite {
                 .median("late %", "%.1f", LedgerCost::droppedPercent)
                 .ratio("start vs ks", Engine::isKafkaStreams, LedgerCost::startSeconds)
                 .ratio("heap vs ks", Engine::isKafkaStreams, heap)
+                .ratio("sockets vs ks", Engine::isKafkaStreams, sockets)
+                .ratio("requests vs ks", Engine::isKafkaStreams, requests)
+                .ratio("idle vs ks", Engine::isKafkaStreams, idleRequests)
                 .ratio("p50 vs ks", Engine::isKafkaStreams, p50)
                 .ratio("p99 vs ks", Engine::isKafkaStreams, p99)
                 .print(console);
@@ -336,10 +346,17 @@ final class Suite {
         if (!cost.keptUp()) {
             console.printLine("%nNOT SUSTAINED: %s did not keep up; lower --rate or raise --seconds", engine);
         }
+        printCounts(engine + ", requests/s", "%.1f", cost.load().requests());
+        cost.idle().ifPresent(idle -> printCounts(engine + ", idle requests/s", "%.1f", idle.requests()));
+        printCounts(engine + ", requests in all", "%d", cost.footprint().requests());
+        printCounts(engine + ", connections", "%d", cost.footprint().connections());
+    }
+
+    private void printCounts(String title, String format, Map<String, ? extends Number> counts) {
         console.err()
-                .println(cost.load().requests().entrySet().stream()
-                        .map(kind -> String.format(Locale.ROOT, "%s %.1f", kind.getKey(), kind.getValue()))
-                        .collect(Collectors.joining(", ", engine + ", requests/s: ", "")));
+                .println(counts.entrySet().stream()
+                        .map(count -> count.getKey() + " " + String.format(Locale.ROOT, format, count.getValue()))
+                        .collect(Collectors.joining(", ", title + ": ", "")));
     }
 
     /** Compares windows behind a repartition with and without watermarks. */

@@ -6,15 +6,28 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.Semaphore;
+import javax.management.JMException;
+import javax.management.MBeanServer;
+import javax.management.ObjectName;
 
 /**
  * The resources that a running engine's JVM holds.
  *
  * @param threads Java threads, which excludes those of the garbage collector, the compilers and RocksDB
  * @param sockets NaN without Linux's {@code /proc}
+ * @param connections of each open Kafka client, by client id
+ * @param requests those that each of these clients has sent since it was opened
  */
-public record Footprint(int threads, double sockets, double liveHeapMegabytes) {
+public record Footprint(
+        int threads,
+        double sockets,
+        double liveHeapMegabytes,
+        Map<String, Long> connections,
+        Map<String, Long> requests) {
     /** Runs the engine until the driver asks for the result. */
     @SuppressWarnings("try") // the engine runs on its own threads
     static Footprint measure(Trial trial, Semaphore requests) throws Exception {
@@ -24,8 +37,21 @@ public record Footprint(int threads, double sockets, double liveHeapMegabytes) {
             return new Footprint(
                     ManagementFactory.getThreadMXBean().getThreadCount(),
                     countSockets(),
-                    ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed() / (double) (1 << 20));
+                    ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed() / (double) (1 << 20),
+                    byClient("connection-count"),
+                    byClient("request-total"));
         }
+    }
+
+    private static Map<String, Long> byClient(String metric) throws JMException {
+        MBeanServer server = ManagementFactory.getPlatformMBeanServer();
+        Map<String, Long> values = new TreeMap<>();
+        for (String type : List.of("consumer-metrics", "producer-metrics", "admin-client-metrics")) {
+            for (ObjectName name : server.queryNames(new ObjectName("kafka.*:type=" + type + ",client-id=*"), null)) {
+                values.put(name.getKeyProperty("client-id"), ((Number) server.getAttribute(name, metric)).longValue());
+            }
+        }
+        return values;
     }
 
     private static double countSockets() throws IOException {
