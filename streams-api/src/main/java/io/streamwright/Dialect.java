@@ -16,7 +16,7 @@ import java.util.function.Supplier;
  *
  * <p>The replacement jars hold the same classes, relocated to the packages of Kafka Streams. Where released Streamwright
  * programs and Kafka Streams programs expect different behaviour, each gets its own: this class has Streamwright's, and its
- * subclass that of Kafka Streams. Stored formats, settings, metrics and wire formats never depend on the dialect.
+ * subclass that of Kafka Streams. Stored formats, wire formats and the names of settings and metrics never depend on the dialect.
  * A check that Kafka Streams lacks needs no method here: see {@link Strictness}.
  */
 @SuppressWarnings("ClassInitializationDeadlock") // the subclass is private, and initialized only from here
@@ -45,8 +45,8 @@ public class Dialect {
     }
 
     /**
-     * Returns whether resources exist before they are needed: the state directory from the constructor on, and after
-     * {@code start()} the workers without a task and the metrics of all kinds of clients.
+     * Returns whether resources exist before they are needed: the state directory and the workers' metadata from the
+     * constructor on, and after {@code start()} the workers without a task and the metrics of all kinds of clients.
      */
     public boolean createsResourcesEarly() {
         return false;
@@ -161,6 +161,36 @@ public class Dialect {
 
     /** Returns whether the metadata of a key in an unknown store is null, in place of an exception. */
     public boolean hasNullMetadataForUnknownStore() {
+        return false;
+    }
+
+    /** Returns whether a foreign-key join emits a result for a deletion that cannot have changed it. */
+    public boolean emitsRedundantForeignKeyResults() {
+        return false;
+    }
+
+    /** Returns whether the committed offsets in a task's metadata keep changing, and are -1 before the first commit. */
+    public boolean hasLiveTaskMetadata() {
+        return false;
+    }
+
+    /** Returns whether an application that was closed has no metrics. */
+    public boolean removesMetricsAtClose() {
+        return false;
+    }
+
+    /** Returns whether a metric that is named like one of Kafka's clients has their tag {@code client-id} too. */
+    public boolean tagsMetricsLikeClients() {
+        return false;
+    }
+
+    /** Returns whether a failure of a global store ends the application, unless a setting enables its processing handler. */
+    public boolean failsWithGlobalStores() {
+        return false;
+    }
+
+    /** Returns whether the deletion of an input topic goes to the uncaught exception handler. */
+    public boolean failsWithoutInputTopic() {
         return false;
     }
 
@@ -298,6 +328,36 @@ public class Dialect {
 
         @Override
         public boolean hasNullMetadataForUnknownStore() {
+            return true;
+        }
+
+        @Override
+        public boolean emitsRedundantForeignKeyResults() {
+            return true;
+        }
+
+        @Override
+        public boolean hasLiveTaskMetadata() {
+            return true;
+        }
+
+        @Override
+        public boolean removesMetricsAtClose() {
+            return true;
+        }
+
+        @Override
+        public boolean tagsMetricsLikeClients() {
+            return true;
+        }
+
+        @Override
+        public boolean failsWithGlobalStores() {
+            return true;
+        }
+
+        @Override
+        public boolean failsWithoutInputTopic() {
             return true;
         }
 

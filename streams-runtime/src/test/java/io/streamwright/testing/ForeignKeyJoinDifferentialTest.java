@@ -2,6 +2,7 @@ package io.streamwright.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.streamwright.KeyValue;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Materialized;
@@ -11,11 +12,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import net.jqwik.api.Arbitraries;
@@ -32,6 +35,10 @@ import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.common.utils.Utils;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Foreign-key joins write the same records as in Kafka Streams, for changing and null foreign keys, tombstones and
@@ -39,13 +46,16 @@ import org.apache.kafka.common.utils.Utils;
  */
 @Tag("slow")
 final class ForeignKeyJoinDifferentialTest {
+    private static final int SEEDS = 5;
 
     /** The kinds of table that are joined. */
     private enum Shape {
         PLAIN,
         FILTERED_LEFT,
         MAPPED_RIGHT,
-        MATERIALIZED
+        MATERIALIZED,
+        /** The results are joined with the left table again, and counted by value. */
+        REGROUPED
     }
 
     /** Which rows have results. */
@@ -140,6 +150,50 @@ final class ForeignKeyJoinDifferentialTest {
         assertSameTables(Type.LEFT, shape, "0", steps, batchSizes);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"INNER", "LEFT"})
+    @KafkaNames.Replacement
+    void replacement_writesTheRedundantResultsToo(String type, @TempDir(factory = InMemoryTempDir.class) Path state) {
+        directory = state;
+        for (Shape shape : EnumSet.complementOf(EnumSet.of(Shape.REGROUPED))) {
+            for (int seed = 0; seed < SEEDS; seed++) {
+                assertSameRecords(new Expectation(Type.valueOf(type), shape, true), randomSteps(seed, 3, 3));
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"INNER, 0", "LEFT, 0", "INNER, 10485760", "LEFT, 10485760"})
+    @KafkaNames.Replacement
+    void replacementWithUpdatesUnderWay_endsAsKafkaStreams(
+            String type, String cacheBytes, @TempDir(factory = InMemoryTempDir.class) Path state) {
+        directory = state;
+        for (Shape shape : Shape.values()) {
+            for (int seed = 0; seed < SEEDS; seed++) {
+                assertSameTables(
+                        Type.valueOf(type), shape, cacheBytes, randomSteps(seed, 1, 2), randomBatchSizes(seed));
+            }
+        }
+    }
+
+    /** Like {@link #steps()}, for tests that jqwik does not run. */
+    private static List<Step> randomSteps(int seed, int leftRows, int rightRows) {
+        var random = new SplittableRandom(seed);
+        List<Step> steps = new ArrayList<>();
+        while (steps.size() < 30) {
+            boolean left = random.nextBoolean();
+            String key = left ? "l" + random.nextInt(leftRows) : "f" + random.nextInt(rightRows);
+            String foreignKey = random.nextInt(5) == 0 ? "-" : "f" + random.nextInt(rightRows);
+            String value = (left ? foreignKey + ":" : "") + "abx".charAt(random.nextInt(3));
+            steps.add(new Step(left, key, random.nextInt(3) == 0 ? null : value, random.nextInt(50), "h1"));
+        }
+        return steps;
+    }
+
+    private static List<Integer> randomBatchSizes(int seed) {
+        return new SplittableRandom(seed).ints(30, 1, 9).boxed().toList();
+    }
+
     @Provide
     Arbitrary<List<Step>> steps() {
         return steps(List.of("a", "b", "c"), List.of("f0", "f1", "f2"));
@@ -174,7 +228,12 @@ final class ForeignKeyJoinDifferentialTest {
     }
 
     private void assertSameRecords(Type type, Shape shape, List<Step> steps) {
-        Expectation expectation = new Expectation(type, shape);
+        assertSameRecords(new Expectation(type, shape, false), steps);
+    }
+
+    private void assertSameRecords(Expectation expectation, List<Step> steps) {
+        Type type = expectation.type;
+        Shape shape = expectation.shape;
         try (TopologyTestDriver ours = ours(type, shape, "0");
                 org.apache.kafka.streams.TopologyTestDriver theirs = theirs(type, shape)) {
             for (int index = 0; index < steps.size(); index++) {
@@ -227,10 +286,12 @@ final class ForeignKeyJoinDifferentialTest {
     private static final class Expectation {
         private final Type type;
         private final Shape shape;
+        private final boolean hasRedundant;
         private final Map<String, Row> leftRows = new HashMap<>();
         private final Set<String> rightRows = new TreeSet<>();
 
-        Expectation(Type type, Shape shape) {
+        Expectation(Type type, Shape shape, boolean hasRedundant) {
+            this.hasRedundant = hasRedundant;
             this.type = type;
             this.shape = shape;
         }
@@ -247,13 +308,13 @@ final class ForeignKeyJoinDifferentialTest {
                     : leftRows.remove(step.key());
             String referred = before == null ? null : foreignKey(before.value());
             boolean leaves = referred != null && (!kept || foreignKey(step.value()) == null);
-            return type == Type.INNER && leaves && !rightRows.contains(referred) ? List.of() : theirs;
+            return !hasRedundant && type == Type.INNER && leaves && !rightRows.contains(referred) ? List.of() : theirs;
         }
 
         /** The deletion of a row that is not there changes nothing; results have the larger of both timestamps. */
         private List<Result> ofRight(Step step, List<Result> theirs) {
             boolean changed = step.value() == null ? rightRows.remove(step.key()) : rightRows.add(step.key());
-            if (step.value() == null && !changed) {
+            if (!hasRedundant && step.value() == null && !changed) {
                 return List.of();
             }
             return theirs.stream()
@@ -297,6 +358,12 @@ final class ForeignKeyJoinDifferentialTest {
                     ? left.join(right, ForeignKeyJoinDifferentialTest::foreignKey, String::concat)
                     : left.leftJoin(right, value -> foreignKey(value), (l, r) -> l + r);
         }
+        if (shape == Shape.REGROUPED) {
+            results = results.join(left, (result, row) -> result)
+                    .groupBy((key, value) -> KeyValue.pair(value, value))
+                    .count()
+                    .mapValues(count -> count == 0 ? null : count.toString());
+        }
         results.toStream().to("out");
         return new TopologyTestDriver(builder.build(), settings(cacheBytes), Instant.EPOCH);
     }
@@ -327,6 +394,12 @@ final class ForeignKeyJoinDifferentialTest {
             results = type == Type.INNER
                     ? left.join(right, ForeignKeyJoinDifferentialTest::foreignKey, String::concat)
                     : left.leftJoin(right, value -> foreignKey(value), (l, r) -> l + r);
+        }
+        if (shape == Shape.REGROUPED) {
+            results = results.join(left, (result, row) -> result)
+                    .groupBy((key, value) -> org.apache.kafka.streams.KeyValue.pair(value, value))
+                    .count()
+                    .mapValues(count -> count == 0 ? null : count.toString());
         }
         results.toStream().to("out");
         Properties settings = settings("0");

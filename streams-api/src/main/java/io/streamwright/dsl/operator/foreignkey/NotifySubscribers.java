@@ -1,5 +1,6 @@
 package io.streamwright.dsl.operator.foreignkey;
 
+import io.streamwright.Dialect;
 import io.streamwright.KeyValue;
 import io.streamwright.dsl.operator.Change;
 import io.streamwright.dsl.operator.DroppedRecords;
@@ -19,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * In a foreign-key join, sends a changed right row's new value to every left row that references it. Ignores tombstones
- * for absent rows, and out-of-order updates of a versioned table (KIP-914).
+ * In a foreign-key join, sends a changed right row's new value to every left row that references it. Ignores
+ * out-of-order updates of a versioned table (KIP-914) and, except in the replacement jars, tombstones for absent rows.
  *
  * <p>Confined to the task's thread.
  *
@@ -64,7 +65,9 @@ public final class NotifySubscribers<K, KO, VO>
                     logger, context(), "a table join ignores out-of-order updates of a versioned table");
             return;
         }
-        if (change.newValue() == null && change.oldValue() == null) {
+        if (change.newValue() == null
+                && change.oldValue() == null
+                && !Dialect.CURRENT.emitsRedundantForeignKeyResults()) {
             return;
         }
         byte[] foreignKey =

@@ -1,5 +1,6 @@
 package io.streamwright.dsl.operator.foreignkey;
 
+import io.streamwright.Dialect;
 import io.streamwright.dsl.operator.join.TableLookup;
 import io.streamwright.processor.api.ContextualProcessor;
 import io.streamwright.processor.api.ProcessorContext;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * Responds to a subscription with the right row, using the larger of the two timestamps.
  *
  * <p>{@code LEAVE_AND_CLEAR} needs a response only if the right row exists. If that row was deleted, its deletion has
- * already triggered the response that deletes the result.
+ * already triggered the response that deletes the result. The replacement jars respond anyway, as Kafka Streams does.
  *
  * <p>If an update of the right row is still cached, the response carries the last forwarded value. All subscribers are
  * notified when the update is forwarded.
@@ -54,7 +55,7 @@ public final class RespondToSubscription<K, KO, VO>
         switch (record.value().request()) {
             case LEAVE -> {}
             case LEAVE_AND_CLEAR -> {
-                if (row != null) {
+                if (row != null || Dialect.CURRENT.emitsRedundantForeignKeyResults()) {
                     respond(record, row, null);
                 }
             }

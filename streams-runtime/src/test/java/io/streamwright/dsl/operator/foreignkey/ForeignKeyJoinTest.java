@@ -16,6 +16,7 @@ import io.streamwright.kstream.TableJoined;
 import io.streamwright.kstream.ValueJoiner;
 import io.streamwright.processor.StreamPartitioner;
 import io.streamwright.processor.TimestampExtractor;
+import io.streamwright.testing.KafkaNames;
 import io.streamwright.testing.TestInputTopic;
 import io.streamwright.testing.TestRecord;
 import io.streamwright.testing.TopologyTestDriver;
@@ -163,6 +164,18 @@ final class ForeignKeyJoinTest {
             assertThat(pipe(driver, "left", "c", "f2:x", 6)).containsExactly("c=f2:x+two@6");
             assertThat(pipe(driver, "right", "f2", null, 7)).containsExactly("c=null@7");
             assertThat(pipe(driver, "left", "c", null, 8)).isEmpty();
+        }
+    }
+
+    @Test
+    @KafkaNames.Replacement
+    void rowsWithoutResultAreDeleted_replacementEmitsTombstones(@TempDir Path state) {
+        directory = state;
+        try (TopologyTestDriver driver = driver(inner())) {
+            assertThat(pipe(driver, "left", "a", "f1:x", 1)).isEmpty();
+            assertThat(pipe(driver, "right", "f1", null, 2)).containsExactly("a=null@2");
+            assertThat(pipe(driver, "left", "a", null, 3)).containsExactly("a=null@3");
+            assertThat(pipe(driver, "left", "a", null, 4)).isEmpty();
         }
     }
 
