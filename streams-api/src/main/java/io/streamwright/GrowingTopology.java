@@ -54,7 +54,7 @@ final class GrowingTopology {
             topology = built;
             built.reportEditsTo(change -> edits.add(new Edit(builtTurns, change)));
         }
-        topology.replaceGraph(built.graph());
+        topology.replaceGraph(built.graph(), optimizations);
         return topology;
     }
 

@@ -38,7 +38,13 @@ final class IgnoredSettings {
 
     private void addStreamsSettings() {
         add(STREAMS, "enable.transactional.statestores", is("true"), "stores always take part in transactions");
-        add(STREAMS, "processing.exception.handler.global.enabled", is("true"), "handlers always cover global stores");
+        if (!Dialect.CURRENT.failsWithGlobalStores()) {
+            add(
+                    STREAMS,
+                    "processing.exception.handler.global.enabled",
+                    is("true"),
+                    "handlers always cover global stores");
+        }
         add(STREAMS, "topology.description.push.enabled", is("false"), "the topology is not sent to the brokers");
         add(STREAMS, "upgrade.from", is(), "an upgrade needs no setting");
         if (!Dialect.CURRENT.queriesAwaitWrites()) {
@@ -127,8 +133,12 @@ final class IgnoredSettings {
             }
         });
         return reasons.entrySet().stream()
-                .map(entry -> "setting " + entry.getKey() + " has no effect: " + entry.getValue())
+                .map(entry -> warning(entry.getKey(), entry.getValue()))
                 .toList();
+    }
+
+    static String warning(String setting, String reason) {
+        return "setting " + setting + " has no effect: " + reason;
     }
 
     /**

@@ -14,13 +14,11 @@ import io.streamwright.processor.api.ProcessorSupplier;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.StoreBuilder;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
 import java.util.regex.Pattern;
-import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
@@ -246,29 +244,10 @@ public class StreamsBuilder {
      */
     public Topology build(@Nullable Properties props) {
         Map<String, ?> settings = props == null ? Map.of() : RawSettings.of(props);
-        Object setting = settings.get(StreamsConfig.TOPOLOGY_OPTIMIZATION_CONFIG);
-        Object combines = settings.get(StreamsConfig.DSL_COMBINE_COUNTS_CONFIG);
-        if (setting == null && combines == null) {
+        if (settings.get(StreamsConfig.TOPOLOGY_OPTIMIZATION_CONFIG) == null
+                && settings.get(StreamsConfig.DSL_COMBINE_COUNTS_CONFIG) == null) {
             return build();
         }
-        String text = setting == null ? StreamsConfig.NO_OPTIMIZATION : setting.toString();
-        String problem = Optimizations.problem(text);
-        if (problem != null) {
-            throw new ConfigException(
-                    StreamsConfig.TOPOLOGY_OPTIMIZATION_CONFIG,
-                    text,
-                    "it " + problem + "; allowed is " + Optimizations.ALLOWED);
-        }
-        Set<Optimization> optimizations = new HashSet<>(Optimization.named(Optimizations.read(text)));
-        if (Boolean.TRUE.equals(
-                ConfigDef.parseType(StreamsConfig.DSL_COMBINE_COUNTS_CONFIG, combines, ConfigDef.Type.BOOLEAN))) {
-            optimizations.add(Optimization.COMBINE_COUNTS);
-        }
-        String scope = String.valueOf(settings.get(StreamsConfig.ERRORS_SKIP_SCOPE_CONFIG));
-        if (scope.strip().equalsIgnoreCase(StreamsConfig.ERRORS_SKIP_SCOPE_RECORD)) {
-            // A source topic also has the records that were undone because a step behind their table failed.
-            optimizations.remove(Optimization.REUSE_SOURCE_TOPICS);
-        }
-        return build(optimizations);
+        return build(Optimizations.of(settings));
     }
 }

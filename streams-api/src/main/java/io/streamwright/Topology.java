@@ -2,6 +2,7 @@ package io.streamwright;
 
 import static java.util.Objects.requireNonNull;
 
+import io.streamwright.dsl.rewrite.Optimization;
 import io.streamwright.errors.TopologyException;
 import io.streamwright.processor.StateStore;
 import io.streamwright.processor.StreamPartitioner;
@@ -23,11 +24,14 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.serialization.Deserializer;
 import org.apache.kafka.common.serialization.Serializer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A graph of named source, processor and sink nodes.
@@ -42,10 +46,15 @@ import org.jspecify.annotations.Nullable;
  * <p>Use only on the thread that builds the topology.
  */
 public class Topology {
+    private static final Logger LOG = LoggerFactory.getLogger(Topology.class);
+
     private final @Nullable TopologyConfig config;
 
     private TopologyGraph graph;
     private Consumer<Consumer<TopologyGraph>> editListener = change -> {};
+
+    /** The optimizations that a {@link StreamsBuilder} has applied; null if none has built this topology. */
+    private @Nullable Set<Optimization> optimizations;
 
     /** Creates a topology without nodes. */
     public Topology() {
@@ -570,8 +579,9 @@ public class Topology {
         editListener = listener;
     }
 
-    void replaceGraph(TopologyGraph newGraph) {
+    void replaceGraph(TopologyGraph newGraph, Set<Optimization> applied) {
         graph = newGraph;
+        optimizations = applied;
     }
 
     private static List<String> names(String[] names, String parameter) {
@@ -635,6 +645,12 @@ public class Topology {
      */
     public Blueprint blueprint() {
         return graph.blueprint();
+    }
+
+    /** Warns of the settings that this topology would have needed when it was built. For the engine and test driver. */
+    public void warnOfIgnoredSettings(StreamsConfig application) {
+        requireNonNull(application, "application cannot be null");
+        BuildSettings.warnings(application, config, optimizations).forEach(LOG::warn);
     }
 
     /** Returns the application's settings with this topology's overrides, for the engine and test driver. */

@@ -92,6 +92,7 @@ public final class SteppedApp {
         this.clock = clock;
         TopologyCheck.check(blueprint, settings);
         TopologyCheck.checkNames(topology, this.config);
+        topology.warnOfIgnoredSettings(this.config);
         this.metrics = new AppMetrics(settings.applicationId(), config.metricConfig(), List.of(), false);
     }
 

@@ -189,6 +189,7 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
         this.lifecycle = new Lifecycle(settings.applicationId(), board, cleanup);
         TopologyCheck.check(blueprint, settings);
         TopologyCheck.checkNames(topology, this.config);
+        topology.warnOfIgnoredSettings(this.config);
         var vitals = new InstanceMetrics.Vitals(
                 () -> lifecycle.state().name(), lifecycle::threadCount, lifecycle::uncaughtCount);
         this.metrics = InstanceMetrics.create(
