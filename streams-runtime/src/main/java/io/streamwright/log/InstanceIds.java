@@ -1,5 +1,6 @@
 package io.streamwright.log;
 
+import com.google.common.collect.ImmutableMap;
 import io.streamwright.ClientInstanceIds;
 import java.util.Map;
 import java.util.Optional;
@@ -9,7 +10,7 @@ import org.apache.kafka.common.Uuid;
  * A snapshot of the ids under which brokers collect the metrics of an application's Kafka clients (KIP-714).
  *
  * @param admin the admin client's id; empty if it has none
- * @param consumers consumer ids by {@code client.id}
+ * @param consumers consumer ids by {@code client.id}, starting with the group member's
  * @param producers producer ids by {@code transactional.id}
  */
 public record InstanceIds(Optional<Uuid> admin, Map<String, Uuid> consumers, Map<String, Uuid> producers)
@@ -22,7 +23,7 @@ public record InstanceIds(Optional<Uuid> admin, Map<String, Uuid> consumers, Map
 
     /** Creates a snapshot with immutable copies of the consumer and producer ids. */
     public InstanceIds {
-        consumers = Map.copyOf(consumers);
+        consumers = ImmutableMap.copyOf(consumers);
         producers = Map.copyOf(producers);
     }
 

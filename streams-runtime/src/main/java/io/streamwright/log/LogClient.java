@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import org.apache.kafka.common.Metric;
 import org.apache.kafka.common.MetricName;
+import org.apache.kafka.common.metrics.Metrics;
 
 /**
  * A client of a log, which is either a Kafka cluster or the embedded log.
@@ -127,6 +128,14 @@ public interface LogClient extends AutoCloseable {
     default ClientInstanceIds clientInstanceIds(Duration timeout) {
         return InstanceIds.NONE;
     }
+
+    /**
+     * Lets the Kafka clients that are open now push an application's metrics to brokers that collect them (KIP-1076). Does
+     * not block. One thread calls this periodically, always with the same arguments.
+     *
+     * @param globalThread the {@code thread-id} of the metrics that the global consumer pushes
+     */
+    default void pushMetrics(Metrics registry, String globalThread) {}
 
     /** Returns the measurements of the log itself, such as its disk usage. An application calls this once. */
     default List<LogGauge> gauges() {

@@ -2,6 +2,7 @@ package io.streamwright.metrics;
 
 import io.streamwright.StreamsMetrics;
 import io.streamwright.processor.TaskId;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,6 +22,7 @@ import org.apache.kafka.common.metrics.stats.CumulativeCount;
 import org.apache.kafka.common.metrics.stats.Max;
 import org.apache.kafka.common.metrics.stats.Rate;
 import org.apache.kafka.common.metrics.stats.WindowedCount;
+import org.apache.kafka.common.utils.Time;
 
 /** The metrics registry of an application instance. Thread-safe. */
 public final class AppMetrics implements StreamsMetrics, AutoCloseable {
@@ -45,11 +47,13 @@ public final class AppMetrics implements StreamsMetrics, AutoCloseable {
     public AppMetrics(String clientId, MetricConfig config, List<MetricsReporter> reporters, boolean isInspected) {
         this.isDetailed = isInspected || config.recordLevel() != Sensor.RecordingLevel.INFO;
         this.clientId = clientId;
-        this.registry = new Metrics(config);
-        for (MetricsReporter reporter : reporters) {
-            reporter.contextChange(new KafkaMetricsContext(NAMESPACE));
-            registry.addReporter(reporter);
-        }
+        this.registry =
+                new Metrics(config, new ArrayList<>(reporters), Time.SYSTEM, new KafkaMetricsContext(NAMESPACE));
+    }
+
+    /** Returns the registry, so that clients can push its metrics to the brokers. */
+    public Metrics registry() {
+        return registry;
     }
 
     /** Returns a new group with the tag {@code client-id}. */

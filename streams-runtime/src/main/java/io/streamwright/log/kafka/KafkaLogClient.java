@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,6 +48,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.InvalidTxnTimeoutException;
+import org.apache.kafka.common.metrics.Metrics;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -71,6 +73,7 @@ final class KafkaLogClient implements LogClient {
     private final BlockingCalls blockingCalls;
     private final Set<KafkaReader> readers = ConcurrentHashMap.newKeySet();
     private final Set<KafkaWriter> writers = ConcurrentHashMap.newKeySet();
+    private final MetricsPush push = new MetricsPush();
     private final AtomicInteger readersOpened = new AtomicInteger();
     private final AtomicBoolean closed = new AtomicBoolean();
 
@@ -274,7 +277,12 @@ final class KafkaLogClient implements LogClient {
     public ClientInstanceIds clientInstanceIds(Duration timeout) {
         checkOpen();
         InstanceIdRequest request = new InstanceIdRequest(clock, timeout);
-        Map<String, Uuid> consumers = new HashMap<>();
+        Map<String, Uuid> consumers = new LinkedHashMap<>();
+        String member = settings.memberClientId();
+        memberships
+                .all()
+                .forEach(membership -> request.ask(member, membership.consumer()::clientInstanceId)
+                        .ifPresent(id -> consumers.put(member, id)));
         readers.stream()
                 .filter(KafkaReader::isRunning)
                 .forEach(reader -> request.ask(reader.clientId(), reader::instanceId)
@@ -285,6 +293,19 @@ final class KafkaLogClient implements LogClient {
                 .forEach(writer -> request.ask(writer.transactionalId(), writer::instanceId)
                         .ifPresent(id -> producers.put(writer.transactionalId(), id)));
         return new InstanceIds(request.ask("admin", admin::clientInstanceId), consumers, producers);
+    }
+
+    @Override
+    public void pushMetrics(Metrics registry, String globalThread) {
+        push.update(
+                registry,
+                globalThread,
+                admin,
+                memberships.all().stream().map(KafkaMembership::consumer).toList(),
+                readers.stream()
+                        .filter(reader -> reader.isUsedBy(globalThread, ReaderOptions.Purpose.GLOBAL))
+                        .map(KafkaReader::consumer)
+                        .toList());
     }
 
     @Override

@@ -146,7 +146,7 @@ record KafkaLogSettings(String address, Map<String, ?> config) {
 
     /** Returns the settings of a consumer that is a member of a group, and reads nothing. */
     Map<String, Object> member(String groupId, Optional<String> instanceId) {
-        Map<String, Object> settings = clients().consumer(clientName() + "-member", MAIN_CONSUMER_PREFIX);
+        Map<String, Object> settings = clients().consumer(memberClientId(), MAIN_CONSUMER_PREFIX);
         settings.put(ConsumerConfig.GROUP_ID_CONFIG, groupId);
         instanceId.ifPresent(id -> settings.putIfAbsent(ConsumerConfig.GROUP_INSTANCE_ID_CONFIG, id));
         settings.remove(ConsumerConfig.INTERCEPTOR_CLASSES_CONFIG);
@@ -166,6 +166,10 @@ record KafkaLogSettings(String address, Map<String, ?> config) {
                 ConsumerConfig.MAX_POLL_INTERVAL_MS_CONFIG,
                 Ints.saturatedCast(Math.max(pollIntervalMs, MIN_SESSIONS_PER_REBALANCE * sessionMs)));
         return settings;
+    }
+
+    String memberClientId() {
+        return clientName() + "-member";
     }
 
     /** Returns the member's session timeout. The default grows to fit a configured heartbeat interval. */

@@ -339,6 +339,11 @@ final class KafkaMembership implements GroupMembership {
         return consumer.metrics();
     }
 
+    /** Returns the consumer, for its thread-safe calls only. */
+    Consumer<byte[], byte[]> consumer() {
+        return consumer;
+    }
+
     @Override
     public String groupId() {
         return options.groupId();

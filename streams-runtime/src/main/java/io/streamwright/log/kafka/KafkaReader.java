@@ -126,6 +126,11 @@ final class KafkaReader implements LogReader {
         return consumers.instanceId(timeout);
     }
 
+    /** Returns the consumer that fetches, for its thread-safe calls only. Thread-safe. */
+    Consumer<byte[], byte[]> consumer() {
+        return consumers.active();
+    }
+
     /** Returns the metrics of each consumer. Thread-safe. */
     List<Map<MetricName, ? extends Metric>> metrics() {
         return Lists.transform(consumers.all(), Consumer::metrics);

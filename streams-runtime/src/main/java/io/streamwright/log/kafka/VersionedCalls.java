@@ -39,6 +39,9 @@ final class VersionedCalls {
     private static final boolean HAS_ID_PATTERN =
             hasMethod(ListTransactionsOptions.class, ".filterOnTransactionalIdPattern(");
 
+    /** Whether clients can push the metrics of an application (KIP-1076). */
+    static final boolean HAS_METRIC_SUBSCRIPTIONS = hasMethod(Admin.class, ".registerMetricForSubscription(");
+
     private VersionedCalls() {}
 
     private static boolean hasMethod(Class<?> type, String signaturePart) {
@@ -100,6 +103,18 @@ final class VersionedCalls {
                         () -> list.apply(new ListTransactionsOptions().filterOnTransactionalIdPattern(pattern)))
                 : Optional.empty();
         return filtered.orElseGet(() -> list.apply(new ListTransactionsOptions()));
+    }
+
+    /** Needs {@link #HAS_METRIC_SUBSCRIPTIONS}. */
+    static MetricsPush.Subscription subscription(Admin admin) {
+        return new MetricsPush.Subscription(
+                admin::registerMetricForSubscription, admin::unregisterMetricFromSubscription);
+    }
+
+    /** Needs {@link #HAS_METRIC_SUBSCRIPTIONS}. */
+    static MetricsPush.Subscription subscription(Consumer<?, ?> consumer) {
+        return new MetricsPush.Subscription(
+                consumer::registerMetricForSubscription, consumer::unregisterMetricFromSubscription);
     }
 
     static boolean isPreparingRebalance(ConsumerGroupDescription group) {
