@@ -25,7 +25,7 @@ final class ErrorSettings {
 
     static final String DEFAULT_DESERIALIZATION_HANDLER = "default.deserialization.exception.handler";
 
-    /** A Kafka Streams setting (until 5.0) that is accepted but has no effect here. */
+    /** A Kafka Streams setting (until 5.0) that has an effect only in the replacement jars. */
     static final String PROCESSING_EXCEPTION_HANDLER_GLOBAL_ENABLED = "processing.exception.handler.global.enabled";
 
     static final List<Setting> SETTINGS = List.of(
@@ -81,7 +81,7 @@ final class ErrorSettings {
                     PROCESSING_EXCEPTION_HANDLER_GLOBAL_ENABLED,
                     false,
                     HIGH,
-                    "Has no effect: the processing exception handler always covers global stores."));
+                    "Whether the processing exception handler covers global stores in the replacement jars. Otherwise it always does."));
 
     private static <T> Setting handlers(
             String name, Class<T> type, Class<? extends T> defaultType, String documentation) {

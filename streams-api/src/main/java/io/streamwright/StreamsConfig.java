@@ -706,9 +706,9 @@ public class StreamsConfig extends AbstractConfig {
     public static final String WINDOW_SIZE_MS_CONFIG = TimeWindowedDeserializer.WINDOW_SIZE_MS_CONFIG;
 
     /**
-     * Has no effect.
+     * Whether the processing exception handler covers global stores in the replacement jars. Otherwise it always does.
      *
-     * @deprecated the processing exception handler always covers global stores
+     * @deprecated Kafka Streams 5.0 removes it
      */
     @Deprecated
     public static final String PROCESSING_EXCEPTION_HANDLER_GLOBAL_ENABLED_CONFIG =

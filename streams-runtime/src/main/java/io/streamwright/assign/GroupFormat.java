@@ -29,12 +29,14 @@ public final class GroupFormat {
      * The format version written at the start of subscription and assignment data. Version 2 adds a hash of the
      * topology to both. To assignments it also adds the topics that match source patterns, and the reason for rejecting
      * a member. Version 3 adds no fields; see {@link #acceptsPartitions}. Version 4 adds the hosts of routed queries.
+     * Version 5 adds the moving tasks to assignments.
      */
-    private static final short VERSION = 4;
+    private static final short VERSION = 5;
 
     private static final short WITH_FINGERPRINT = 2;
     private static final short WITH_PARTITIONS = 3;
     private static final short WITH_QUERY_HOSTS = 4;
+    private static final short WITH_MOVING_TASKS = 5;
 
     private GroupFormat() {}
 
@@ -123,6 +125,7 @@ public final class GroupFormat {
             out.writeUTF(fingerprint);
             write(out, part.activeByQueryHost());
             write(out, part.standbyByQueryHost());
+            write(out, part.moving());
         });
     }
 
@@ -139,7 +142,8 @@ public final class GroupFormat {
             MemberAssignment part = readAssignment(version, in);
             String decidedFor = version >= WITH_FINGERPRINT ? in.readUTF() : "";
             if (version >= WITH_QUERY_HOSTS) {
-                part = part.withQueryHosts(readByHost(in), readByHost(in));
+                part = part.with(
+                        readByHost(in), readByHost(in), version >= WITH_MOVING_TASKS ? readTasks(in) : Set.of());
             }
             return decidedFor.isEmpty() || decidedFor.equals(fingerprint) ? Optional.of(part) : Optional.empty();
         });

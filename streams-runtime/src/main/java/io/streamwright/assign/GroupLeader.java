@@ -141,7 +141,8 @@ public final class GroupLeader {
                         matching.get(),
                         "",
                         activeByQueryHost,
-                        standbyByQueryHost)));
+                        standbyByQueryHost,
+                        moving)));
         return parts;
     }
 

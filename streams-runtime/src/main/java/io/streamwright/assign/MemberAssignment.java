@@ -19,6 +19,7 @@ import java.util.Set;
  * @param refusal the reason why this instance is rejected and must shut down; otherwise empty
  * @param activeByQueryHost the active tasks of all instances that serve routed queries, by {@link Instance#queryHost}
  * @param standbyByQueryHost their standby tasks
+ * @param moving the tasks of the whole group that are unassigned until their owners have closed them
  */
 public record MemberAssignment(
         Set<TaskId> active,
@@ -30,7 +31,8 @@ public record MemberAssignment(
         Set<String> matching,
         String refusal,
         Map<String, Set<TaskId>> activeByQueryHost,
-        Map<String, Set<TaskId>> standbyByQueryHost) {
+        Map<String, Set<TaskId>> standbyByQueryHost,
+        Set<TaskId> moving) {
     public MemberAssignment {
         active = Set.copyOf(active);
         standby = Set.copyOf(standby);
@@ -39,9 +41,10 @@ public record MemberAssignment(
         matching = Set.copyOf(matching);
         activeByQueryHost = copy(activeByQueryHost);
         standbyByQueryHost = copy(standbyByQueryHost);
+        moving = Set.copyOf(moving);
     }
 
-    /** Creates an assignment that names no servers of routed queries. */
+    /** Creates an assignment that names no servers of routed queries and no moving tasks. */
     public MemberAssignment(
             Set<TaskId> active,
             Set<TaskId> standby,
@@ -51,10 +54,22 @@ public record MemberAssignment(
             String stop,
             Set<String> matching,
             String refusal) {
-        this(active, standby, activeByHost, standbyByHost, nextRebalance, stop, matching, refusal, Map.of(), Map.of());
+        this(
+                active,
+                standby,
+                activeByHost,
+                standbyByHost,
+                nextRebalance,
+                stop,
+                matching,
+                refusal,
+                Map.of(),
+                Map.of(),
+                Set.of());
     }
 
-    MemberAssignment withQueryHosts(Map<String, Set<TaskId>> actives, Map<String, Set<TaskId>> standbys) {
+    MemberAssignment with(
+            Map<String, Set<TaskId>> actives, Map<String, Set<TaskId>> standbys, Set<TaskId> movingTasks) {
         return new MemberAssignment(
                 active,
                 standby,
@@ -65,7 +80,8 @@ public record MemberAssignment(
                 matching,
                 refusal,
                 actives,
-                standbys);
+                standbys,
+                movingTasks);
     }
 
     /**

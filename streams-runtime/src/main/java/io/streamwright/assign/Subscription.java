@@ -58,6 +58,11 @@ public final class Subscription {
         (topic.internal() ? internalTopics : namedTopics).add(topic.resolve(applicationId));
     }
 
+    /** Returns the topics that sources name, except internal ones. */
+    public Set<String> namedTopics() {
+        return Set.copyOf(namedTopics);
+    }
+
     public List<Pattern> patterns() {
         return List.copyOf(patterns);
     }

@@ -1,5 +1,6 @@
 package io.streamwright.metrics;
 
+import io.streamwright.Dialect;
 import io.streamwright.loop.Clock;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -88,10 +89,13 @@ public final class MetricGroup implements AutoCloseable {
         add(name, description, measurable);
     }
 
-    /** Adds a metric of type {@code Double} whose name Kafka's clients use too. See {@link TagsWithClientId}. */
+    /**
+     * Adds a metric of type {@code Double} whose name Kafka's clients use too. In the replacement jars it has their tag
+     * {@code client-id}, which programs for Kafka Streams read from every metric of that name.
+     */
     public void valueNamedAsInClients(String name, String description, String clientId, DoubleSupplier value) {
-        Measurable measurable = (config, nowMs) -> value.getAsDouble();
-        add(new MetricName(name, group, description, new TagsWithClientId(tags, clientId)), measurable);
+        MetricGroup tagged = Dialect.CURRENT.tagsMetricsLikeClients() ? child(group, "client-id", clientId) : this;
+        tagged.value(name, description, value);
     }
 
     /**
@@ -140,10 +144,7 @@ public final class MetricGroup implements AutoCloseable {
 
     private void add(String name, String description, MetricValueProvider<?> value) {
         // Interned, because every task builds the same strings.
-        add(new MetricName(name.intern(), group, description.intern(), tags), value);
-    }
-
-    private void add(MetricName metric, MetricValueProvider<?> value) {
+        var metric = new MetricName(name.intern(), group, description.intern(), tags);
         registry.removeMetric(metric);
         registry.addMetric(metric, value);
         names.add(metric);

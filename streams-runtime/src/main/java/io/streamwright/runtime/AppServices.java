@@ -3,6 +3,7 @@ package io.streamwright.runtime;
 import io.streamwright.loop.Clock;
 import io.streamwright.metrics.AppMetrics;
 import io.streamwright.runtime.query.LocalTasks;
+import io.streamwright.runtime.reading.PollWatch;
 import io.streamwright.runtime.reading.Supervisor;
 import io.streamwright.runtime.status.RestoreReports;
 import io.streamwright.runtime.status.StatusBoard;
@@ -34,5 +35,10 @@ record AppServices(
                 settings.workers().namePrefix(),
                 settings.task());
         return new StatusSources(topology, quoted, clock, supervisor, board, localTasks, restoreReports);
+    }
+
+    /** Starts to watch the calling thread, the global or the standby one, for a hang. */
+    PollWatch watchFollower(String thread) {
+        return board.hungWorkers().watchFollower(thread, settings.maxPollIntervalMs(), settings.stateDirectory());
     }
 }

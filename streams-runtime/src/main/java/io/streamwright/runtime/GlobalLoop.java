@@ -1,5 +1,6 @@
 package io.streamwright.runtime;
 
+import io.streamwright.Dialect;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.client.PartitionLookups;
 import io.streamwright.log.client.SubstituteId;
@@ -8,6 +9,7 @@ import io.streamwright.loop.LoopThread;
 import io.streamwright.metrics.MetricGroup;
 import io.streamwright.runtime.reading.FollowerRetries;
 import io.streamwright.runtime.reading.RunLoop;
+import io.streamwright.runtime.reading.Supervisor;
 import io.streamwright.runtime.status.StatusBoard;
 import io.streamwright.store.changelog.ChangelogFollower;
 import io.streamwright.store.changelog.RestoreTracker;
@@ -28,6 +30,8 @@ import org.apache.kafka.common.Uuid;
  * <p>Confined to the global thread, except where noted.
  */
 final class GlobalLoop implements AutoCloseable {
+    /** The ending of the thread's name. */
+    static final String ROLE = "global";
 
     /**
      * The input partitions of the global stores that the {@link ChangelogFollower} does not consume yet, by store name.
@@ -66,7 +70,7 @@ final class GlobalLoop implements AutoCloseable {
         this.task = task;
         this.services = services;
         this.settings = services.settings().workers();
-        this.name = settings.namePrefix() + "-global";
+        this.name = settings.namePrefix() + "-" + ROLE;
         this.loop = new RunLoop(name, services.supervisor());
         this.tracker = new RestoreTracker(services.restoreReports(), task.view());
         // Others can recreate a global topic at any time, so no recorded id would hold.
@@ -83,7 +87,9 @@ final class GlobalLoop implements AutoCloseable {
                 follower::isPositioned,
                 follower::isCaughtUp,
                 settings.errors(),
-                services.supervisor());
+                Dialect.CURRENT.failsWithGlobalStores()
+                        ? new WithoutRetries(services.supervisor())
+                        : services.supervisor());
         this.metrics = services.metrics().taskGroup(name, TaskEnvironment.GLOBAL);
         task.publishMetrics(metrics);
         services.localTasks().opened(task);
@@ -116,7 +122,10 @@ final class GlobalLoop implements AutoCloseable {
                 }
             }
         };
-        LoopThread.startLasting(name, () -> loop.run(() -> {}, () -> closeRequested, step, end));
+        LoopThread.startLasting(
+                name,
+                () -> loop.runWatched(
+                        services.watchFollower(name), settings.pollMs(), () -> closeRequested, step, end));
     }
 
     /**
@@ -198,5 +207,19 @@ final class GlobalLoop implements AutoCloseable {
     @Override
     public void close() {
         LastSteps.take(List.of(tracker::end, task::closeProcessors, follower::close));
+    }
+
+    /** Shuts the application down whatever the uncaught exception handler responds. */
+    private record WithoutRetries(Supervisor supervisor) implements Supervisor {
+        @Override
+        public boolean shouldRetry(RuntimeException failure) {
+            supervisor.fatal(failure);
+            return false;
+        }
+
+        @Override
+        public void shutDown(RuntimeException failure) {
+            supervisor.shutDown(failure);
+        }
     }
 }

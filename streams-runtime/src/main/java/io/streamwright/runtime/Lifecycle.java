@@ -17,6 +17,7 @@ import io.streamwright.transaction.TransactionFailedException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
@@ -25,6 +26,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -170,6 +172,12 @@ final class Lifecycle implements Supervisor {
         return Optional.of(workers.nameOf(Math.max(before, before + change)));
     }
 
+    /** Returns the names of the workers that the application will have; empty once it is assembled or closing. */
+    synchronized List<String> plannedWorkers(WorkerSettings workers) {
+        int count = app != null || state.hasStartedOrFinishedShuttingDown() ? 0 : workers.count() + extraWorkers;
+        return IntStream.rangeClosed(1, count).mapToObj(workers::nameOf).toList();
+    }
+
     /** Returns the running application; empty until it is assembled, and once the shutdown has begun. */
     Optional<RunningApp> running() {
         return isActive() ? Optional.ofNullable(app) : Optional.empty();
@@ -225,11 +233,17 @@ final class Lifecycle implements Supervisor {
     @Override
     public void ready(String name) {
         synchronized (this) {
-            if (!notReady.remove(name) || !notReady.isEmpty() || state != State.REBALANCING) {
+            // In one step, or a concurrent rebalanceUntilReady would leave the state RUNNING.
+            if (!notReady.remove(name) || !notReady.isEmpty() || !enter(State.RUNNING)) {
                 return;
             }
         }
-        move(State.RUNNING, "all tasks are ready");
+        announce(State.RUNNING, State.REBALANCING, "all tasks are ready");
+    }
+
+    /** Returns whether nothing but the named work keeps the state from being {@code RUNNING}. */
+    synchronized boolean waitsOnlyFor(String name) {
+        return notReady.equals(Set.of(name));
     }
 
     @Override

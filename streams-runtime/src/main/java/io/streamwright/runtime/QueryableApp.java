@@ -23,6 +23,7 @@ import io.streamwright.state.HostInfo;
 import io.streamwright.topology.Blueprint;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -56,6 +57,11 @@ public abstract class QueryableApp {
 
     /** Returns the application's components, or empty unless it is running or rebalancing. */
     abstract Optional<RunningApp> running();
+
+    /** Returns the names of the workers to list although the application has no components yet. */
+    abstract List<String> plannedWorkers();
+
+    abstract String instanceClientId();
 
     LocalTasks localTasks() {
         return tasks;
@@ -210,10 +216,13 @@ public abstract class QueryableApp {
 
     /**
      * Returns this instance's worker threads and its standby thread, if any, with their tasks. The set is empty unless
-     * the application is running or rebalancing.
+     * the application is running or rebalancing. The replacement jars also list the workers before the start.
      */
     public Set<ThreadMetadata> metadataForLocalThreads() {
-        return running().map(app -> app.threads(metadata)).orElse(Set.of());
+        List<String> planned = plannedWorkers(); // first, since it is empty from when the components exist
+        return running()
+                .map(app -> app.threads(metadata))
+                .orElseGet(() -> MetadataQueries.unstartedWorkers(planned, instanceClientId()));
     }
 
     /**

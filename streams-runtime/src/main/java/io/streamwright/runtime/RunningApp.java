@@ -209,7 +209,8 @@ final class RunningApp {
                         services.localTasks(),
                         participant::standbyCaughtUp,
                         services.supervisor(),
-                        engine.createLookups()));
+                        engine.createLookups(),
+                        services::watchFollower));
         services.metrics()
                 .threadGroup("stream-state-updater-metrics", standbys.name())
                 .value(
@@ -230,11 +231,21 @@ final class RunningApp {
         }
         long summaryMs = config.getLong(StreamsConfig.LOG_SUMMARY_INTERVAL_MS_CONFIG);
         cleanup.add(
-                new StatusLoop(threadName("status"), services.statusSources(), log.forBookkeeping(), summaryMs)::close);
+                new StatusLoop(
+                        threadName("status"),
+                        services.statusSources(),
+                        log.forBookkeeping(),
+                        summaryMs,
+                        this::everySecond)::close);
         logStart(config, layout.current());
         if (isRemote) {
             logLimitations(config, layout.current(), member.failoverTimeoutMs() > 0);
         }
+    }
+
+    private void everySecond() {
+        participant.limitWaitForMovingTasks();
+        log.forBookkeeping().pushMetrics(services.metrics().registry(), threadName(GlobalLoop.ROLE));
     }
 
     private void createInternalTopics(TopicSetup topics, TaskLayout layout, StreamsConfig config) {
@@ -421,6 +432,13 @@ final class RunningApp {
             membership.requestRound();
         }
         topics.refreshOutputs();
+        if (Dialect.CURRENT.failsWithoutInputTopic()) {
+            Set<String> deleted = layout.findDeletedInputs();
+            if (!deleted.isEmpty() && services.supervisor().isActive()) {
+                services.supervisor()
+                        .shouldRetry(new MissingSourceTopicException("input topics " + deleted + " were deleted"));
+            }
+        }
     }
 
     /** Applies the first assignment. Workers start once any global stores are restored. */

@@ -4,8 +4,11 @@ import io.streamwright.AutoOffsetReset;
 import io.streamwright.Dialect;
 import io.streamwright.StreamsConfig;
 import io.streamwright.Strictness;
+import io.streamwright.errors.ErrorHandlerContext;
+import io.streamwright.errors.ProcessingExceptionHandler;
 import io.streamwright.errors.TransactionErrorHandler;
 import io.streamwright.loop.Jitter;
+import io.streamwright.processor.api.Record;
 import io.streamwright.runtime.status.ErrorTimeline;
 import io.streamwright.task.TaskSettings;
 import io.streamwright.task.fault.RecordHandlers;
@@ -74,6 +77,22 @@ record RuntimeSettings(
                 .findFirst()
                 .map(value -> (Long) ConfigDef.parseType(name, value.toString(), ConfigDef.Type.LONG))
                 .orElse(DEFAULT_MAX_POLL_INTERVAL_MS);
+    }
+
+    /** Returns the settings for the global stores. */
+    @SuppressWarnings("deprecation") // the setting is deprecated in Kafka Streams, but applies
+    TaskSettings globalTask() {
+        Object enabled = configs.get(StreamsConfig.PROCESSING_EXCEPTION_HANDLER_GLOBAL_ENABLED_CONFIG);
+        if (!Dialect.CURRENT.failsWithGlobalStores() || Boolean.TRUE.equals(enabled)) {
+            return task;
+        }
+        RecordHandlers all = task.handlers();
+        return task.with(new RecordHandlers(
+                all.deserialization(),
+                new DisabledForGlobalStores(),
+                all.production(),
+                all.classifier(),
+                all.listener()));
     }
 
     Strictness strictness() {
@@ -150,4 +169,12 @@ record RuntimeSettings(
 
     /** Where and how often snapshots are taken. Without a location they are off. */
     record SnapshotSettings(Optional<String> location, long intervalMs) {}
+
+    /** Stands in for the processing exception handler. Error messages show its name. */
+    private static final class DisabledForGlobalStores implements ProcessingExceptionHandler {
+        @Override
+        public Response handleError(ErrorHandlerContext context, @Nullable Record<?, ?> record, Exception exception) {
+            return Response.fail();
+        }
+    }
 }

@@ -21,6 +21,7 @@ import io.streamwright.rows.TopicDecoder;
 import io.streamwright.runtime.WorkerPool.Removal;
 import io.streamwright.runtime.disk.DowngradeCheck;
 import io.streamwright.runtime.disk.StateDirectory;
+import io.streamwright.runtime.group.RebalanceParticipant;
 import io.streamwright.runtime.query.KeyLookup;
 import io.streamwright.runtime.query.RoutedQueries;
 import io.streamwright.runtime.status.StatusBoard;
@@ -191,11 +192,26 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
         TopologyCheck.checkNames(topology, this.config);
         topology.warnOfIgnoredSettings(this.config);
         var vitals = new InstanceMetrics.Vitals(
-                () -> lifecycle.state().name(), lifecycle::threadCount, lifecycle::uncaughtCount);
+                () -> lifecycle.state().name(), this::aliveThreads, lifecycle::uncaughtCount);
         this.metrics = InstanceMetrics.create(
                 config, settings, vitals, topology.describe().toString());
         cleanup.add(metrics::close);
         offerStateDirectory();
+    }
+
+    private int aliveThreads() {
+        List<String> planned = plannedWorkers();
+        return planned.isEmpty() ? lifecycle.threadCount() : planned.size();
+    }
+
+    @Override
+    List<String> plannedWorkers() {
+        return Dialect.CURRENT.createsResourcesEarly() ? lifecycle.plannedWorkers(settings.workers()) : List.of();
+    }
+
+    @Override
+    String instanceClientId() {
+        return clientId;
     }
 
     /** Programs for Kafka Streams put files there. The start reports a directory that is needed and cannot be created. */
@@ -442,25 +458,31 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
      *
      * @param timeout the maximum wait, after which the removal continues in the background
      * @return the thread's name, or empty if the application is not running or has only one worker
-     * @throws TimeoutException if the thread has not stopped in time
+     * @throws TimeoutException if the thread has not stopped in time, which it never has if the timeout is negative
      */
     public Optional<String> removeStreamThread(Duration timeout) {
         Optional<Removal> removed = lifecycle
                 .resizeWhileStarting(-1, settings.workers())
                 .map(Removal::ofUnstarted)
                 .or(() -> running().flatMap(RunningApp::removeWorker));
-        if (removed.isPresent()
-                && !lifecycle.isOwnThread()
-                && !Interrupts.callDespite(() -> removed.get().endsWithin().test(timeout))) {
+        if (removed.isPresent() && (timeout.isNegative() || !awaitRemoval(removed.get(), timeout))) {
             throw new TimeoutException(
                     "worker " + removed.get().name() + " has not handed over its tasks within " + timeout);
         }
         return removed.map(Removal::name);
     }
 
+    private boolean awaitRemoval(Removal removal, Duration timeout) {
+        return lifecycle.isOwnThread()
+                || Interrupts.callDespite(() -> removal.endsWithin().test(timeout));
+    }
+
     /** Returns a live, unmodifiable view of the application's metrics, including those of its Kafka clients. */
     public Map<MetricName, ? extends Metric> metrics() {
         return new MergedMetrics(() -> {
+            if (state() == State.NOT_RUNNING && Dialect.CURRENT.removesMetricsAtClose()) {
+                return List.of();
+            }
             Map<MetricName, ? extends Metric> starting = startingMetrics;
             return starting == null || lifecycle.hasRun() || state() == State.NOT_RUNNING
                     ? List.of(metrics.withClients())
@@ -483,7 +505,7 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
                         state.name(),
                         state == State.PENDING_ERROR || state == State.ERROR,
                         state.isRunningOrRebalancing(),
-                        state == State.REBALANCING);
+                        state == State.REBALANCING && !lifecycle.waitsOnlyFor(RebalanceParticipant.MOVING_TASKS));
     }
 
     /**
@@ -623,7 +645,7 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
     public enum State {
         /** Created but not started. */
         CREATED,
-        /** Tasks are being opened and restored. */
+        /** Tasks are being opened and restored, or are moving between instances. */
         REBALANCING,
         /** All assigned tasks are ready to process records. */
         RUNNING,

@@ -67,7 +67,7 @@ final class TaskDefinitions {
                 topology.globals(),
                 builders,
                 environment(TaskEnvironment.GLOBAL),
-                settings.task(),
+                settings.globalTask(),
                 new TopicSamples(log, ReaderOptions.Purpose.GLOBAL)));
     }
 

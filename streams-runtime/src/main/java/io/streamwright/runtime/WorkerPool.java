@@ -371,7 +371,7 @@ final class WorkerPool implements TaskHolder {
 
     private String freeName(int skipped) {
         Set<String> names = workers.stream().map(Worker::name).collect(Collectors.toSet());
-        retired.forEach(worker -> names.add(worker.name()));
+        retired.stream().filter(worker -> !worker.hasEnded()).forEach(worker -> names.add(worker.name()));
         return IntStream.iterate(1, number -> number + 1)
                 .mapToObj(settings::nameOf)
                 .filter(name -> !names.contains(name))

@@ -42,8 +42,6 @@ final class SettingsAreReadTest {
             READ_BY_LIST_SERDE,
             "built.in.metrics.version",
             "it has only one valid value",
-            "processing.exception.handler.global.enabled",
-            "the handler always covers global stores",
             "enable.transactional.statestores",
             "stores always take part in transactions",
             "topology.description.push.enabled",

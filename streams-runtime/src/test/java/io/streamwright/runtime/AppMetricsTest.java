@@ -57,13 +57,14 @@ final class AppMetricsTest {
                                 .map(metric -> metric.getValue().metricValue()))
                         .containsExactly(2.0);
             }
-            assertThat(ADDED).contains("stream-metrics state", "stream-task-metrics process-total");
+            assertThat(ADDED)
+                    .contains("kafka-metrics-count count", "stream-metrics state", "stream-task-metrics process-total");
             assertThat(CLOSED).isTrue();
         }
     }
 
     @Test
-    void lagSelectedByName_hasAClientId_andKeepsItsReleasedName() {
+    void lagOfATask_hasOnlyTheTagsOfItsTask() {
         try (AppHarness harness = new AppHarness(directory);
                 StreamsApp app = harness.app(counting(harness), harness.settings("client.id", "till"))) {
             app.start();
@@ -72,7 +73,7 @@ final class AppMetricsTest {
 
             Metric lag = await().atMost(LONG).until(() -> app.metrics().get(released), Objects::nonNull);
 
-            assertThat(lag.metricName().tags().get("client-id")).isEqualTo("till");
+            assertThat(lag.metricName().tags().get("client-id")).isNull();
             assertThat(lag.metricName().tags().keySet()).containsExactly("thread-id", "task-id");
         }
     }
@@ -201,9 +202,7 @@ final class AppMetricsTest {
     /** Records its calls. */
     public static final class Listening implements MetricsReporter {
         @Override
-        public void init(List<KafkaMetric> metrics) {
-            metrics.forEach(this::metricChange);
-        }
+        public void init(List<KafkaMetric> metrics) {}
 
         @Override
         public void metricChange(KafkaMetric metric) {

@@ -5,13 +5,16 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.streamwright.StreamsBuilder;
+import io.streamwright.kstream.Consumed;
 import io.streamwright.kstream.Named;
 import io.streamwright.runtime.InstanceStatus.Health;
 import io.streamwright.runtime.status.HungWorkers;
+import io.streamwright.state.Stores;
 import io.streamwright.testing.Warnings;
 import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Supplier;
+import org.apache.kafka.common.serialization.Serdes;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -43,6 +46,33 @@ final class HungWorkerTest {
             await().atMost(AppHarness.LONG).until(() -> app.status().liveness().ok());
             assertThat(app.awaitCaughtUp(AppHarness.LONG)).isTrue();
             assertThat(harness.read("out")).containsExactly("key=value@0");
+        }
+    }
+
+    @Test
+    void globalProcessorBlocks_healthAndLogSaySo_untilItReturns(@TempDir Path directory) {
+        var builder = new StreamsBuilder();
+        builder.addGlobalStore(
+                Stores.keyValueStoreBuilder(Stores.inMemoryKeyValueStore("names"), Serdes.String(), Serdes.String()),
+                "names",
+                Consumed.with(Serdes.String(), Serdes.String()),
+                () -> record -> block());
+        try (var harness = new AppHarness(directory);
+                StreamsApp app = harness.app(builder.build(), harness.settings("max.poll.interval.ms", "200"))) {
+            harness.createTopic("names", 1);
+            harness.write("names", "key", "value");
+
+            Warnings.infoOf(HungWorkers.class, log -> {
+                app.start();
+                try {
+                    await().atMost(AppHarness.LONG).until(() -> log.get().contains("HungWorkerTest.block("));
+                    assertThat(app.status().liveness().reason()).startsWith("Thread app-global hangs");
+                } finally {
+                    released.countDown();
+                }
+            });
+
+            await().atMost(AppHarness.LONG).until(() -> app.status().liveness().ok());
         }
     }
 

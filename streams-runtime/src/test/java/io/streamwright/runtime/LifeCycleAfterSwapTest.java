@@ -1,5 +1,6 @@
 package io.streamwright.runtime;
 
+import static com.google.common.collect.Iterables.getOnlyElement;
 import static io.streamwright.runtime.AppHarness.LONG;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -7,6 +8,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.streamwright.AutoOffsetReset;
 import io.streamwright.StreamsBuilder;
+import io.streamwright.TaskMetadata;
+import io.streamwright.errors.LogAndContinueProcessingExceptionHandler;
 import io.streamwright.errors.MissingSourceTopicException;
 import io.streamwright.errors.StreamsException;
 import io.streamwright.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
@@ -18,19 +21,25 @@ import io.streamwright.query.KeyQuery;
 import io.streamwright.query.StateQueryRequest;
 import io.streamwright.query.StateQueryResult;
 import io.streamwright.runtime.StreamsApp.State;
+import io.streamwright.state.Stores;
 import io.streamwright.testing.KafkaNames;
 import io.streamwright.testing.LongRuns;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.kafka.clients.consumer.NoOffsetForPartitionException;
+import org.apache.kafka.common.Metric;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.SerializationException;
 import org.apache.kafka.common.serialization.Serdes;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a program for Kafka Streams expects of the start, and of adding and removing threads. */
@@ -136,6 +145,122 @@ final class LifeCycleAfterSwapTest {
 
             assertThat(app.removeStreamThread()).isPresent();
             awaitRebalances(3);
+        }
+    }
+
+    @Test
+    void beforeTheStart_threadsAreListedAndCounted(@TempDir Path directory) {
+        builder.stream("in").to("out");
+        try (AppHarness harness = withInput(directory);
+                StreamsApp app = harness.app(builder.build(), harness.settings("num.stream.threads", "2"))) {
+            assertThat(app.metadataForLocalThreads())
+                    .extracting(thread -> thread.threadName() + " " + thread.threadState())
+                    .containsExactlyInAnyOrder("app-worker-1 CREATED", "app-worker-2 CREATED");
+            assertThat(metrics(app, "alive-stream-threads"))
+                    .extracting(Metric::metricValue)
+                    .containsExactly(2);
+        }
+    }
+
+    @Test
+    void afterTheClose_metricsAreGone(@TempDir Path directory) {
+        try (AppHarness harness = withInput(directory);
+                StreamsApp app = copying(harness)) {
+            app.start();
+
+            assertThat(app.close(LONG)).isTrue();
+
+            assertThat(app.metrics()).isEmpty();
+        }
+    }
+
+    @Test
+    void lagSelectedByName_hasAClientIdLikeThatOfAConsumer(@TempDir Path directory) {
+        builder.stream("in").to("out");
+        try (AppHarness harness = withInput(directory);
+                StreamsApp app = harness.app(builder.build(), harness.settings("client.id", "till"))) {
+            app.start();
+
+            await().atMost(LONG).until(() -> !metrics(app, "records-lag").isEmpty());
+
+            assertThat(Map.copyOf(
+                            metrics(app, "records-lag").get(0).metricName().tags()))
+                    .isEqualTo(Map.of("thread-id", "till-worker-1", "task-id", "0_0", "client-id", "till"));
+        }
+    }
+
+    private static List<? extends Metric> metrics(StreamsApp app, String name) {
+        return app.metrics().values().stream()
+                .filter(metric -> metric.metricName().name().equals(name))
+                .toList();
+    }
+
+    @Test
+    void taskMetadataIsKept_followsTheCommits(@TempDir Path directory) throws InterruptedException {
+        var input = new TopicPartition("in", 0);
+        try (AppHarness harness = withInput(directory);
+                StreamsApp app = copying(harness)) {
+            app.start();
+            assertThat(app.awaitCaughtUp(LONG)).isTrue();
+            TaskMetadata task =
+                    getOnlyElement(getOnlyElement(app.metadataForLocalThreads()).activeTasks());
+            assertThat(task.committedOffsets()).isEqualTo(Map.of(input, -1L));
+
+            harness.write("in", "key", "value");
+
+            await().atMost(LONG).until(() -> task.committedOffsets().get(input) > 0);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', ERROR", "false, ERROR", "true, RUNNING"})
+    void globalProcessorFails_handlersContinueOnlyIfEnabled(String enabled, String state, @TempDir Path directory) {
+        var processed = new CopyOnWriteArrayList<String>();
+        builder.addGlobalStore(
+                Stores.keyValueStoreBuilder(Stores.inMemoryKeyValueStore("names"), Serdes.String(), Serdes.String()),
+                "names",
+                Consumed.with(Serdes.String(), Serdes.String()),
+                () -> record -> processed.add(String.valueOf(Integer.parseInt(record.value()))));
+        builder.stream("in").to("out");
+        try (AppHarness harness = withInput(directory)) {
+            harness.createTopic("names", 1);
+            Properties settings = harness.settings(
+                    "processing.exception.handler", LogAndContinueProcessingExceptionHandler.class.getName());
+            if (!enabled.isEmpty()) {
+                settings.put("processing.exception.handler.global.enabled", enabled);
+            }
+            try (StreamsApp app = harness.app(builder.build(), settings)) {
+                app.setUncaughtExceptionHandler(failure -> StreamThreadExceptionResponse.REPLACE_THREAD);
+                app.start();
+                await().atMost(LONG).until(app::state, State.RUNNING::equals);
+
+                harness.write("names", "a", "no number", "b", "1");
+
+                await().atMost(LONG).until(() -> !processed.isEmpty() || app.state() == State.ERROR);
+                assertThat(app.state()).hasToString(state);
+            }
+        }
+    }
+
+    @Test
+    @Tag("broker")
+    @LongRuns.Only // the copy of the library starts a broker of its own
+    void inputTopicIsDeletedOnKafka_applicationFails(@TempDir Path directory) {
+        String id = "deleted-input";
+        builder.stream(id).foreach((key, value) -> {});
+        try (var harness = new AppHarness(
+                        directory, Logs.installed(), KafkaBroker.shared().address());
+                StreamsApp app = harness.app(
+                        builder.build(), harness.settings("application.id", id, "metadata.max.age.ms", "200"))) {
+            harness.createTopic(id, 1);
+            app.start();
+            SharedTasksFixture.awaitShare(app, 1);
+
+            harness.log().topics().delete(id);
+
+            assertThat(AppHarness.awaitFailure(app))
+                    .isInstanceOf(MissingSourceTopicException.class)
+                    .hasMessageContaining(id);
         }
     }
 

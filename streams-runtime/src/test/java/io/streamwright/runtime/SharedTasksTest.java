@@ -108,7 +108,9 @@ final class SharedTasksTest extends SharedGroupFixture {
             group.tell(group.forgetOldest());
             group.settle(); // it is given all tasks again, and cannot even close them yet
             second = start("second");
-            awaitShare(second, 0);
+            await().atMost(AppHarness.LONG)
+                    .until(() -> second.status().readiness().ok());
+            assertThat(tasksOf(second)).isZero();
             assertThat(openings).containsOnlyKeys("first 0_0", "first 0_1", "first 0_2", "first 0_3");
         } finally {
             halt.end();

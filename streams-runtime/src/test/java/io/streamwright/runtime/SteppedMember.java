@@ -104,7 +104,7 @@ final class SteppedMember implements AutoCloseable {
         var noStandbys = new Standbys(
                 "standby",
                 log,
-                new StandbySupport(null, null, null, null, null, null, null, services.supervisor(), null));
+                new StandbySupport(null, null, null, null, null, null, null, services.supervisor(), null, null));
         var workers = new WorkerPool(engine, layout, noStandbys, member.directories(), membership);
         worker = Iterables.getOnlyElement(workers.takeWaiting());
         globals = engine.globalLoop();

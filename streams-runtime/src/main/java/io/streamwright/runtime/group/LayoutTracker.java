@@ -49,6 +49,9 @@ public final class LayoutTracker {
     // Volatile: replaced by the rebalancing thread, read by any.
     private volatile Snapshot snapshot;
 
+    /** Confined to the thread that calls {@link #findDeletedInputs}. */
+    private Set<String> missingInputs = Set.of();
+
     /**
      * Creates a tracker and computes the application's tasks and internal topics from the input topics that exist now.
      *
@@ -100,6 +103,20 @@ public final class LayoutTracker {
      */
     public boolean isOutdated() {
         return propose().map(proposed -> !proposed.layout().equals(current())).orElse(true);
+    }
+
+    /**
+     * Returns the topics that tasks read by name, and that were missing at the last call too: a broker that has just
+     * started may not know a topic yet. Called by one thread.
+     */
+    public Set<String> findDeletedInputs() {
+        Set<String> named = new TreeSet<>();
+        tasks().values().forEach(task -> task.inputs().keySet().forEach(input -> named.add(input.topic())));
+        named.retainAll(subscription.namedTopics());
+        named.removeAll(topics.partitionCounts(named).keySet());
+        Set<String> deleted = new TreeSet<>(Sets.intersection(named, missingInputs));
+        missingInputs = named;
+        return deleted;
     }
 
     /**

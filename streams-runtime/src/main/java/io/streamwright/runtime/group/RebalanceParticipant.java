@@ -28,9 +28,18 @@ import org.slf4j.LoggerFactory;
 /**
  * This instance's side of the rebalance protocol: reports its tasks and applies its assignments.
  *
+ * <p><b>Rule:</b> the instance is {@code REBALANCING} while its assignment has moving tasks, because queries find no owner of
+ * their keys. That ends after {@link #MOVE_LIMIT} at the latest, so that an owner that cannot close a task holds up no other
+ * instance.
+ *
  * <p>Thread-safe. Callbacks run on the membership thread, and the first assignment may arrive before the workers exist.
  */
 public final class RebalanceParticipant implements GroupParticipant {
+    /** The name under which the {@link Supervisor} waits for moving tasks. */
+    public static final String MOVING_TASKS = "moving tasks";
+
+    private static final Duration MOVE_LIMIT = Duration.ofSeconds(10);
+
     private static final Logger LOG = LoggerFactory.getLogger(RebalanceParticipant.class);
 
     private static final int NONE = -1;
@@ -56,6 +65,8 @@ public final class RebalanceParticipant implements GroupParticipant {
     private OptionalLong nextRebalanceNanos = OptionalLong.empty();
     /** Whether a standby has caught up since the last subscription was sent. */
     private boolean caughtUp;
+    /** Since when all assignments have had moving tasks; empty if the last one has none. Volatile: written under the lock. */
+    private volatile OptionalLong movingSinceNanos = OptionalLong.empty();
 
     /** Creates a participant, whose workers are attached later by {@link #begin}. */
     public RebalanceParticipant(
@@ -99,7 +110,31 @@ public final class RebalanceParticipant implements GroupParticipant {
         MemberAssignment assignment = pending;
         pending = null;
         if (assignment != null) {
-            workers.run(assignment.active(), assignment.standby());
+            awaitMovingTasks(assignment);
+            run(workers, assignment);
+        }
+    }
+
+    private void awaitMovingTasks(MemberAssignment assignment) {
+        if (!assignment.moving().isEmpty() && movingSinceNanos.isEmpty()) {
+            movingSinceNanos = OptionalLong.of(clock.nanoTime());
+            supervisor.rebalanceUntilReady(Set.of(MOVING_TASKS));
+        }
+    }
+
+    private void run(TaskHolder workers, MemberAssignment assignment) {
+        workers.run(assignment.active(), assignment.standby());
+        if (assignment.moving().isEmpty()) {
+            movingSinceNanos = OptionalLong.empty();
+            supervisor.ready(MOVING_TASKS); // only now, when the supervisor waits for the tasks that have arrived
+        }
+    }
+
+    /** Ends an overdue wait for moving tasks. Call it periodically; it does not wait for a running rebalance. */
+    public void limitWaitForMovingTasks() {
+        OptionalLong since = movingSinceNanos;
+        if (since.isPresent() && clock.nanoTime() - since.getAsLong() >= MOVE_LIMIT.toNanos()) {
+            supervisor.ready(MOVING_TASKS);
         }
     }
 
@@ -183,6 +218,9 @@ public final class RebalanceParticipant implements GroupParticipant {
                     + " asked all of them to shut down: " + assignment.stop()));
             return;
         }
+        if (holder != null) {
+            awaitMovingTasks(assignment); // before queries see the assignment
+        }
         if (!prepare(assignment)) {
             return;
         }
@@ -198,7 +236,7 @@ public final class RebalanceParticipant implements GroupParticipant {
         if (holder == null) {
             pending = assignment;
         } else {
-            holder.run(assignment.active(), assignment.standby());
+            run(holder, assignment);
         }
     }
 

@@ -286,6 +286,13 @@ public final class MetadataQueries {
         return all;
     }
 
+    /** Returns the metadata of workers that have neither tasks nor clients yet. */
+    public static Set<ThreadMetadata> unstartedWorkers(List<String> names, String clientId) {
+        return names.stream()
+                .map(name -> new LocalWorker(clientId, name, "CREATED", "", "", Set.of(), Set.of(), Set.of()))
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
     private static TaskMetadata standby(TaskSpec task) {
         return new LocalTask(task.id(), task.inputs().keySet(), Map.of(), Map.of());
     }
@@ -322,11 +329,12 @@ public final class MetadataQueries {
             ready &= view.isPresent() && view.get().isCurrent();
             Map<TopicPartition, Long> reachable = new HashMap<>(ends);
             reachable.keySet().retainAll(task.inputs().keySet());
-            active.add(new LocalTask(
+            var snapshot = new LocalTask(
                     task.id(),
                     task.inputs().keySet(),
                     view.map(TaskView::consumed).orElse(Map.of()),
-                    reachable));
+                    reachable);
+            active.add(Dialect.CURRENT.hasLiveTaskMetadata() ? new LiveTask(snapshot, tasks) : snapshot);
         }
         String running = ready ? "RUNNING" : "STARTING";
         return new LocalWorker(

@@ -51,6 +51,20 @@ public final class RunLoop {
     }
 
     /**
+     * Like {@link #run}, for a loop whose every step polls once.
+     *
+     * @param watch closed when the steps have ended
+     * @param pollMs the longest wait of a poll
+     */
+    public void runWatched(PollWatch watch, long pollMs, BooleanSupplier isDone, Runnable step, Runnable close) {
+        Runnable watchedStep = () -> {
+            watch.pollsFor(pollMs);
+            step.run();
+        };
+        run(() -> {}, isDone, watchedStep, () -> LastSteps.take(List.of(watch::close, close)));
+    }
+
+    /**
      * Clears the calling thread's interrupt flag, which would make every later call to Kafka or the embedded log fail.
      *
      * @param loop the name to use in the warning that is logged if the flag was set

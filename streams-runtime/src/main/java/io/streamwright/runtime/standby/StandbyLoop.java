@@ -35,6 +35,7 @@ final class StandbyLoop {
     /** The capacity of the standby thread's message queue. Each rebalance posts only a few messages. */
     private static final int MAILBOX_CAPACITY = 10_000;
 
+    private final String name;
     private final StandbySupport support;
     private final StandbySupport.Settings settings;
     private final RunLoop loop;
@@ -49,6 +50,7 @@ final class StandbyLoop {
     private volatile boolean closeRequested;
 
     StandbyLoop(String name, LogClient log, StandbySupport support) {
+        this.name = name;
         this.support = support;
         this.settings = support.settings();
         this.loop = new RunLoop(name, support.supervisor());
@@ -100,7 +102,8 @@ final class StandbyLoop {
 
     /** Runs until it is asked to close. */
     void run() {
-        loop.run(() -> {}, () -> closeRequested, this::step, this::closeAll);
+        loop.runWatched(
+                support.watcher().apply(name), settings.pollMs(), () -> closeRequested, this::step, this::closeAll);
     }
 
     private void step() {

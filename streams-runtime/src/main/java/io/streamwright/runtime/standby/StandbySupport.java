@@ -5,6 +5,7 @@ import io.streamwright.loop.Clock;
 import io.streamwright.processor.TaskId;
 import io.streamwright.runtime.disk.TaskDirectories;
 import io.streamwright.runtime.query.LocalTasks;
+import io.streamwright.runtime.reading.PollWatch;
 import io.streamwright.runtime.reading.Supervisor;
 import io.streamwright.task.StandbyTask;
 import io.streamwright.transaction.ErrorRules;
@@ -14,6 +15,7 @@ import java.util.function.Function;
  * The settings and application services used by the standby loop.
  *
  * @param onCaughtUp called when a task's lag falls to {@code acceptable.recovery.lag} or below
+ * @param watcher starts to watch the calling thread, given its name
  */
 public record StandbySupport(
         Settings settings,
@@ -24,7 +26,8 @@ public record StandbySupport(
         LocalTasks localTasks,
         Runnable onCaughtUp,
         Supervisor supervisor,
-        PartitionLookups lookups) {
+        PartitionLookups lookups,
+        Function<String, PollWatch> watcher) {
 
     /**
      * The settings of the standby loop.

@@ -14,7 +14,7 @@ final class HealthChecks {
 
     private HealthChecks() {}
 
-    /** Passes unless the application has failed or a worker hangs: a restart cures neither a restore nor an outage. */
+    /** Passes unless the application has failed or a thread hangs: a restart cures neither a restore nor an outage. */
     static Health liveness(String state, boolean hasFailed, StatusBoard board) {
         return hasFailed
                 ? new Health(false, "The application has failed; its state is " + state + ".")

@@ -1,6 +1,8 @@
 package io.streamwright.runtime.status;
 
+import com.google.common.math.LongMath;
 import io.streamwright.loop.Clock;
+import io.streamwright.runtime.reading.PollWatch;
 import io.streamwright.runtime.status.StatusBoard.OpenTask;
 import io.streamwright.store.rocksdb.DiskSpaceWait;
 import java.nio.file.Path;
@@ -8,6 +10,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -15,9 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the workers that hang.
+ * Finds the threads that hang: workers, and the followers, which are the global and the standby thread.
  *
- * <p><b>Rule:</b> a worker hangs if it has not polled for {@code max.poll.interval.ms}, whichever code holds it up. A wait
+ * <p><b>Rule:</b> a thread hangs if it has not polled for {@code max.poll.interval.ms}, whichever code holds it up. A wait
  * for disk space does not count, because neither a restart nor the user's code can end it.
  *
  * <p>Thread-safe. Times are milliseconds of a monotonic clock.
@@ -36,13 +39,13 @@ public final class HungWorkers {
         this.clock = clock;
     }
 
-    /** Returns whether any worker hangs. */
+    /** Returns whether any worker hangs. A follower does not count, since it runs no task that could move. */
     public boolean exist() {
-        return !hung().isEmpty();
+        return hung().stream().anyMatch(watch -> watch.isWorker);
     }
 
-    /** Says where the first of the hung workers is, without quoting any data; empty if none hangs. */
-    Optional<String> finding() {
+    /** Says where the first of the hung threads is, without quoting any data; empty if none hangs. */
+    public Optional<String> finding() {
         return hung().stream().findFirst().map(this::describe);
     }
 
@@ -50,13 +53,17 @@ public final class HungWorkers {
         long nowMs = clock.monotonicMs();
         return watches.stream()
                 .filter(watch -> watch.hangsAt(nowMs))
-                .sorted(Comparator.comparing(watch -> watch.worker))
+                .sorted(Comparator.comparing(watch -> watch.name))
                 .toList();
     }
 
     private String describe(Watch watch) {
+        String silence = ": it has not polled for max.poll.interval.ms=" + watch.limitMs + ".";
+        if (!watch.isWorker) {
+            return "Thread " + watch.name + " hangs, so its stores are not updated" + silence;
+        }
         String place = tasks.stream()
-                .filter(task -> task.thread().equals(watch.worker))
+                .filter(task -> task.thread().equals(watch.name))
                 .flatMap(task -> task.watch().look().stream()
                         .map(at -> " in task " + task.spec().id()
                                 + at.operator()
@@ -65,58 +72,66 @@ public final class HungWorkers {
                                 + at.record().map(record -> ", on " + record).orElse("")))
                 .findFirst()
                 .orElse(" outside the turns of its tasks");
-        return "Worker " + watch.worker + " hangs" + place + ": it has not polled for max.poll.interval.ms="
-                + watch.limitMs + ".";
+        return "Worker " + watch.name + " hangs" + place + silence;
     }
 
-    /** Logs each hang once, with the worker's stack, and then its end. Called by one thread. */
+    /** Logs each hang once, with the thread's stack, and then its end. Called by one thread. */
     void logChanges() {
         long nowMs = clock.monotonicMs();
         for (Watch watch : watches) {
             long polledMs = watch.polledMs.get();
-            if (watch.loggedPolledMs != POLLING && watch.loggedPolledMs != polledMs) {
-                watch.loggedPolledMs = POLLING;
-                LOG.info("worker {} polls again", watch.worker);
+            if (watch.loggedPolledMs.isPresent() && watch.loggedPolledMs.getAsLong() != polledMs) {
+                watch.loggedPolledMs = OptionalLong.empty();
+                LOG.info("{} {} polls again", watch.isWorker ? "worker" : "thread", watch.name);
             }
-            if (watch.loggedPolledMs == POLLING && watch.hangsAt(nowMs)) {
-                watch.loggedPolledMs = polledMs;
-                var stack = new Throwable("the stack of " + watch.worker);
+            if (watch.loggedPolledMs.isEmpty() && watch.hangsAt(nowMs)) {
+                watch.loggedPolledMs = OptionalLong.of(polledMs);
+                var stack = new Throwable("the stack of " + watch.name);
                 stack.setStackTrace(watch.thread.getStackTrace());
-                LOG.warn(
-                        "{} Other instances, if there are any, take this one's tasks until it polls again."
-                                + " Raise the setting if the code is only slow",
-                        describe(watch),
-                        stack);
+                String effect = watch.isWorker
+                        ? " Other instances, if there are any, take this one's tasks until it polls again."
+                        : "";
+                LOG.warn("{}{} Raise the setting if the code is only slow", describe(watch), effect, stack);
             }
         }
     }
 
     /**
-     * Starts to watch the calling thread.
+     * Starts to watch the calling thread, which is a worker.
      *
      * @param stateDirectory where its stores are
      */
     public Watch watch(String worker, long limitMs, Path stateDirectory) {
-        var watch = new Watch(worker, limitMs, stateDirectory);
+        return add(new Watch(worker, true, limitMs, stateDirectory));
+    }
+
+    /** Like {@link #watch}, for the global or the standby thread. */
+    public Watch watchFollower(String thread, long limitMs, Path stateDirectory) {
+        return add(new Watch(thread, false, limitMs, stateDirectory));
+    }
+
+    private Watch add(Watch watch) {
         watches.add(watch);
         return watch;
     }
 
-    /** The polls of one worker, which reports them. */
-    public final class Watch implements AutoCloseable {
+    /** The polls of one thread, which reports them. */
+    public final class Watch implements PollWatch {
         private final Thread thread = Thread.currentThread();
-        private final String worker;
+        private final String name;
+        private final boolean isWorker;
         private final long limitMs;
         private final Path stateDirectory;
 
         /** When the last poll ended; {@code POLLING} during one. */
         private final AtomicLong polledMs = new AtomicLong(clock.monotonicMs());
 
-        /** The poll after which the hang that was logged began; {@code POLLING} without one. Owner: the status thread. */
-        private long loggedPolledMs = POLLING;
+        /** The poll after which the hang that was logged began; empty without one. Owner: the status thread. */
+        private OptionalLong loggedPolledMs = OptionalLong.empty();
 
-        private Watch(String worker, long limitMs, Path stateDirectory) {
-            this.worker = worker;
+        private Watch(String name, boolean isWorker, long limitMs, Path stateDirectory) {
+            this.name = name;
+            this.isWorker = isWorker;
             this.limitMs = limitMs;
             this.stateDirectory = stateDirectory;
         }
@@ -127,6 +142,11 @@ public final class HungWorkers {
 
         public void pollEnded(long nowMs) {
             polledMs.setRelease(nowMs);
+        }
+
+        @Override
+        public void pollsFor(long maxWaitMs) {
+            pollEnded(LongMath.saturatedAdd(clock.monotonicMs(), maxWaitMs));
         }
 
         private boolean hangsAt(long nowMs) {

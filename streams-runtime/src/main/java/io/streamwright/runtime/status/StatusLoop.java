@@ -28,18 +28,26 @@ public final class StatusLoop implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StatusLoop.class);
 
     private static final long TICK_MS = 250;
+    private static final int TICKS_PER_SECOND = 4;
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
     private final StatusSources sources;
     private final LogClient log;
     private final PeriodicSummary summary;
+    private final Runnable everySecond;
     private final CountDownLatch closing = new CountDownLatch(1);
     /** Each task's status when its commit count last changed. Confined to the thread. */
     private final Map<TaskId, TaskStatus> atLastCommit = new HashMap<>();
 
     private final LoopThread thread;
 
-    public StatusLoop(String name, StatusSources sources, LogClient log, long summaryIntervalMs) {
+    /**
+     * Starts the thread.
+     *
+     * @param everySecond other periodic work of the instance, which must not block
+     */
+    public StatusLoop(String name, StatusSources sources, LogClient log, long summaryIntervalMs, Runnable everySecond) {
+        this.everySecond = everySecond;
         this.sources = sources;
         this.log = log;
         this.summary = new PeriodicSummary(sources, summaryIntervalMs);
@@ -47,9 +55,12 @@ public final class StatusLoop implements AutoCloseable {
     }
 
     private void run() {
-        while (!Uninterruptibles.awaitUninterruptibly(closing, TICK_MS, TimeUnit.MILLISECONDS)) {
+        for (long tick = 0; !Uninterruptibles.awaitUninterruptibly(closing, TICK_MS, TimeUnit.MILLISECONDS); tick++) {
             try {
                 sources.board().hungWorkers().logChanges();
+                if (tick % TICKS_PER_SECOND == 0) {
+                    everySecond.run();
+                }
                 LogProbe probe = sources.board().probe();
                 probe.served(newlyCommitted());
                 if (probe.isDue()) {

@@ -13,6 +13,7 @@ import io.streamwright.processor.TaskId;
 import io.streamwright.runtime.reading.Supervisor;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -28,6 +29,8 @@ final class RebalanceParticipantTest {
     private final List<Set<TaskId>> runs = new ArrayList<>();
     private final List<RuntimeException> asked = new ArrayList<>();
     private final List<Set<TaskId>> untouchable = new ArrayList<>();
+    private final Set<String> awaited = new HashSet<>();
+    private Duration skipped = Duration.ZERO;
     private final RebalanceParticipant participant = participant("mine");
 
     private RebalanceParticipant participant(String fingerprint) {
@@ -49,7 +52,17 @@ final class RebalanceParticipantTest {
                         Clock.system(),
                         fingerprint),
                 new Holder(),
-                Clock.system());
+                new Clock() {
+                    @Override
+                    public long nowMs() {
+                        return Clock.system().nowMs();
+                    }
+
+                    @Override
+                    public long nanoTime() {
+                        return Clock.system().nanoTime() + skipped.toNanos();
+                    }
+                });
     }
 
     private static MemberAssignment part(Set<TaskId> active, String refusal) {
@@ -114,6 +127,46 @@ final class RebalanceParticipantTest {
     }
 
     @Test
+    void taskMoves_rebalancingUntilTheNextAssignment() {
+        participant.assigned(7, withMovingTasks());
+        participant.limitWaitForMovingTasks();
+        assertThat(awaited).containsExactly(RebalanceParticipant.MOVING_TASKS);
+
+        participant.assigned(8, GroupFormat.write(part(TASKS, ""), "mine"));
+
+        assertThat(awaited).isEmpty();
+    }
+
+    @Test
+    void taskKeepsMoving_rebalancingEndsAtTheLimit() {
+        participant.assigned(7, withMovingTasks());
+        assertThat(awaited).isNotEmpty();
+
+        skipped = Duration.ofSeconds(10);
+        participant.limitWaitForMovingTasks();
+        participant.assigned(8, withMovingTasks());
+
+        assertThat(awaited).isEmpty();
+    }
+
+    private static byte[] withMovingTasks() {
+        return GroupFormat.write(
+                new MemberAssignment(
+                        Set.of(),
+                        Set.of(),
+                        Map.of(),
+                        Map.of(),
+                        Duration.ZERO,
+                        "",
+                        Set.of(),
+                        "",
+                        Map.of(),
+                        Map.of(),
+                        TASKS),
+                "mine");
+    }
+
+    @Test
     void failedMembership_reachesTheHandlerAndEndsWhateverItReturns() {
         participant.failed(new IllegalStateException("fenced"));
 
@@ -157,6 +210,16 @@ final class RebalanceParticipantTest {
         @Override
         public boolean shouldRetry(RuntimeException failure) {
             return asked.add(failure);
+        }
+
+        @Override
+        public void rebalanceUntilReady(Set<String> names) {
+            awaited.addAll(names);
+        }
+
+        @Override
+        public void ready(String name) {
+            awaited.remove(name);
         }
 
         @Override

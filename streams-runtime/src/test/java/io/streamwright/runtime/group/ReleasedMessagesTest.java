@@ -50,7 +50,7 @@ final class ReleasedMessagesTest {
                 "000473746f70 000468617368 0003613a32"); // stop, topology hash, query host
 
         assertThat(GroupFormat.readState(released)).isEqualTo(state);
-        assertThat(GroupFormat.write(state)).isEqualTo(released);
+        assertThat(GroupFormat.write(state)).isEqualTo(inVersion5(released, ""));
     }
 
     @Test
@@ -65,7 +65,8 @@ final class ReleasedMessagesTest {
                 Set.of("in"),
                 "no",
                 Map.of("a:2", tasks(5)),
-                Map.of("b:2", tasks(6)));
+                Map.of("b:2", tasks(6)),
+                Set.of());
         byte[] released = bytes(
                 "0004 00000001 0003305f31 00000001 0003305f32", // version, active and standby tasks
                 "00000001 0003613a31 00000001 0003305f33", // active tasks by host
@@ -76,7 +77,11 @@ final class ReleasedMessagesTest {
                 "00000001 0003623a32 00000001 0003305f36"); // standby tasks by query host
 
         assertThat(GroupFormat.readPart(released, "hash")).contains(assignment);
-        assertThat(GroupFormat.write(assignment, "hash")).isEqualTo(released);
+        assertThat(GroupFormat.write(assignment, "hash")).isEqualTo(inVersion5(released, "00000000")); // moving tasks
+    }
+
+    private static byte[] inVersion5(byte[] released, String appendedHex) {
+        return bytes("0005", HexFormat.of().formatHex(released, Short.BYTES, released.length), appendedHex);
     }
 
     private static Set<TaskId> tasks(int partition) {

@@ -35,8 +35,8 @@ final class StandbyMetadataTest {
         List<TaskId> ids = List.of(new TaskId(0, 0), new TaskId(0, 1));
         var tasks = new LocalTasks();
         tasks.allTasks(ids.stream().map(id -> new TaskSpec(id, part, Map.of())).toList());
-        tasks.assigned(new MemberAssignment(
-                Set.of(), Set.copyOf(ids), Map.of(), Map.of(), Duration.ZERO, "", Set.of(), "", Map.of(), Map.of()));
+        tasks.assigned(
+                new MemberAssignment(Set.of(), Set.copyOf(ids), Map.of(), Map.of(), Duration.ZERO, "", Set.of(), ""));
         tasks.opened(new TaskView(ids.get(0)));
         var metadata = new MetadataQueries(null, tasks, new Running(), "app", HostInfo.unavailable());
         var workers = List.of(new WorkerTasks("one", List.of(), Set.of()), new WorkerTasks("two", List.of(), Set.of()));

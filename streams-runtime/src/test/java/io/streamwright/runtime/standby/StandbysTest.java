@@ -2,6 +2,7 @@ package io.streamwright.runtime.standby;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.streamwright.errors.CategoryTransactionErrorHandler;
 import io.streamwright.errors.ErrorClassifier;
@@ -14,6 +15,8 @@ import io.streamwright.processor.TaskId;
 import io.streamwright.runtime.disk.TaskDirectories;
 import io.streamwright.runtime.query.LocalTasks;
 import io.streamwright.runtime.reading.Supervisor;
+import io.streamwright.runtime.status.HungWorkers;
+import io.streamwright.runtime.status.StatusBoard;
 import io.streamwright.task.StandbyTask;
 import io.streamwright.testing.FaultyLog;
 import io.streamwright.testing.LogCall;
@@ -43,6 +46,7 @@ final class StandbysTest {
     private final TaskDirectories directories = new TaskDirectories();
     private final FaultyLog faults = new FaultyLog();
     private final LogClient log = faults.open("memory:standbys", Map.of());
+    private final HungWorkers hung = new StatusBoard(Clock.system()).hungWorkers();
     private final BlockingQueue<TaskId> openings = new LinkedBlockingQueue<>();
     private final CompletableFuture<@Nullable RuntimeException> ended = new CompletableFuture<>();
 
@@ -67,7 +71,8 @@ final class StandbysTest {
                         new LocalTasks(),
                         () -> {},
                         new Retrying(),
-                        new PartitionLookups(log)));
+                        new PartitionLookups(log),
+                        thread -> hung.watchFollower(thread, 50, directory)));
     }
 
     private final class Retrying implements Supervisor {
@@ -100,6 +105,25 @@ final class StandbysTest {
         assertThat(openings.poll(WAIT_SECONDS, TimeUnit.SECONDS)).isEqualTo(TASK);
         standbys.requestClose();
         assertThat(ended.get(WAIT_SECONDS, TimeUnit.SECONDS)).isNull();
+    }
+
+    @Test
+    void threadBlocks_isFoundButMovesNoTasks() throws Exception {
+        var released = new CompletableFuture<StandbyTask>();
+        Standbys standbys = standbys(task -> released.join());
+
+        standbys.follow(Set.of(TASK));
+
+        try {
+            await().until(() -> hung.finding().isPresent());
+            assertThat(hung.finding().orElseThrow()).startsWith("Thread copies hangs");
+            assertThat(hung.exist()).isFalse();
+        } finally {
+            standbys.requestClose();
+            released.completeExceptionally(new StreamsException("the disk is gone"));
+        }
+        assertThat(ended.get(WAIT_SECONDS, TimeUnit.SECONDS)).isNull();
+        assertThat(hung.finding()).isEmpty();
     }
 
     @Test
