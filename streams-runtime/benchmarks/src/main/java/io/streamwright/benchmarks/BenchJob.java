@@ -50,6 +50,9 @@ public final class BenchJob extends Job {
     @Option(names = "--quick", description = "One run of the four main workloads, with ks-tuned as the only peer.")
     boolean quick;
 
+    @Option(names = "--record-path", description = "Only count the code that one record runs, from poll to commit.")
+    boolean recordPath;
+
     @Option(
             names = "--runs",
             paramLabel = "N",
@@ -149,6 +152,10 @@ public final class BenchJob extends Job {
                 scale);
         try (Testbed testbed =
                 new Testbed(directory, jvmOptions, settings, seconds, measuredSeconds.orElse(NEXMARK_SECONDS))) {
+            if (recordPath) {
+                RecordPaths.print(testbed, console);
+                return true;
+            }
             Suite suite = new Suite(testbed, console, runs, scale, ledgerInputs, idle);
             if (plan.entrySet().stream()
                             .filter(part -> part.getKey() != Workload.RESTORE) // it has its own brokers
