@@ -3,7 +3,11 @@ package io.streamwright.log;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TransactionAbortableException;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
@@ -86,5 +90,21 @@ public interface GroupCommitSupport {
     }
 
     /** A committer's writer. If tasks share it, it must implement {@link #flush}. */
-    interface Writer extends TransactionalWriter {}
+    interface Writer extends TransactionalWriter {
+        /**
+         * Flushes, and then commits if {@code mayCommit} agrees. If it does not, the future fails and the transaction stays open.
+         * Until the future completes, only {@link #unacknowledged}, {@link #throttleTimeMs} and {@link #close} may be called.
+         *
+         * @param mayCommit may be called by any thread
+         * @param owner runs an action on the calling thread, for a writer that has no thread for the whole sequence
+         */
+        default CompletableFuture<CommitResult> commitIf(BooleanSupplier mayCommit, Executor owner) {
+            return flush().thenComposeAsync(
+                            flushed -> mayCommit.getAsBoolean()
+                                    ? commit()
+                                    : CompletableFuture.failedFuture(
+                                            new TransactionAbortableException("the commit was withdrawn")),
+                            owner);
+        }
+    }
 }

@@ -99,7 +99,7 @@ public interface TransactionalWriter extends AutoCloseable {
      * <p>Call it before the commit, or after the commit's future has failed. Between a successful commit and the next
      * {@link #begin}, the future fails with an {@link IllegalStateException}, even if the commit's result was never
      * checked. After a commit that took effect but whose response was lost, it fails with a {@link
-     * org.apache.kafka.common.errors.ProducerFencedException}: reopen the transactional id.
+     * org.apache.kafka.common.errors.ProducerFencedException} or a subclass: reopen the transactional id.
      *
      * <p>After any other failure the transaction is still open: retry, or close the writer.
      *

@@ -14,8 +14,8 @@ public final class BusyTimer {
     private long estimatedCalls;
     private long estimatedNanos;
 
-    /** Makes the timer take samples, which it does not do by default. */
-    public void enable(MetricGroup node) {
+    /** Creates a timer that takes its samples at the pace of a node's metrics. */
+    public BusyTimer(MetricGroup node) {
         node.sampleWith(calls);
     }
 

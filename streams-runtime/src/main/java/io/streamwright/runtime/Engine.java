@@ -22,6 +22,7 @@ import io.streamwright.task.GlobalTask;
 import io.streamwright.task.InstanceServices;
 import io.streamwright.task.StandbyTask;
 import io.streamwright.task.Task;
+import io.streamwright.task.TaskAssembly;
 import io.streamwright.task.TaskDefinition;
 import io.streamwright.task.graph.SharedWork;
 import io.streamwright.task.input.MetadataLimit;
@@ -193,15 +194,8 @@ final class Engine {
         TaskId id = spec.id();
         var resources = new TransactionResources(
                 id, log, writers.writerFor(spec), restorer, settings.workers().errors(), commits);
-        var task = new Task(
-                definitions.definition(spec, globalStores()),
-                definitions.environment(id),
-                settings.task().sharedBy(initialTasks),
-                input,
-                resources,
-                forTasks,
-                events,
-                topics.outputLookup());
+        Task task = new TaskAssembly(settings.task().sharedBy(initialTasks), forTasks, input, topics.outputLookup())
+                .build(definitions.definition(spec, globalStores()), definitions.environment(id), resources, events);
         if (queriesAwaitWrites() && !task.view().stores().isEmpty()) {
             TransactionEvent commit = nowMs -> {
                 if (task.isRunning()) {

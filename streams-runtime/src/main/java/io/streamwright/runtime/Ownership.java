@@ -1,6 +1,7 @@
 package io.streamwright.runtime;
 
 import com.google.common.base.Throwables;
+import io.streamwright.errors.StreamsException;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.client.MemberExpelledException;
 import java.util.ArrayList;
@@ -126,6 +127,11 @@ final class Ownership {
         }
         LOG.warn("group {} has not confirmed that this instance still owns its tasks", membership.groupId(), error);
         return true;
+    }
+
+    /** Logs a failure that the next owner of a task may have caused. */
+    static void ignore(StreamsException failure) {
+        LOG.info("this instance had dropped out of its group, and so ignores: {}", failure.getMessage());
     }
 
     /** Returns whether all checks are decided. */

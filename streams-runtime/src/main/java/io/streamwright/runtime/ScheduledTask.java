@@ -61,7 +61,7 @@ final class ScheduledTask {
      * slices, unless it has left as much unused in earlier ones.
      */
     void ranFor(long elapsedMs) {
-        long maxSavedMs = task.work().records() > 0 ? MAX_SAVED_MS : 0; // the steps of opening save nothing
+        long maxSavedMs = task.recordsAndResults() > 0 ? MAX_SAVED_MS : 0; // the steps of opening save nothing
         overrunMs = Longs.constrainToRange(overrunMs + elapsedMs - Task.TURN_MS, -maxSavedMs, MAX_OVERRUN_MS);
         changed();
     }
@@ -79,7 +79,6 @@ final class ScheduledTask {
     }
 
     void commit(long nowMs) {
-
         recordsAtCommit = task.recordsAndResults();
         task.commit(nowMs);
         changed();

@@ -16,13 +16,16 @@ import io.streamwright.transaction.TaskWriter;
 import io.streamwright.transaction.committer.CommitterResources;
 import io.streamwright.transaction.committer.CommitterSettings;
 import io.streamwright.transaction.committer.Committers;
+import io.streamwright.transaction.committer.Gathering;
 import io.streamwright.transaction.committer.HandOverPlan;
 import io.streamwright.transaction.committer.Loops;
 import io.streamwright.transaction.committer.OwnCommitters;
 import io.streamwright.transaction.committer.SharedCommitters;
+import io.streamwright.transaction.committer.StagedGathering;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -49,7 +52,7 @@ final class TaskWriters {
     /** The topics for dead letters and late records, which any task may write. */
     private final Set<String> sideOutputs;
 
-    private final HandOverPlan handOver;
+    private final Optional<HandOverPlan> handOver;
     private final Committers committers;
 
     /** Starts the shared committers, unless the settings or the log ask for one for each task. */
@@ -84,8 +87,9 @@ final class TaskWriters {
                 && !scope.equalsIgnoreCase(StreamsConfig.TRANSACTION_SCOPE_TASK)
                 && !tasks.isEmpty();
         this.handOver = shares && config.getBoolean(StreamsConfig.REPARTITION_HAND_OVER_CONFIG)
-                ? HandOverPlan.of(services.topology(), this::needsNoOffsets, settings.applicationId())
-                : HandOverPlan.NONE;
+                ? Optional.of(HandOverPlan.of(services.topology(), this::needsNoOffsets, settings.applicationId()))
+                        .filter(plan -> !plan.topics().isEmpty())
+                : Optional.empty();
         Loops untraced = UntracedLoops.of(loops, definitions);
         this.committers = shares
                 ? new SharedCommitters(
@@ -136,7 +140,11 @@ final class TaskWriters {
      * @param wake makes the worker ask its schedule again
      */
     CommitSchedule scheduleFor(Runnable wake) {
-        return new CommitSchedule(committers.attend(wake), handOver, services.clock()::monotonicMs);
+        long timeoutMs = settings.task().transactionTimeoutMs();
+        Gathering.Attendee attendee = committers.attend(wake);
+        return handOver.isEmpty()
+                ? new CommitSchedule(attendee, timeoutMs)
+                : new HandOverSchedule((StagedGathering.StagedAttendee) attendee, timeoutMs, handOver.get());
     }
 
     private WriterLoad loadOf(List<TaskSpec> tasks) {

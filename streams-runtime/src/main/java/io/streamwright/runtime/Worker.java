@@ -3,23 +3,18 @@ package io.streamwright.runtime;
 import com.google.common.collect.Lists;
 import com.google.common.math.LongMath;
 import io.streamwright.assign.TaskSpec;
-import io.streamwright.errors.StreamsException;
-import io.streamwright.log.FetchedRecords;
-import io.streamwright.log.LogReader;
-import io.streamwright.log.ReaderOptions;
 import io.streamwright.loop.LastSteps;
 import io.streamwright.loop.Mailbox;
 import io.streamwright.metrics.MetricGroup;
 import io.streamwright.metrics.WorkerMeter;
 import io.streamwright.processor.TaskId;
 import io.streamwright.runtime.reading.RunLoop;
-import io.streamwright.runtime.status.HungWorkers;
 import io.streamwright.runtime.status.StatusBoard;
 import io.streamwright.store.Restorer;
 import io.streamwright.task.Task;
 import io.streamwright.task.TaskFailure;
+import io.streamwright.task.TaskReporter;
 import io.streamwright.task.TaskStatus;
-import io.streamwright.transaction.RetryPolicy;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -31,16 +26,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
-import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.InterruptException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,12 +51,6 @@ final class Worker {
 
     private static final int CONTROL_MESSAGES = 64;
 
-    /**
-     * The heap budget for the buffered input records of all the worker's partitions. Once it is used up, a partition
-     * may buffer more only while it holds less than this size divided by the number of partitions.
-     */
-    private static final long INPUT_BUFFER_BYTES = 32L << 20;
-
     /** The time after which the worker polls again between two tasks, rather than waiting until all tasks have run. */
     private static final long READ_INTERVAL_MS = 50;
 
@@ -76,7 +59,6 @@ final class Worker {
 
     private final String name;
     private final Engine engine;
-    private final LogReader reader;
     private final WorkerInput input;
     private final Restorer restorer;
     private final AppServices services;
@@ -94,28 +76,15 @@ final class Worker {
     private final Map<TaskId, Deque<Consumer<TaskSpec>>> leaving = new HashMap<>();
 
     private final CommitSchedule commits;
-    private final Map<TopicPartition, ScheduledTask> byInput = new LinkedHashMap<>();
-    private final PausedInputs paused;
-    private final RetryPolicy pollRetries;
     private final Ownership ownership;
     private final WorkerMeter meter;
     private final CountDownLatch ended = new CountDownLatch(1);
-    /**
-     * Whether the worker is in a blocking {@link #poll} or about to enter one, so that a thread that posts it a message
-     * must wake it.
-     */
-    private final AtomicBoolean blocked = new AtomicBoolean();
 
     /**
      * The tasks in the order in which each loop iteration runs them. The list is replaced rather than modified, because
      * a task may be added during an iteration.
      */
     private List<ScheduledTask> round = List.of();
-
-    private long lastReadMs;
-
-    /** Null unless the worker has a thread of its own. */
-    private HungWorkers.@Nullable Watch watch;
 
     /**
      * When the last loop iteration began running the tasks, in monotonic time. A task may not have handled its
@@ -128,8 +97,6 @@ final class Worker {
     private boolean ready;
     private boolean closing;
     private boolean retiring;
-    private boolean isPollFailurePending;
-    private long readNotBeforeMs = Long.MIN_VALUE;
     // Volatile: set by the closing thread.
     private volatile boolean closeRequested;
 
@@ -140,23 +107,24 @@ final class Worker {
         this.engine = engine;
         this.services = engine.services();
         this.settings = services.settings().workers();
-        this.reader = engine.log().openReader(ReaderOptions.DEFAULT);
-        this.input = new WorkerInput(reader, engine.createLookups());
-        this.restorer = engine.createRestorer();
-        this.loop = new RunLoop(name, services.supervisor());
-        this.paused = new PausedInputs(reader);
-        this.pollRetries = RetryPolicy.forPolls(settings.errors());
         this.meter =
                 services.metrics().worker(name, services.settings().identity().process());
-        this.mailbox = new Mailbox<>(engine.maxTasks() * MESSAGES_PER_TASK + CONTROL_MESSAGES, this::wakeIfBlocked);
-        this.ownership = new Ownership(engine.membership(), engine.log().blockingCalls(), () -> mailbox.post(() -> {}));
-        this.commits = engine.writers().scheduleFor(() -> mailbox.post(() -> {}));
+        this.ownership = new Ownership(engine.membership(), engine.log().blockingCalls(), this::wake);
+        this.input = new WorkerInput(name, engine, ownership, meter);
+        this.restorer = engine.createRestorer();
+        this.loop = new RunLoop(name, services.supervisor());
+        this.mailbox = new Mailbox<>(engine.maxTasks() * MESSAGES_PER_TASK + CONTROL_MESSAGES, input::wakeIfBlocked);
+        this.commits = engine.writers().scheduleFor(this::wake);
+    }
+
+    private void wake() {
+        mailbox.post(() -> {});
     }
 
     /** Makes the worker commit and close all its tasks, then end. Thread-safe. */
     void requestClose() {
         closeRequested = true;
-        reader.wakeup();
+        input.wakeup();
     }
 
     /** Assigns a task, which must not be open elsewhere. Ignored if the worker is closing. Thread-safe. */
@@ -171,7 +139,7 @@ final class Worker {
         TaskId id = spec.id();
         assigned.put(id, spec);
         if (leaving.containsKey(id)) {
-            handOver(id);
+            release(id);
             return;
         }
         open(spec);
@@ -194,7 +162,7 @@ final class Worker {
     /** Asks the worker to close a lost task immediately, without committing. Thread-safe. */
     void drop(TaskId task) {
         mailbox.post(() -> ifOpen(task, lost -> {
-            lost.takeFailure().ifPresent(Worker::ignore);
+            lost.takeFailure().ifPresent(Ownership::ignore);
             lost.drop();
             lost.takeFailure().ifPresent(services.supervisor()::shouldRetry); // of closing, which no other owner causes
         }));
@@ -208,7 +176,7 @@ final class Worker {
         }
     }
 
-    /** Stops the worker once its tasks are handed over. Call {@link #revoke} for each of them first. Thread-safe. */
+    /** Stops the worker once its tasks are released. Call {@link #revoke} for each of them first. Thread-safe. */
     void requestRetirement() {
         mailbox.post(() -> retiring = true);
     }
@@ -233,7 +201,7 @@ final class Worker {
 
     /** Wakes the worker from a blocking poll. Thread-safe. */
     void wakeup() {
-        reader.wakeup();
+        input.wakeup();
     }
 
     /** Returns whether the calling thread is the worker's. Thread-safe. */
@@ -251,15 +219,12 @@ final class Worker {
     }
 
     private void startWatched() {
-        RuntimeSettings all = services.settings();
-        watch = services.board().hungWorkers().watch(name, all.maxPollIntervalMs(), all.stateDirectory());
+        input.watchThread();
         start();
     }
 
     private void closeWatched() {
-        if (watch != null) {
-            watch.close();
-        }
+        input.endWatch();
         close();
     }
 
@@ -279,15 +244,12 @@ final class Worker {
         applyTaskChanges();
     }
 
-    /**
-     * Updates the round and the reader's assignment, once for all tasks that have come or gone. {@link #read} pauses a
-     * new task's partitions until it runs.
-     */
+    /** Updates the round and the reader's assignment, once for all tasks that have come or gone. */
     private void applyTaskChanges() {
         if (tasksChanged) {
             tasksChanged = false;
             round = List.copyOf(tasks.values());
-            reader.assign(byInput.keySet());
+            input.assign(round);
         }
     }
 
@@ -307,18 +269,18 @@ final class Worker {
             }
             throw e;
         }
+        commits.opened(task);
         tasks.put(id, scheduled);
         tasksChanged = true;
         services.localTasks().opened(task.view());
         services.board()
                 .opened(new StatusBoard.OpenTask(
                         spec, name, task.watch(), engine.writers().committers().exclusiveId(id)));
-        spec.inputs().keySet().forEach(partition -> byInput.put(partition, scheduled));
     }
 
     private void publishMetrics(ScheduledTask scheduled) {
         MetricGroup group = scheduled.meter().group();
-        scheduled.task().publishMetrics(group);
+        scheduled.task().reporter().publishMetrics(group);
         TaskId id = scheduled.task().id();
         StatusBoard board = services.board();
         group.valueNamedAsInClients(
@@ -370,7 +332,7 @@ final class Worker {
         busy |= checkOwnership();
         engine.offsetHistory().saveIfDue();
         engine.purge().purgeIfDue(nowMs);
-        handOver();
+        releaseClosedTasks();
         reportReady();
         if (ready && arriving.isEmpty()) {
             restorer.closeIfIdle();
@@ -391,14 +353,14 @@ final class Worker {
                         || engine.globalLoop().filter(GlobalLoop::isStuck).isPresent());
         boolean worked = scheduled.task().step(nowMs);
         if (worked) {
-            scheduled.meter().ran(start, scheduled.task().work());
+            scheduled.meter().ran(start, scheduled.task().reporter().work());
         }
         return worked;
     }
 
     private boolean commitDue() {
         long start = meter.now();
-        boolean started = commits.commitDue(round);
+        boolean started = commits.commitDue(round, nowMs());
         meter.committing(start);
         return started;
     }
@@ -417,7 +379,7 @@ final class Worker {
     private void betweenTurns() {
         takeResponses();
         commitDue();
-        if (nowMs() - lastReadMs >= READ_INTERVAL_MS) {
+        if (nowMs() - input.lastReadMs() >= READ_INTERVAL_MS) {
             read(Duration.ZERO);
         }
     }
@@ -440,23 +402,23 @@ final class Worker {
     /**
      * Removes the revoked tasks that have finished closing, and passes each to the callback given to {@code revoke}.
      */
-    private void handOver() {
+    private void releaseClosedTasks() {
         for (TaskId id : List.copyOf(leaving.keySet())) {
             Task task = task(id);
             if (task != null && task.isClosed() && !closing) {
                 forget(id);
-                handOver(id);
+                release(id);
             }
         }
         applyTaskChanges();
     }
 
-    private void handOver(TaskId id) {
+    private void release(TaskId id) {
         Deque<Consumer<TaskSpec>> all = leaving.get(id);
         Consumer<TaskSpec> next = all == null ? null : all.poll();
         TaskSpec spec = assigned.remove(id);
         if (next == null || spec == null) {
-            throw new IllegalStateException("worker " + name + " has no task " + id + " to hand over");
+            throw new IllegalStateException("worker " + name + " has no task " + id + " to release");
         }
         leaving.computeIfPresent(id, (any, rest) -> rest.isEmpty() ? null : rest);
         next.accept(spec);
@@ -465,15 +427,10 @@ final class Worker {
     private void forget(TaskId id) {
         ScheduledTask scheduled = Objects.requireNonNull(tasks.remove(id));
         tasksChanged = true;
-        spec(id).inputs().keySet().forEach(byInput::remove);
-        paused.forget(spec(id).inputs().keySet());
+        commits.removed(scheduled.task());
         services.board().moved(id);
         scheduled.meter().close();
         arriving.remove(id);
-    }
-
-    private TaskSpec spec(TaskId id) {
-        return Objects.requireNonNull(assigned.get(id), () -> "worker " + name + " has no task " + id);
     }
 
     private void report(ScheduledTask scheduled, long nowMs) {
@@ -482,18 +439,20 @@ final class Worker {
         }
         Task task = scheduled.task();
         task.takeFailure().ifPresent(failure -> {
-            ownership.check(scheduled.memberSince(), () -> handleFailure(scheduled, failure), () -> ignore(failure));
+            ownership.check(
+                    scheduled.memberSince(), () -> handleFailure(scheduled, failure), () -> Ownership.ignore(failure));
             checkOwnership();
         });
-        engine.purge().noteConsumed(task.purgeableOffsets());
-        engine.purge().noteExpired(task.expiredOffsets());
+        TaskReporter reporter = task.reporter();
+        engine.purge().noteConsumed(reporter.purgeableOffsets());
+        engine.purge().noteExpired(reporter.expiredOffsets());
         engine.offsetHistory().note(task::committedOffsets, task.isClosed());
         TaskStatus status = task.status();
         services.board().publish(task.id(), status);
         if (task.isClosed()) {
             services.board().errors().closed(task.id());
         }
-        scheduled.meter().report(status, task.openIterators(), task.drops());
+        scheduled.meter().report(status, reporter.openIterators(), reporter.drops());
     }
 
     /** Returns how often a task that does no work is reported. That would otherwise occupy a worker with many tasks. */
@@ -526,129 +485,13 @@ final class Worker {
         }
     }
 
-    /**
-     * Polls the consumer for the partitions whose tasks can accept records, and buffers the records in the tasks.
-     * Returns whether any task's input changed.
-     */
     private boolean read(Duration timeout) {
-        boolean open =
-                !closing && !isPollFailurePending && !services.supervisor().isPaused() && nowMs() >= readNotBeforeMs;
-        long shareBytes = INPUT_BUFFER_BYTES / Math.max(1, byInput.size());
-        long spareBytes = INPUT_BUFFER_BYTES;
-        for (ScheduledTask scheduled : round) {
-            spareBytes -= scheduled.task().inputs().queues().bytes();
-        }
-        long maxBytes = spareBytes > 0 ? INPUT_BUFFER_BYTES : shareBytes;
-        byInput.forEach((partition, scheduled) -> {
-            Task task = scheduled.task();
-            paused.want(partition, open && task.isRunning() && task.inputs().hasRoom(partition, maxBytes));
-        });
-        paused.apply();
-        try {
-            List<FetchedRecords> polled = poll(timeout);
-            pollRetries.succeeded();
-            for (FetchedRecords fetched : polled) {
-                ScheduledTask scheduled = byInput.get(fetched.partition());
-                if (scheduled != null) {
-                    spareBytes -= scheduled.task().inputs().add(fetched, shareBytes, spareBytes);
-                    scheduled.changed();
-                }
-            }
-            return !polled.isEmpty();
-        } catch (OffsetOutOfRangeException e) {
-            e.offsetOutOfRangePartitions().forEach((partition, offset) -> {
-                ScheduledTask scheduled = byInput.get(partition);
-                if (scheduled != null) {
-                    Runnable confirm = scheduled.task().inputs().outOfRange(partition, offset);
-                    ownership.check(scheduled.memberSince(), confirm, () -> {});
-                }
-            });
-            checkOwnership();
-            return true;
-        } catch (InterruptException e) {
-            LOG.debug("worker {} was interrupted while it read", name, e); // the next round clears and reports it
-        } catch (KafkaException e) {
-            pollFailed(e, nowMs());
-        }
-        return false;
-    }
-
-    /**
-     * Polls the reader, with {@link #blocked} set so that a mailbox message wakes only a waiting worker. A wake-up
-     * makes the next poll return nothing, so waking a busy worker for each message would keep it from reading.
-     *
-     * <p>No message is missed: the worker sets the flag before it checks the mailbox, and a sender posts before it
-     * checks the flag.
-     */
-    private List<FetchedRecords> poll(Duration timeout) {
-        blocked.set(!timeout.isZero());
-        long start = meter.now();
-        int records = 0;
-        if (watch != null) {
-            watch.pollStarted();
-        }
-        try {
-            List<FetchedRecords> polled = reader.poll(mailbox.isEmpty() ? timeout : Duration.ZERO);
-            for (FetchedRecords fetched : polled) {
-                records += fetched.records().size();
-            }
-            return polled;
-        } finally {
-            meter.polled(start, records);
-            blocked.set(false);
-            lastReadMs = nowMs();
-            if (watch != null) {
-                watch.pollEnded(lastReadMs);
-            }
-        }
-    }
-
-    private void wakeIfBlocked() {
-        if (blocked.getAndSet(false)) {
-            reader.wakeup();
-        }
-    }
-
-    /** Schedules a retry if the error is retriable or the user's handler asks for one; otherwise shuts down. */
-    private void pollFailed(KafkaException cause, long nowMs) {
-        OptionalLong backoffMs = pollRetries.backoffMs(cause, nowMs);
-        if (backoffMs.isPresent()) {
-            LOG.warn("worker {} reads again in {} ms: {}", name, backoffMs.getAsLong(), cause.toString());
-            readNotBeforeMs = nowMs + backoffMs.getAsLong();
-            return;
-        }
-        StreamsException failure =
-                new StreamsException("worker " + name + " cannot read its inputs: " + cause.getMessage(), cause);
-        if (isPollFailurePending) {
-            LOG.debug("worker {} has failed to read again", name, failure);
-            return;
-        }
-        isPollFailurePending = true;
-        int memberSince =
-                round.stream().mapToInt(ScheduledTask::memberSince).min().orElseGet(ownership::memberSince);
-        ownership.check(memberSince, () -> handlePollFailure(failure), () -> {
-            isPollFailurePending = false;
-            ignore(failure);
-        });
-        checkOwnership();
-    }
-
-    private void handlePollFailure(StreamsException failure) {
-        isPollFailurePending = false;
-        if (services.supervisor().shouldRetry(failure)) {
-            LOG.warn("worker {} reads again in {} ms", name, settings.retryBackoffMs(), failure);
-            readNotBeforeMs = nowMs() + settings.retryBackoffMs();
-        }
-    }
-
-    /** Logs a failure that the next owner of a task may have caused. */
-    private static void ignore(StreamsException failure) {
-        LOG.info("this instance had dropped out of its group, and so ignores: {}", failure.getMessage());
+        return input.read(timeout, closing, () -> !mailbox.isEmpty());
     }
 
     /** Returns when the earliest retry backoff of the worker or its tasks ends, or {@code nowMs} without one. */
     long waitsUntilMs(long nowMs) {
-        long soonest = readNotBeforeMs > nowMs ? readNotBeforeMs : Long.MAX_VALUE;
+        long soonest = input.notBeforeMs() > nowMs ? input.notBeforeMs() : Long.MAX_VALUE;
         soonest = ownership.nextStepMs() > nowMs ? Math.min(soonest, ownership.nextStepMs()) : soonest;
         for (Task task : tasks()) {
             long untilMs = task.waitsUntilMs();
@@ -694,7 +537,7 @@ final class Worker {
         tasks.values().forEach(scheduled -> steps.add(scheduled.task()::close));
         tasks.values().forEach(scheduled -> steps.add(scheduled.meter()::close));
         steps.add(restorer::close);
-        steps.add(reader::close);
+        steps.add(input::close);
         steps.add(() -> meter.report(WorkerMeter.State.DEAD));
         if (retiring) {
             steps.add(() -> services.metrics().removeWorker(name));

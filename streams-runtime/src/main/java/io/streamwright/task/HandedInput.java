@@ -3,10 +3,10 @@ package io.streamwright.task;
 import com.google.common.collect.Iterables;
 import io.streamwright.log.LogRecord;
 import io.streamwright.task.input.InputQueue;
+import io.streamwright.task.input.OffsetKeeper;
 import io.streamwright.task.input.TaskInputs;
 import io.streamwright.task.rollback.TransactionalState;
 import io.streamwright.transaction.Offer;
-import io.streamwright.transaction.TaskWriter;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -29,36 +29,58 @@ import org.jspecify.annotations.Nullable;
 public final class HandedInput implements TransactionalState {
     private static final int BATCH_RECORDS = 256;
     private static final int MAX_MISSES = 32;
-    private static final int MIN_PAUSE_GROUPS = 4;
-    private static final int MAX_PAUSE_GROUPS = 1_024;
+    private static final int MIN_PAUSE_BUNDLES = 4;
+    private static final int MAX_PAUSE_BUNDLES = 1_024;
 
+    private final Task task;
     private final TaskInputs inputs;
-    private final TaskWriter writer;
+    private final Offer.Reader writer;
     private final List<Feed> feeds = new ArrayList<>();
     private final Map<Offer, Integer> taken = new HashMap<>();
 
     private long sealedRecords;
-    private long committedRecords;
 
-    /** The number of groups in a row in which records were left over. */
+    /** The number of bundles in a row in which records were left over. */
     private int misses;
 
-    private int pauseGroups;
-    private int nextPauseGroups = MIN_PAUSE_GROUPS;
+    private int pauseBundles;
+    private int nextPauseBundles = MIN_PAUSE_BUNDLES;
 
-    HandedInput(TaskInputs inputs, TaskWriter writer) {
-        this.inputs = inputs;
-        this.writer = writer;
+    private HandedInput(Task task) {
+        this.task = task;
+        this.inputs = task.inputs();
+        this.writer = (Offer.Reader) task.writer;
+    }
+
+    /** Lets a new task take offers. Its writer must be an {@link Offer.Reader}. */
+    public static HandedInput attachTo(Task task) {
+        HandedInput handed = task.pipeline.context.rollback().register(new HandedInput(task));
+        task.pipeline.faults.postponeWhile(handed::isUncommitted);
+        return handed;
+    }
+
+    /** Offers the task the records of other tasks' commits, and returns whether it will work on some. */
+    public boolean offer(Function<TopicPartition, List<? extends Offer>> offers) {
+        RecordPipeline pipeline = task.pipeline;
+        if (task.takesInput()
+                && pipeline.budget.mayRiskRewind()
+                && !pipeline.offsets.anyKeeper(OffsetKeeper::deliversInput)) {
+            accept(offers);
+            if (task.isCommitting()) {
+                stop(); // its transaction was full, so that the writers must slow down
+            }
+        }
+        return hasMore();
     }
 
     /** Accepts the offers for the task's inputs, unless it pauses. */
-    void accept(Function<TopicPartition, List<? extends Offer>> offers) {
-        if (pauseGroups > 0) {
-            pauseGroups -= inputs.isLagging() || inputs.queues().nonEmptyCount() > 0 ? 0 : 1;
+    private void accept(Function<TopicPartition, List<? extends Offer>> offers) {
+        if (pauseBundles > 0) {
+            pauseBundles -= inputs.isLagging() || inputs.queues().nonEmptyCount() > 0 ? 0 : 1;
             return;
         }
         if (!taken.isEmpty()) {
-            return; // a group that is sent again offers the same records
+            return; // a bundle that is sent again offers the same records
         }
         for (InputQueue queue : inputs.queues().all()) {
             List<? extends Offer> accepted = offers.apply(queue.partition());
@@ -100,14 +122,10 @@ public final class HandedInput implements TransactionalState {
         return !taken.isEmpty() || sealedRecords > 0;
     }
 
-    long committedRecords() {
-        return committedRecords;
-    }
-
     private void pause() {
         misses = 0;
-        pauseGroups = nextPauseGroups;
-        nextPauseGroups = Math.min(MAX_PAUSE_GROUPS, 2 * nextPauseGroups);
+        pauseBundles = nextPauseBundles;
+        nextPauseBundles = Math.min(MAX_PAUSE_BUNDLES, 2 * nextPauseBundles);
     }
 
     @Override
@@ -124,9 +142,9 @@ public final class HandedInput implements TransactionalState {
     @Override
     public void committed() {
         if (sealedRecords > 0) {
-            committedRecords += sealedRecords;
+            inputs.countHandedRecords(sealedRecords);
             sealedRecords = 0;
-            nextPauseGroups = Math.max(MIN_PAUSE_GROUPS, nextPauseGroups - (misses == 0 ? 1 : 0));
+            nextPauseBundles = Math.max(MIN_PAUSE_BUNDLES, nextPauseBundles - (misses == 0 ? 1 : 0));
         }
     }
 

@@ -13,31 +13,25 @@ final class RecordPace {
     /** Beyond this, older turns are given half their weight. */
     private static final long MAX_SLOW_MS = 20_000;
 
-    private long lastRecordMs = Long.MIN_VALUE;
+    private long seenMs;
+    private long seenRecords;
     private long slowMs;
     private long slowRecords;
 
-    void turnEnded(long startMs, long endMs, long records) {
-        if (records == 0) {
-            return;
-        }
-        lastRecordMs = endMs;
-        if (endMs - startMs < records) {
+    /** Takes the total length of the turns that have processed records, and the number of those records. */
+    void update(long totalMs, long totalRecords) {
+        long elapsedMs = totalMs - seenMs;
+        long records = totalRecords - seenRecords;
+        seenMs = totalMs;
+        seenRecords = totalRecords;
+        if (elapsedMs < records) {
             slowMs = 0;
             slowRecords = 0;
-            return;
+        } else if (records > 0) {
+            int weight = slowMs > MAX_SLOW_MS ? 2 : 1;
+            slowMs = slowMs / weight + elapsedMs;
+            slowRecords = slowRecords / weight + records;
         }
-        if (slowMs > MAX_SLOW_MS) {
-            slowMs /= 2;
-            slowRecords /= 2;
-        }
-        slowMs += endMs - startMs;
-        slowRecords += records;
-    }
-
-    /** Returns {@link Long#MIN_VALUE} before the first record. */
-    long lastRecordMs() {
-        return lastRecordMs;
     }
 
     /** Returns the average time for a record if records are slow, and otherwise 0. */

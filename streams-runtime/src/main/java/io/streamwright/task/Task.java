@@ -3,44 +3,23 @@ package io.streamwright.task;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.base.Throwables;
-import com.google.common.collect.Maps;
 import io.streamwright.errors.StreamsException;
 import io.streamwright.loop.Causes;
 import io.streamwright.loop.LastSteps;
 import io.streamwright.loop.Owner;
-import io.streamwright.metrics.DropSite;
-import io.streamwright.metrics.MetricGroup;
-import io.streamwright.metrics.TaskWork;
 import io.streamwright.processor.StateStore;
 import io.streamwright.processor.TaskId;
 import io.streamwright.store.view.TaskView;
 import io.streamwright.task.TaskPhase.Event;
-import io.streamwright.task.TaskStatus.Stage;
-import io.streamwright.task.fault.DeadLetterOutput;
 import io.streamwright.task.fault.RecordFault;
-import io.streamwright.task.fault.RecordFaults;
-import io.streamwright.task.fault.RecordHandlers;
 import io.streamwright.task.fault.RecordSkippedException;
-import io.streamwright.task.graph.OperatorWait;
-import io.streamwright.task.graph.ProcessorGraph;
 import io.streamwright.task.graph.TaskContext;
-import io.streamwright.task.graph.TaskEnvironment;
-import io.streamwright.task.graph.TaskTrace;
 import io.streamwright.task.graph.TaskWatch;
-import io.streamwright.task.input.InputQueue;
-import io.streamwright.task.input.InputQueues;
-import io.streamwright.task.input.StartOffsets;
-import io.streamwright.task.input.TaskInput;
 import io.streamwright.task.input.TaskInputs;
-import io.streamwright.task.output.Output;
-import io.streamwright.task.output.TransactionOutput;
-import io.streamwright.task.output.TransactionOutput.Appending;
-import io.streamwright.task.time.TimeStatus;
-import io.streamwright.transaction.HandOverFailedException;
 import io.streamwright.transaction.LogCallFailedException;
-import io.streamwright.transaction.Offer;
+import io.streamwright.transaction.RewindException;
 import io.streamwright.transaction.TaskTransaction;
-import io.streamwright.transaction.TransactionCounters;
+import io.streamwright.transaction.TaskWriter;
 import io.streamwright.transaction.TransactionEvent;
 import io.streamwright.transaction.TransactionFailedException;
 import io.streamwright.transaction.TransactionResources;
@@ -49,10 +28,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.function.IntSupplier;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -73,7 +50,7 @@ public final class Task {
      * The longest commit interval at which tasks commit or flush caches earlier than necessary. A longer interval is
      * taken as a request for fewer table updates.
      */
-    public static final long MAX_INTERVAL_FOR_EARLY_OUTPUT_MS = 100;
+    public static final long MAX_ADAPTIVE_INTERVAL_MS = 100;
 
     private static final Logger LOG = LoggerFactory.getLogger(Task.class);
 
@@ -83,37 +60,33 @@ public final class Task {
      */
     private static final long MAX_BACKOFF_WHILE_CLOSING_MS = 5_000;
 
-    private static final long MAX_COMMIT_DELAY_MS = 1_000;
-    private static final long TIME_STATUS_INTERVAL_MS = 100;
     private static final long NEVER = Long.MAX_VALUE;
 
+    final RecordPipeline pipeline;
+    final TaskWriter writer;
+
     private final TaskId id;
-    private final TaskSettings settings;
+    private final long transactionTimeoutMs;
     private final TaskContext context;
-    private final RecordFaults faults;
-    private final TaskInputs inputs;
-    private final RecordPipeline pipeline;
     private final TaskTransaction transaction;
     private final Owner owner;
     private final TaskWatch watch;
-    private final Optional<TaskTrace> trace;
-    private final RecordPace pace = new RecordPace();
+    private final TaskReporter reporter;
 
-    private TaskPhase phase = TaskPhase.RUNNING;
+    TaskPhase phase = TaskPhase.RUNNING;
+    long lastStepMs;
+
+    /** When a turn last processed a record, and how long all such turns have taken. */
+    long lastRecordMs = Long.MIN_VALUE;
+
+    long processingMs;
+
     private boolean started;
     private boolean closeRequested;
     private boolean paused;
     private long closingSinceMs = NEVER;
     private long resumeAtMs = Long.MIN_VALUE;
     private long commitIntervalMs;
-
-    /** Cached, because computing it after every turn would be too slow. */
-    private TimeStatus time = TimeStatus.NONE;
-
-    private Optional<OperatorWait> operatorWait = Optional.empty();
-    private TransactionCounters countersAtTime = TransactionCounters.NONE;
-    private long timeDueMs = Long.MIN_VALUE;
-    private long lastStepMs;
 
     /**
      * An error that occurred while the previous transaction was committing, to be handled when that commit ends. Set in
@@ -133,95 +106,23 @@ public final class Task {
      */
     private @Nullable TaskFailure failure;
 
-    /**
-     * Creates a task and opens its stores. The first calls of {@code step} bring it to its last commit.
-     *
-     * @param input the stream thread's consumer, with the task's partitions assigned
-     * @param events hands the results of asynchronous calls, such as commits, to the task's stream thread; called by
-     *     threads of the log client
-     * @param partitionCount returns a live view of the partition count of an output topic, which it may create
-     */
-    public Task(
-            TaskDefinition definition,
-            TaskEnvironment environment,
+    /** Called by {@link TaskAssembly}. {@code labels} gives the display name of a node. */
+    Task(
             TaskSettings settings,
-            TaskInput input,
+            RecordPipeline pipeline,
             TransactionResources resources,
-            InstanceServices instance,
             Consumer<TransactionEvent> events,
-            Function<String, IntSupplier> partitionCount) {
-        this.id = environment.taskId();
-        this.settings = settings;
+            UnaryOperator<String> labels) {
+        this.pipeline = pipeline;
+        this.writer = resources.writer();
+        this.id = resources.task();
+        this.transactionTimeoutMs = settings.transactionTimeoutMs();
         this.commitIntervalMs = settings.commitIntervalMs();
+        this.context = pipeline.context;
         this.owner = new Owner("task " + id);
-        this.context = new TaskContext(
-                environment,
-                settings.time(),
-                definition.subTopology(),
-                definition.globals()::readOnly,
-                definition.stores(),
-                settings.stateMemoryMaxBytes());
-        this.watch = new TaskWatch(context.cursor(), definition.subTopology()::label);
-        try {
-            this.trace = instance.tracing().map(context::trace);
-            Output output = new TransactionOutput(trace.map(this::tracedAppend).orElse(this::append), partitionCount);
-            RecordHandlers handlers = trace.map(spans -> settings.handlers().reportingTo(spans::failed))
-                    .orElse(settings.handlers());
-            this.faults = new RecordFaults(
-                    handlers,
-                    output,
-                    new DeadLetterOutput(
-                            output,
-                            environment.clock(),
-                            environment.applicationId(),
-                            instance.history(),
-                            Maps.toMap(definition.inputs().keySet(), input.lookups()::topicId)));
-
-            var graph =
-                    new ProcessorGraph(definition.subTopology(), context, output, faults, settings.defaultExtractor());
-            List<InputQueue> queues = definition.inputs().entrySet().stream()
-                    .map(source -> new InputQueue(source.getKey(), graph.source(source.getValue())))
-                    .toList();
-            this.inputs = new TaskInputs(
-                    id,
-                    new InputQueues(queues, settings.maxIdleMs()),
-                    new StartOffsets(
-                            input.lookups(),
-                            definition.offsetResets(),
-                            definition.requireNeverCommitted(),
-                            environment.clock()),
-                    input,
-                    settings.maxBufferedRecords());
-            this.pipeline = new RecordPipeline(
-                    definition, settings, context, graph, faults, inputs, instance, resources.writer());
-            context.work()
-                    .connect(instance.work(), action -> events.accept(nowMs -> action.run()), pipeline::catchUpOf);
-            this.transaction = new TaskTransaction(resources, context.stores(), pipeline, events);
-        } catch (Throwable e) {
-            context.stores().close();
-            throw e;
-        }
-    }
-
-    /**
-     * Writes an output record in the task's transaction. The sinks call this method because they must be built before
-     * the transaction object exists.
-     */
-    private void append(
-            TopicPartition partition,
-            long timestamp,
-            byte @Nullable [] key,
-            byte @Nullable [] value,
-            Header[] headers) {
-        transaction.append(partition, timestamp, key, value, headers);
-    }
-
-    /** The dead letters of a failed task commit apart from its work, so no span could learn their outcome. */
-    private Appending tracedAppend(TaskTrace spans) {
-        Appending plain = this::append;
-        Appending traced = spans.sendingTo(plain);
-        return (partition, timestamp, key, value, headers) -> (phase == TaskPhase.WRITING_DEAD_LETTERS ? plain : traced)
-                .append(partition, timestamp, key, value, headers);
+        this.watch = new TaskWatch(context.cursor(), labels);
+        this.transaction = new TaskTransaction(resources, context.stores(), pipeline, events);
+        this.reporter = new TaskReporter(this, pipeline, transaction, labels);
     }
 
     /** Does a bounded amount of work, and returns whether there was any. */
@@ -285,30 +186,33 @@ public final class Task {
         if (!mayProcess() || nowMs < transaction.notBeforeMs()) {
             return false;
         }
-        inputs.skipGaps();
+        pipeline.inputs.skipGaps();
         if (!pipeline.hasWork(nowMs) || paused) {
             return context.stores().flushIfDue();
         }
         transaction.open(nowMs);
-        long recordsBefore = pipeline.records();
+        long recordsBefore = pipeline.records;
         pipeline.process(nowMs, nowMs + Math.min(TURN_MS, commitIntervalMs));
         if (commitIntervalMs == 0) {
             context.requestCommit();
         }
         long endMs = context.environment().monotonicMs();
-        pace.turnEnded(nowMs, endMs, pipeline.records() - recordsBefore);
+        if (pipeline.records > recordsBefore) {
+            lastRecordMs = endMs;
+            processingMs += endMs - nowMs;
+        }
         commitIfFull(endMs);
         return true;
     }
 
     private boolean mayProcess() {
         return transaction.isReady()
-                || (transaction.isCommitting() && pipeline.limits().mayOverlap());
+                || (transaction.isCommitting() && !pipeline.budget.isFull() && pipeline.budget.mayRiskRewind());
     }
 
     /** Commits the open transaction if it has reached a size limit or a commit was requested. Returns whether it did. */
     private boolean commitIfFull(long nowMs) {
-        boolean isFull = transaction.isOpen() && pipeline.limits().isFull();
+        boolean isFull = transaction.isOpen() && pipeline.budget.isFull();
         if (isFull) {
             transaction.commit(nowMs);
         }
@@ -332,26 +236,17 @@ public final class Task {
         guarded(() -> commitIfFull(nowMs), nowMs);
     }
 
-    /** Offers the task the records of other tasks' commits, and returns whether it will work on some. */
-    public boolean offer(Function<TopicPartition, List<? extends Offer>> offers) {
-        owner.check();
-        HandedInput handed = handedInput();
-        if (isRunning() && !paused && waitsForNoRetry() && pipeline.takesOffers()) {
-            handed.accept(offers);
-            if (transaction.isCommitting()) {
-                handed.stop(); // its transaction was full, so that the writers must slow down
-            }
-        }
-        return handed.hasMore();
+    /** Returns whether the task would process input now, or after its commit in flight. */
+    boolean takesInput() {
+        return isRunning()
+                && !paused
+                && (transaction.isReady() || transaction.isCommitting())
+                && lastStepMs >= backoffEndMs();
     }
 
-    private boolean waitsForNoRetry() {
-        return (transaction.isReady() || transaction.isCommitting())
-                && lastStepMs >= Math.max(resumeAtMs, transaction.notBeforeMs());
-    }
-
-    public HandedInput handedInput() {
-        return pipeline.handedInput();
+    /** Returns when the task may continue after an error; in the past if it does not wait. */
+    long backoffEndMs() {
+        return Math.max(resumeAtMs, transaction.notBeforeMs());
     }
 
     /** Makes the next call of {@code step} commit, including writes that a test made directly to a store. */
@@ -375,7 +270,7 @@ public final class Task {
     public void commitEvery(long intervalMs) {
         owner.check();
         commitIntervalMs = intervalMs;
-        pipeline.commitEvery(intervalMs);
+        pipeline.budget.commitEvery(intervalMs);
     }
 
     /** Returns the estimated heap size of the uncommitted store writes. */
@@ -385,14 +280,6 @@ public final class Task {
 
     public long commitIntervalMs() {
         return commitIntervalMs;
-    }
-
-    /**
-     * Returns how long a commit may be delayed beyond the commit interval: a quarter of the time then left until the
-     * transaction timeout, and at most a second.
-     */
-    public long maxCommitDelayMs() {
-        return Math.min(MAX_COMMIT_DELAY_MS, Math.max(0, settings.transactionTimeoutMs() - commitIntervalMs) / 4);
     }
 
     /** Rolls back all work since the last commit. No commit may be in flight. */
@@ -410,7 +297,6 @@ public final class Task {
         String where = call == null || call.isFromUserCode() ? context.location() : "";
         if (transaction.isCommitting()) {
             // The error belongs to the next transaction, and must not affect the one that is committing.
-
             deferred = new DeferredError(error, where);
             move(Event.FAILURE_DEFERRED);
         } else {
@@ -446,8 +332,8 @@ public final class Task {
                 } finally {
                     transaction.abort(error, nowMs);
                 }
-            } else if (Causes.of(error).anyMatch(HandOverFailedException.class::isInstance)) {
-                transaction.handOverFailed(error, nowMs);
+            } else if (Causes.of(error).anyMatch(RewindException.class::isInstance)) {
+                transaction.repeat(error, nowMs);
             } else if (call != null) {
                 transaction.failed(call, nowMs);
             } else if (error instanceof TransactionFailedException) {
@@ -498,7 +384,8 @@ public final class Task {
         if (!transaction.isReady() || nowMs < transaction.notBeforeMs()) {
             return transaction.step(nowMs);
         }
-        transaction.commitOutputOnly(() -> faults.write(pending.failure().deadLetters()), nowMs);
+        transaction.commitOutputOnly(
+                () -> pipeline.faults.write(pending.failure().deadLetters()), nowMs);
         return true;
     }
 
@@ -545,7 +432,9 @@ public final class Task {
         if (transaction.isEndingBy(latestRetryMs(nowMs))) {
             return transaction.step(nowMs);
         }
-        if (phase == TaskPhase.CLOSING && transaction.isIdle() && pipeline.needsLastCommit()) {
+        if (phase == TaskPhase.CLOSING
+                && transaction.isIdle()
+                && (pipeline.hasInitWrites || pipeline.time.hasMovedOffsets())) {
             transaction.open(nowMs);
         }
         if (phase == TaskPhase.CLOSING && transaction.isOpen()) {
@@ -562,7 +451,7 @@ public final class Task {
      */
     private long latestRetryMs(long nowMs) {
         closingSinceMs = Math.min(closingSinceMs, nowMs);
-        return Math.min(nowMs + MAX_BACKOFF_WHILE_CLOSING_MS, closingSinceMs + settings.transactionTimeoutMs());
+        return Math.min(nowMs + MAX_BACKOFF_WHILE_CLOSING_MS, closingSinceMs + transactionTimeoutMs);
     }
 
     /** Closes at once, and reports an exception of a closing processor through {@link #takeFailure}. */
@@ -590,11 +479,10 @@ public final class Task {
             return;
         }
         move(Event.RESOURCES_RELEASED);
-
         LastSteps.take(List.of(
                 pipeline::closeProcessors,
                 transaction::close,
-                () -> trace.ifPresent(TaskTrace::rewound),
+                context.rollback()::closed,
                 context.stores()::close,
                 owner::release));
     }
@@ -606,7 +494,7 @@ public final class Task {
     }
 
     public TaskInputs inputs() {
-        return inputs;
+        return pipeline.inputs;
     }
 
     /** Returns whether the stores were restored at least once. */
@@ -649,85 +537,18 @@ public final class Task {
         return context.stores().view();
     }
 
-    /** Adds the metrics of the task's input, nodes and stores. */
-    public void publishMetrics(MetricGroup group) {
-        pipeline.publishMetrics(group);
-    }
-
     /** Returns how many input records and results of calls were processed, aborted ones included. */
     public long recordsAndResults() {
-        return pipeline.records() + context.work().results();
+        return pipeline.recordsAndResults();
     }
 
-    public TaskWork work() {
-        return pipeline.work();
-    }
-
-    /** Returns how many iterators of processors and queries are open on the stores. */
-    public int openIterators() {
-        return context.stores().openIterators();
-    }
-
-    /** Returns how many records each operator has dropped, by reason. */
-    public Map<DropSite, Long> drops() {
-        Map<DropSite, Long> drops = context.drops().bySite();
-        drops.putAll(faults.dropsBySite());
-        return drops;
-    }
-
-    /** Returns an immutable snapshot of the task's state, counters and input offsets, which other threads may read. */
+    /** Returns an immutable snapshot of the task, which other threads may read. */
     public TaskStatus status() {
-        InputQueues queues = inputs.queues();
-        boolean processing = isRunning() && (transaction.isReady() || transaction.isCommitting());
-        return new TaskStatus(
-                phase == TaskPhase.RUNNING ? transaction.stateName() : phase.name(),
-                pipeline.records(),
-                context.dropped() + faults.counts().allDropped(),
-                transaction.counters(),
-                pipeline.positions(),
-                processing ? context.stores().waiting(queues::slowest) : Optional.empty(),
-                isRunning()
-                        && transaction.isIdle()
-                        && queues.nonEmptyCount() == 0
-                        && !pipeline.hasInitWrites()
-                        && pipeline.time().isSettled(),
-                pipeline.time().progressVersion(),
-                processing ? time() : time,
-                stage(),
-                started,
-                transaction.calledAtMs(),
-                Math.max(resumeAtMs, transaction.notBeforeMs()),
-                queues.size(),
-                queues.awaited(),
-                pipeline.tableWait(),
-                processing ? operatorWait : Optional.empty(),
-                pace.lastRecordMs(),
-                pace.slowRecordMs());
+        return reporter.status();
     }
 
-    private TimeStatus time() {
-        if (lastStepMs >= timeDueMs || !transaction.counters().equals(countersAtTime)) {
-            time = pipeline.timeStatus();
-            operatorWait = pipeline.operatorWait();
-            countersAtTime = transaction.counters();
-            timeDueMs = lastStepMs + TIME_STATUS_INTERVAL_MS;
-        }
-        return time;
-    }
-
-    private Stage stage() {
-        return switch (phase) {
-            case FAILED, CLOSING_AFTER_FAILURE -> Stage.FAILED;
-            case CLOSED -> Stage.CLOSED;
-            case CLOSING -> Stage.CLOSING;
-            case RUNNING, AWAITING_COMMIT, WRITING_DEAD_LETTERS ->
-                switch (transaction.openingState()) {
-                    case REINITIALIZING, OPENING -> Stage.OPENING;
-                    case RESTORING, REWINDING -> Stage.RESTORING;
-                    case READY -> transaction.isEnding() ? Stage.ENDING : Stage.READY;
-                    case CLOSED -> Stage.CLOSED;
-                };
-        };
+    public TaskReporter reporter() {
+        return reporter;
     }
 
     /** Returns the object through which other threads see the task during a turn. */
@@ -741,16 +562,6 @@ public final class Task {
         Map<TopicPartition, Long> offsets = new HashMap<>();
         transaction.committed().forEach((partition, offset) -> offsets.put(partition, offset.offset()));
         return offsets;
-    }
-
-    /** Returns the offset of each input partition below which the task needs no record again. */
-    public Map<TopicPartition, Long> purgeableOffsets() {
-        return pipeline.purgeableOffsets(committedOffsets());
-    }
-
-    /** Returns the offsets before which changelogs hold only expired windows; none until the stores are restored. */
-    public Map<TopicPartition, Long> expiredOffsets() {
-        return isRunning() ? context.stores().expiredOffsets() : Map.of();
     }
 
     /** Returns the end of the backoff or timeout that the task waits for; a time in the past if there is none. */
@@ -769,9 +580,8 @@ public final class Task {
         if (phase == TaskPhase.FAILED || isClosed()) {
             return NEVER;
         }
-        long backoffEndMs = Math.max(resumeAtMs, transaction.notBeforeMs());
-        if (backoffEndMs > nowMs) {
-            return backoffEndMs;
+        if (backoffEndMs() > nowMs) {
+            return backoffEndMs();
         }
         long timerMs = phase == TaskPhase.RUNNING && !paused ? pipeline.untilTimerMs() : NEVER;
         long stepMs = Math.max(nowMs, transaction.nextStepMs());

@@ -1,5 +1,6 @@
 package io.streamwright.testing;
 
+import io.streamwright.errors.ProducerUnusableException;
 import io.streamwright.log.CommitResult;
 import io.streamwright.log.GroupCommitSupport;
 import io.streamwright.log.GroupMembership;
@@ -14,7 +15,6 @@ import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TransactionAbortableException;
 import org.apache.kafka.common.header.Header;
@@ -202,7 +202,7 @@ final class FaultyWriter implements GroupCommitSupport.Writer {
             return CompletableFuture.failedFuture(failure);
         }
         if (status == Status.COMMITTED_UNSEEN) {
-            return CompletableFuture.failedFuture(fenced());
+            return CompletableFuture.failedFuture(unusable());
         }
         Invocation call = ending(LogCall.COMMIT);
         try {
@@ -218,7 +218,7 @@ final class FaultyWriter implements GroupCommitSupport.Writer {
     public CompletableFuture<@Nullable Void> abort() {
         settle();
         if (status == Status.COMMITTED_UNSEEN) {
-            return CompletableFuture.failedFuture(fenced());
+            return CompletableFuture.failedFuture(unusable());
         }
         Invocation call = ending(LogCall.ABORT);
         try {
@@ -240,8 +240,8 @@ final class FaultyWriter implements GroupCommitSupport.Writer {
         failed(injected);
     }
 
-    private ProducerFencedException fenced() {
-        return new ProducerFencedException("the transaction of " + transactionalId()
+    private ProducerUnusableException unusable() {
+        return new ProducerUnusableException("the transaction of " + transactionalId()
                 + " was committed, and the response was lost: reopen the transactional id");
     }
 

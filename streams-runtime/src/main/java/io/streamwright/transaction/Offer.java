@@ -2,6 +2,7 @@ package io.streamwright.transaction;
 
 import io.streamwright.log.LogRecord;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The records that one sealed commit has for one partition of a repartition topic. The task that reads the partition may
@@ -23,4 +24,10 @@ public interface Offer {
 
     /** Returns up to {@code maxRecords} from an index on; none once the writer's commit has ended. */
     List<LogRecord> read(int first, int maxRecords);
+
+    /** The {@link TaskWriter} of a task that may take offers. */
+    interface Reader {
+        /** Says how many records of each offer the sealed transaction has processed. Its offset metadata must count them too. */
+        void addTaken(Map<Offer, Integer> counts);
+    }
 }

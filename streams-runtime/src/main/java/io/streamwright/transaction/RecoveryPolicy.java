@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Counts consecutive failures so that a persistent error is escalated. Confined to the task's worker.
  */
 final class RecoveryPolicy {
-    private static final long NEVER = Long.MIN_VALUE;
+    private static final long NOT_RETRYING = Long.MIN_VALUE;
 
     private final TaskId task;
     private final String transactionalId;
@@ -29,7 +29,7 @@ final class RecoveryPolicy {
     private final AtomicLong instanceCommits;
     private final Map<ErrorCategory, Integer> failuresInARow = new EnumMap<>(ErrorCategory.class);
     private int anyFailuresInARow;
-    private long retryingSinceMs = NEVER;
+    private long retryingSinceMs = NOT_RETRYING;
     private long instanceCommitsSeen;
 
     RecoveryPolicy(TransactionResources resources) {
@@ -110,7 +110,7 @@ final class RecoveryPolicy {
         if (!isRetriable) {
             return category;
         }
-        if (retryingSinceMs == NEVER) {
+        if (retryingSinceMs == NOT_RETRYING) {
             retryingSinceMs = nowMs;
         }
         if (nowMs - retryingSinceMs < rules.taskTimeoutMs()) {
@@ -212,6 +212,6 @@ final class RecoveryPolicy {
         instanceCommitsSeen = instanceCommits.incrementAndGet();
         failuresInARow.clear();
         anyFailuresInARow = 0;
-        retryingSinceMs = NEVER;
+        retryingSinceMs = NOT_RETRYING;
     }
 }

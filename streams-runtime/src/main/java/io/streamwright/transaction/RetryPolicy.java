@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 public final class RetryPolicy {
     private static final Logger LOG = LoggerFactory.getLogger(RetryPolicy.class);
     private static final int MAX_UNKNOWN_POLL_ERRORS = 10;
-    private static final long NEVER = Long.MIN_VALUE;
+    private static final long NOT_RETRYING = Long.MIN_VALUE;
 
     private final ErrorRules rules;
     private final int maxUnknownErrors;
@@ -36,7 +36,7 @@ public final class RetryPolicy {
 
     /** Returns a policy that also retries a few unknown errors, since repeating a poll loses no data. */
     public static RetryPolicy forPolls(ErrorRules rules) {
-        return new RetryPolicy(rules, MAX_UNKNOWN_POLL_ERRORS, NEVER);
+        return new RetryPolicy(rules, MAX_UNKNOWN_POLL_ERRORS, NOT_RETRYING);
     }
 
     /**
@@ -66,7 +66,7 @@ public final class RetryPolicy {
     /** Counts a failure, and returns how long to wait before the retry; empty if the error must be escalated. */
     public OptionalLong backoffMs(RuntimeException error, long nowMs) {
         failures++;
-        if (sinceMs == NEVER) {
+        if (sinceMs == NOT_RETRYING) {
             sinceMs = nowMs;
         }
         ErrorCategory category = rules.classifier().classify(error, TransactionApi.TRANSACTION);
@@ -82,7 +82,7 @@ public final class RetryPolicy {
     /** Resets the failure count and the retry timeout after a successful call. */
     public void succeeded() {
         rules.listener().readSucceeded();
-        sinceMs = NEVER;
+        sinceMs = NOT_RETRYING;
         failures = 0;
     }
 }

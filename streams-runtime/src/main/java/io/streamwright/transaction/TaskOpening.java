@@ -16,6 +16,9 @@ import io.streamwright.store.TaskStores;
 import io.streamwright.store.changelog.ListenerFailedException;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +40,8 @@ final class TaskOpening {
     private final TransactionResources resources;
     private final TaskStores stores;
     private final TransactionParticipant participant;
-    private final WriterCalls writer;
+    private final TaskWriter writer;
+    private final Consumer<TransactionEvent> events;
     private final LastCommit lastCommit;
     private final Decider recovery;
 
@@ -49,17 +53,24 @@ final class TaskOpening {
     private @Nullable RestoreProcess restore;
     private int failedOpenings;
 
+    /** The call that {@link OpeningState#OPENING} waits for. Responses to earlier ones are ignored. */
+    private @Nullable CompletableFuture<?> awaited;
+
+    private boolean isAbandoned = true;
+    private int openings;
+
     TaskOpening(
             TransactionResources resources,
             TaskStores stores,
             TransactionParticipant participant,
-            WriterCalls writer,
+            Consumer<TransactionEvent> events,
             LastCommit lastCommit,
             Decider recovery) {
         this.resources = resources;
         this.stores = stores;
         this.participant = participant;
-        this.writer = writer;
+        this.writer = resources.writer();
+        this.events = events;
         this.lastCommit = lastCommit;
         this.recovery = recovery;
     }
@@ -85,9 +96,37 @@ final class TaskOpening {
         if (state == RESTORING) {
             restore(nowMs);
         } else {
-            moveTo(OPENING);
-            writer.open(participant.inputs(), this::opened).ifPresent(response -> response.deliver(nowMs));
+            open(nowMs);
         }
+    }
+
+    private void open(long nowMs) {
+        moveTo(OPENING);
+        openings += isAbandoned ? 1 : 0;
+        isAbandoned = false;
+        var call = writer.open(participant.inputs());
+        awaited = call;
+        TransactionEvent response = atMs -> {
+            if (call.equals(awaited)) {
+                opened(call, atMs);
+            }
+        };
+        if (call.isDone()) {
+            response.deliver(nowMs);
+        } else {
+            var unused = call.whenComplete((offsets, error) -> events.accept(response));
+        }
+    }
+
+    /** Returns how often the writer was opened: once at first, and once after each time that it was given up. */
+    int openings() {
+        return openings;
+    }
+
+    private void abandonWriter() {
+        awaited = null;
+        isAbandoned = true;
+        writer.abandon();
     }
 
     private void moveTo(OpeningState next) {
@@ -99,15 +138,17 @@ final class TaskOpening {
 
     /** Gives up the writer, and starts over at the given time. */
     void reinitialize(long atMs) {
-        writer.abandon();
+        abandonWriter();
         moveTo(REINITIALIZING);
         notBeforeMs = atMs;
     }
 
-    private void opened(
-            @Nullable Map<TopicPartition, OffsetAndMetadata> offsets, @Nullable Throwable error, long nowMs) {
-        if (offsets == null) {
-            failed(requireNonNull(error), LogCall.OPEN, nowMs);
+    private void opened(CompletableFuture<Map<TopicPartition, OffsetAndMetadata>> call, long nowMs) {
+        Map<TopicPartition, OffsetAndMetadata> offsets;
+        try {
+            offsets = call.join();
+        } catch (CompletionException e) {
+            failed(requireNonNull(e.getCause()), LogCall.OPEN, nowMs);
             return;
         }
         try {
@@ -132,7 +173,7 @@ final class TaskOpening {
         Recovery decided = recovery.decide(error, call, nowMs);
         notBeforeMs = decided.notBeforeMs();
         if (decided.action() == Action.REINITIALIZE) {
-            writer.abandon();
+            abandonWriter();
         }
         if (decided.isShutdown()) {
             throw decided.requiredFailure();
@@ -209,6 +250,7 @@ final class TaskOpening {
 
     void close() {
         moveTo(CLOSED);
+        awaited = null;
         LastSteps.take(List.of(this::closeRestore, writer::close, stores::rollback));
     }
 

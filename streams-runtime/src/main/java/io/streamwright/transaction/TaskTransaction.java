@@ -12,13 +12,14 @@ import io.streamwright.log.LogErrors;
 import io.streamwright.log.RecordRejectedException;
 import io.streamwright.store.TaskStores;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TransactionAbortableException;
-import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,12 +45,16 @@ public final class TaskTransaction {
     private final TaskStores stores;
     private final TransactionParticipant participant;
     private final RecoveryPolicy recovery;
-    private final WriterCalls writer;
+    private final TaskWriter writer;
+    private final Consumer<TransactionEvent> events;
     private final LastCommit lastCommit;
     private final TaskOpening opening;
 
     private TransactionState state = IDLE;
     private TransactionCounters counters = TransactionCounters.NONE;
+
+    /** The commit or abort in flight. Responses to earlier ones are ignored. */
+    private @Nullable CompletableFuture<?> awaited;
 
     /** When the last commit or abort was sent to the log. */
     private long calledAtMs;
@@ -79,15 +84,12 @@ public final class TaskTransaction {
         this.resources = resources;
         this.stores = stores;
         this.participant = participant;
-        this.writer = new WriterCalls(resources.writer(), events);
+        this.writer = resources.writer();
+        this.events = events;
         this.recovery = new RecoveryPolicy(resources);
-        this.lastCommit = new LastCommit(stores, () -> {
-            if (!participant.wasStalled()) {
-                recovery.progressed();
-            }
-            participant.committed();
-        });
-        this.opening = new TaskOpening(resources, stores, participant, writer, lastCommit, this::decide);
+        this.lastCommit = new LastCommit(stores, this::committedTask);
+        this.opening = new TaskOpening(resources, stores, participant, events, lastCommit, this::decide);
+        writer.takeRecords(false);
     }
 
     /**
@@ -149,7 +151,7 @@ public final class TaskTransaction {
     }
 
     public TransactionCounters counters() {
-        int openings = resources.writer().openings();
+        int openings = opening.openings();
         if (openings != counters.reinitializations()) {
             counters = counters.reinitialized(openings);
         }
@@ -210,6 +212,7 @@ public final class TaskTransaction {
             throw illegal("cannot move to " + next);
         }
         state = next;
+        writer.takeRecords(next == OPEN || next == COMMITTING);
     }
 
     // ---- begin and commit
@@ -220,23 +223,6 @@ public final class TaskTransaction {
             moveTo(OPEN);
         }
         workSinceMs = Math.min(workSinceMs, nowMs);
-    }
-
-    /**
-     * Adds an output record, as {@link TransactionalWriter#append} does.
-     *
-     * @throws LogCallFailedException if the log refused it
-     */
-    public void append(
-            TopicPartition partition,
-            long timestamp,
-            byte @Nullable [] key,
-            byte @Nullable [] value,
-            Header[] headers) {
-        if (state != OPEN && state != COMMITTING) {
-            throw illegal("takes no output");
-        }
-        writer.append(partition, timestamp, key, value, headers);
     }
 
     /**
@@ -253,7 +239,7 @@ public final class TaskTransaction {
         participant.emitPending();
         writeChangelogs();
         Map<TopicPartition, OffsetAndMetadata> offsets = Map.copyOf(participant.consumedOffsets());
-        writer.addOffsets(offsets, !offsets.equals(lastCommit.offsets()));
+        seal(offsets, !offsets.equals(lastCommit.offsets()));
         lastCommit.seal(offsets);
         participant.sealed(LastCommit.positions(offsets));
         workSinceMs = NEVER;
@@ -266,7 +252,7 @@ public final class TaskTransaction {
      */
     private void writeChangelogs() {
         try {
-            stores.writeChanges(this::append);
+            stores.writeChanges(writer::append);
         } catch (LogCallFailedException e) {
             if (e.failure() instanceof RecordRejectedException rejected) {
                 throw new LogCallFailedException(
@@ -282,13 +268,13 @@ public final class TaskTransaction {
      * Starts and commits a transaction that contains only the given output, such as dead letters, and no input offsets,
      * store changes or cached updates.
      *
-     * @param writes writes the output by calling {@link #append}
+     * @param writes writes the output by calling {@link TaskWriter#append}
      * @throws LogCallFailedException if the log refused a write: call {@link #failed}
      */
     public void commitOutputOnly(Runnable writes, long nowMs) {
         open(nowMs);
         writes.run();
-        writer.addOffsets(unchangedOffsets(), false);
+        seal(unchangedOffsets(), false);
         workSinceMs = NEVER;
         sendCommit(nowMs);
     }
@@ -298,15 +284,32 @@ public final class TaskTransaction {
         return lastCommit.offsets().isEmpty() ? participant.startOffsets() : lastCommit.offsets();
     }
 
+    private void seal(Map<TopicPartition, OffsetAndMetadata> offsets, boolean changed) {
+        try {
+            writer.seal(offsets, changed);
+        } catch (RuntimeException e) {
+            throw new LogCallFailedException(LogCall.ADD_OFFSETS, e);
+        }
+    }
+
     private void sendCommit(long nowMs) {
         moveTo(COMMITTING);
+        await(writer.commit(), this::commitCompleted, nowMs);
+    }
+
+    private <T extends @Nullable Object> void await(CompletableFuture<T> call, Completion<T> completion, long nowMs) {
+        awaited = call;
         calledAtMs = nowMs;
-        writer.commit(this::commitCompleted);
+        var unused = call.whenComplete((result, error) -> events.accept(completedMs -> {
+            if (call.equals(awaited)) {
+                completion.accept(result, error instanceof CompletionException ? error.getCause() : error, completedMs);
+            }
+        }));
     }
 
     private void commitCompleted(@Nullable CommitResult result, @Nullable Throwable error, long nowMs) {
-        if (error instanceof HandOverFailedException) {
-            handOverFailed(error, nowMs);
+        if (error instanceof RewindException reason) {
+            repeat(reason, nowMs);
             return;
         }
         if (error instanceof LogCallFailedException write) {
@@ -317,7 +320,7 @@ public final class TaskTransaction {
             recover(requireNonNull(error), LogCall.COMMIT, nowMs);
             return;
         }
-        resources.writer().committed();
+        writer.committed(result);
         if (!result.nextOffsets().isEmpty() || !lastCommit.isUnchanged()) {
             counters = counters.committed(new TransactionCounters.Commit(nowMs, nowMs - calledAtMs));
         }
@@ -329,6 +332,12 @@ public final class TaskTransaction {
             throw e;
         }
         moveTo(workSinceMs == NEVER ? IDLE : OPEN);
+    }
+
+    private void committedTask() {
+        if (participant.committed()) {
+            recovery.progressed();
+        }
     }
 
     // ---- abort and recovery
@@ -352,12 +361,9 @@ public final class TaskTransaction {
         }
     }
 
-    /** Rolls back work on offered records. A commit in flight must have failed for that reason. */
-    public void handOverFailed(Throwable cause, long nowMs) {
-        LOG.info(
-                "task {} rewinds, to read from the topic the records that it was handed: {}",
-                resources.task(),
-                cause.getMessage());
+    /** Rolls back the work that must be repeated. A commit in flight must have failed for that reason. */
+    public void repeat(Throwable cause, long nowMs) {
+        LOG.info("task {} rewinds, because {}", resources.task(), cause.getMessage());
         if (state == COMMITTING) {
             rollBack(nowMs);
         } else {
@@ -370,8 +376,7 @@ public final class TaskTransaction {
         lastCommit.aborted();
         participant.aborted();
         moveTo(ABORTING);
-        calledAtMs = nowMs;
-        writer.abort((nothing, error, completedMs) -> abortCompleted(error, completedMs));
+        await(writer.abort(), (nothing, error, completedMs) -> abortCompleted(error, completedMs), nowMs);
     }
 
     private void abortCompleted(@Nullable Throwable error, long nowMs) {
@@ -392,7 +397,7 @@ public final class TaskTransaction {
     }
 
     private void responseTimedOut(LogCall call, long nowMs) {
-        writer.forgetCall();
+        awaited = null;
         recover(
                 new TimeoutException("no response within request.timeout.ms="
                         + resources.errors().requestTimeoutMs()),
@@ -404,7 +409,6 @@ public final class TaskTransaction {
     }
 
     private void recover(Throwable error, LogCall call, long nowMs) {
-
         Recovery decided = decide(error, call, nowMs);
         switch (decided.action()) {
             case RETRY -> {
@@ -482,6 +486,7 @@ public final class TaskTransaction {
 
     private void becomeIdle() {
         moveTo(IDLE);
+        awaited = null;
         workSinceMs = NEVER;
     }
 
@@ -500,5 +505,10 @@ public final class TaskTransaction {
 
     private String describe() {
         return "the transaction of task " + resources.task();
+    }
+
+    /** Receives the result or the error of a call, on the task's thread. */
+    private interface Completion<T extends @Nullable Object> {
+        void accept(@Nullable T result, @Nullable Throwable error, long nowMs);
     }
 }

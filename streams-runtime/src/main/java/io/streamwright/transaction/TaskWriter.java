@@ -10,7 +10,7 @@ import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the records of a task's transaction, and hands them to a committer at the commit. The next transaction may
+ * Collects the records of a task's transaction, and queues them for a committer at the commit. The next transaction may
  * append while a commit is in flight.
  *
  * <p>Confined to the task's thread. Futures complete on any thread.
@@ -28,28 +28,29 @@ public interface TaskWriter {
      */
     CompletableFuture<Map<TopicPartition, OffsetAndMetadata>> open(Set<TopicPartition> inputs);
 
-    /** Returns how often {@link #open} has started over: once at first, and once after each {@link #abandon}. */
-    int openings();
+    /** Sets whether {@link #append} may be called, which requires an open transaction. */
+    void takeRecords(boolean takes);
 
-    /** Copies a record, or throws what {@link TransactionalWriter#append} throws for one that the log would reject. */
+    /**
+     * Copies a record.
+     *
+     * @throws LogCallFailedException with what {@link TransactionalWriter#append} throws, if the log would reject the record
+     */
     void append(
             TopicPartition partition, long timestamp, byte @Nullable [] key, byte @Nullable [] value, Header[] headers);
 
-    /** Says how many records of each offer the transaction has processed. Its offset metadata must count them too. */
-    void addTaken(Map<Offer, Integer> counts);
-
     /**
-     * Adds the task's input offsets, as the last call before the commit.
+     * Ends the open transaction with the task's input offsets. Later records belong to the next one.
      *
      * @param changed false if they equal the committed ones
      */
-    void addOffsets(Map<TopicPartition, OffsetAndMetadata> offsets, boolean changed);
+    void seal(Map<TopicPartition, OffsetAndMetadata> offsets, boolean changed);
 
     /** Starts the commit. If the future fails, call this again, or {@link #abort}, or {@link #abandon}. */
     CompletableFuture<CommitResult> commit();
 
     /** Releases what was kept in order to repeat the commit, which has succeeded. */
-    void committed();
+    void committed(CommitResult result);
 
     /** Drops the open transaction and withdraws the committing one. The future fails if that may have taken effect. */
     CompletableFuture<@Nullable Void> abort();

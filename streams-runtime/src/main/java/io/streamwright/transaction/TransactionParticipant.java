@@ -48,13 +48,12 @@ public interface TransactionParticipant {
      */
     void sealed(Map<TopicPartition, Long> offsets);
 
-    /** Returns whether the last sealed transaction brought the task no further, so that its errors keep counting. */
-    default boolean wasStalled() {
-        return false;
-    }
-
-    /** Called when a commit has succeeded. Later rollbacks return the task to this commit. */
-    void committed();
+    /**
+     * Called when a commit has succeeded. Later rollbacks return the task to this commit.
+     *
+     * @return false if it has brought the task no further, so that its errors keep counting
+     */
+    boolean committed();
 
     /** Called when the work since the last commit is known never to commit. A {@link #rewind} follows. */
     default void aborted() {}

@@ -34,7 +34,8 @@ final class ProtocolIsSansIoTest {
             + "|org\\.rocksdb\\..*");
 
     /** The types of the packages above that are only values or memory. */
-    private static final Set<String> HARMLESS = Set.of("java.util.concurrent.TimeUnit", "java.io.ByteArrayOutputStream");
+    private static final Set<String> HARMLESS =
+            Set.of("java.util.concurrent.TimeUnit", "java.io.ByteArrayOutputStream");
 
     @ArchTest
     static final ArchRule protocol_seesNoThreadClockChanceOrDisk = classes()

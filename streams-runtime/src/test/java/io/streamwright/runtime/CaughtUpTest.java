@@ -13,6 +13,7 @@ import io.streamwright.log.LogRecord;
 import io.streamwright.log.Logs;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.WriterOptions;
+import io.streamwright.log.simulated.Proxies;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -105,6 +106,9 @@ final class CaughtUpTest {
             }
             TransactionalWriter writer = support.openSharedWriter(options);
             return Reflection.newProxy(GroupCommitSupport.Writer.class, (proxy, method, args) -> {
+                if (method.getName().equals("commitIf")) {
+                    return Proxies.byDefault(proxy, method, args);
+                }
                 if (method.getName().equals("addOffsets") && abandonedId.compareAndSet(null, id)) {
                     await().atMost(AppHarness.LONG).until(() -> hasRecord(log, new TopicPartition("out", 0)));
                     throw new ProducerFencedException("the producer is unusable");

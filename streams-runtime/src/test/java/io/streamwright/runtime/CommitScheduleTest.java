@@ -13,7 +13,6 @@ import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.ProcessorSupplier;
 import io.streamwright.processor.api.Record;
 import io.streamwright.task.Task;
-import io.streamwright.transaction.committer.HandOverPlan;
 import io.streamwright.transaction.committer.ManualGathering;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,10 +34,8 @@ class CommitScheduleTest {
     private static final long LONG_INTERVAL_MS = 1_000;
 
     private final ManualGathering gathering = new ManualGathering();
-    private long nowMs;
     private int wakeUps;
-    private final CommitSchedule schedule =
-            new CommitSchedule(gathering.attend(() -> wakeUps++), HandOverPlan.NONE, () -> nowMs);
+    private final CommitSchedule schedule = new CommitSchedule(gathering.attend(() -> wakeUps++), 10_000);
 
     private AppHarness harness;
     private ManualCommitApp app;
@@ -75,7 +72,7 @@ class CommitScheduleTest {
     }
 
     @Test
-    void caughtUpWorker_commitsAtOnce_thenAfterAFifthOfTheInterval() {
+    void caughtUpWorker_commitsAtOnce_thenAfterHalfAnInterval() {
         process(0);
         commitEvery(100);
         assertThat(commitsAt(0)).isEqualTo(1);
@@ -84,24 +81,23 @@ class CommitScheduleTest {
         process(2);
         commitEvery(100);
 
-        assertThat(commitsAt(19)).isEqualTo(1);
-        assertThat(schedule.nextDueMs()).isEqualTo(20);
-        assertThat(commitsAt(20)).isEqualTo(2);
-    }
-
-    @ParameterizedTest
-    @CsvSource({"10, 40", "400, 450"})
-    void workerKeepsUp_pausesLongerAfterASlowGroup_upToHalfAnInterval(long endMs, long dueMs) {
-        process(0);
-        commitEvery(100);
-        gathering.end(0, endMs);
-
-        assertThat(commitsAt(dueMs - 1)).isZero();
-        assertThat(commitsAt(dueMs)).isEqualTo(1);
+        assertThat(commitsAt(49)).isEqualTo(1);
+        assertThat(schedule.nextDueMs()).isEqualTo(50);
+        assertThat(commitsAt(50)).isEqualTo(2);
     }
 
     @Test
-    void longInterval_isKept_butTasksPastHalfOfItJoinTheGroup() {
+    void caughtUpWorker_commitsHalfAnIntervalAfterTheLastBundleHasEnded() {
+        process(0);
+        commitEvery(100);
+        gathering.end(400);
+
+        assertThat(commitsAt(449)).isZero();
+        assertThat(commitsAt(450)).isEqualTo(1);
+    }
+
+    @Test
+    void longInterval_isKept_butTasksPastHalfOfItJoinTheBundle() {
         process(0);
         app.advance(500);
         process(1);
@@ -126,20 +122,20 @@ class CommitScheduleTest {
     }
 
     @Test
-    void groupInFlight_delaysDueTasks_untilItsEndWakesTheWorker() {
+    void bundleInFlight_delaysDueTasks_untilItsEndWakesTheWorker() {
         process(0, 1, 2);
         gathering.send();
         assertThat(commitsAt(LONG_INTERVAL_MS)).isZero();
         assertThat(schedule.nextDueMs()).isEqualTo(Long.MAX_VALUE);
 
-        gathering.end(0, 0);
+        gathering.end(0);
 
         assertThat(wakeUps).isEqualTo(1);
         assertThat(commitsAt(LONG_INTERVAL_MS)).isEqualTo(TASKS);
     }
 
     @Test
-    void groupOfAnotherWorker_isJoinedByTasksThatAreNotDueYet() {
+    void bundleOfAnotherWorker_isJoinedByTasksThatAreNotDueYet() {
         process(0, 1);
         assertThat(commitsAt(LONG_INTERVAL_MS / 2)).isZero();
 
@@ -169,7 +165,8 @@ class CommitScheduleTest {
 
     @ParameterizedTest
     @CsvSource({"true, 17, 33", "false, 40, 40"})
-    void manyTasksWithoutInput_joinAFewAtATime_whileInputIsRecent(boolean hasInput, int inFirstGroup, int inTwoGroups) {
+    void manyTasksWithoutInput_joinAFewAtATime_whileInputIsRecent(
+            boolean hasInput, int inFirstBundle, int inTwoBundles) {
         app.close();
         harness.createTopic("wide", 40);
         ProcessorSupplier<String, String, Void, Void> punctuating = () -> new Processor<>() {
@@ -188,13 +185,13 @@ class CommitScheduleTest {
         app.advance(1);
         app.run();
 
-        assertThat(commitsAt(2 * LONG_INTERVAL_MS)).isEqualTo(inFirstGroup);
-        assertThat(commitsAt(2 * LONG_INTERVAL_MS + 50)).isEqualTo(inTwoGroups);
+        assertThat(commitsAt(2 * LONG_INTERVAL_MS)).isEqualTo(inFirstBundle);
+        assertThat(commitsAt(2 * LONG_INTERVAL_MS + 50)).isEqualTo(inTwoBundles);
         assertThat(commitsAt(4 * LONG_INTERVAL_MS)).isEqualTo(40);
     }
 
     @Test
-    void resultsOfCalls_joinTheNextGroup_likeInput() {
+    void resultsOfCalls_joinTheNextBundle_likeInput() {
         app.close();
         harness.createTopic("wide", 40);
         var response = new CompletableFuture<String>();
@@ -219,20 +216,6 @@ class CommitScheduleTest {
         app.run();
 
         assertThat(commitsAt(3 * LONG_INTERVAL_MS)).isEqualTo(40);
-    }
-
-    @Test
-    void twoCommitsAreInFlightOutsideAGroup_caughtUpWorkerWaitsForTheInterval() {
-        process(0, 1);
-        commitEvery(100);
-        assertThat(commitsAt(0)).isEqualTo(2);
-
-        commitEvery(LONG_INTERVAL_MS);
-        process(2);
-        commitEvery(100);
-
-        assertThat(commitsAt(99)).isEqualTo(2);
-        assertThat(commitsAt(100)).isEqualTo(3);
     }
 
     @Test
@@ -265,8 +248,7 @@ class CommitScheduleTest {
     }
 
     private long commitsAt(long timeMs) {
-        nowMs = timeMs;
-        schedule.commitDue(tasks);
+        schedule.commitDue(tasks, timeMs);
         return app.stepped().tasks().stream().filter(Task::isCommitting).count();
     }
 }

@@ -9,6 +9,7 @@ import io.streamwright.log.CommitResult;
 import io.streamwright.log.GroupCommitSupport;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.TransactionalWriter;
+import io.streamwright.log.simulated.Proxies;
 import io.streamwright.loop.ManualClock;
 import io.streamwright.task.Task;
 import java.nio.file.Path;
@@ -67,6 +68,7 @@ final class ManualCommitApp implements AutoCloseable {
                     });
                     yield response;
                 }
+                case "commitIf" -> Proxies.byDefault(proxy, method, arguments);
                 case "close" -> {
                     inFlight.set(false);
                     writer.close();

@@ -105,7 +105,7 @@ class TaskTransactionTest extends TransactionFixture {
 
         assertThatThrownBy(this::append)
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessageContaining("transaction of task 0_0 takes no output in state IDLE");
+                .hasMessageContaining("task 0_0 takes no output, because it has no open transaction");
     }
 
     @Test

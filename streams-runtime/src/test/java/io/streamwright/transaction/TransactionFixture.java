@@ -52,6 +52,7 @@ abstract class TransactionFixture {
     @TempDir
     Path directory;
 
+    private TaskWriter writer;
     TaskTransaction transaction;
     TransactionErrorHandler handler = new CategoryTransactionErrorHandler();
 
@@ -70,7 +71,7 @@ abstract class TransactionFixture {
                 new CommitterSettings("app", Duration.ofSeconds(10), Duration.ofSeconds(1), 1 << 20, directory, errors);
         var committers =
                 new OwnCommitters(new CommitterResources(GroupCommitSupport.of(log), log, log, settings, clock), loops);
-        TaskWriter writer = committers.writerFor(new TaskId(0, 0), WriterLoad.UNKNOWN);
+        writer = committers.writerFor(new TaskId(0, 0), WriterLoad.UNKNOWN);
         transaction = new TaskTransaction(
                 new TransactionResources(
                         new TaskId(0, 0),
@@ -120,7 +121,7 @@ abstract class TransactionFixture {
     }
 
     void append() {
-        transaction.append(new TopicPartition("out", 0), 1, null, new byte[1], LogRecord.NO_HEADERS);
+        writer.append(new TopicPartition("out", 0), 1, null, new byte[1], LogRecord.NO_HEADERS);
     }
 
     void deliver() {
@@ -196,11 +197,12 @@ abstract class TransactionFixture {
         public void sealed(Map<TopicPartition, Long> offsets) {}
 
         @Override
-        public void committed() {
+        public boolean committed() {
             if (failsToTakeOver) {
                 throw new IllegalStateException("disk full");
             }
             commits++;
+            return true;
         }
 
         @Override

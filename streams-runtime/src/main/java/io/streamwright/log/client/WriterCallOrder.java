@@ -127,6 +127,11 @@ public final class WriterCallOrder<T> {
         transaction = null;
     }
 
+    /** Registers a commit or abort request as in flight, so that the writer rejects other calls until {@code reply} completes. */
+    public <V extends @Nullable Object> CompletableFuture<V> end(boolean isCommit, CompletableFuture<V> reply) {
+        return end(isCommit, reply, Function.identity());
+    }
+
     /**
      * Registers a commit or abort request as in flight, so that the writer rejects other calls until {@code reply}
      * completes.

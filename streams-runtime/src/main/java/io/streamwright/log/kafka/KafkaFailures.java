@@ -1,5 +1,6 @@
 package io.streamwright.log.kafka;
 
+import io.streamwright.errors.ProducerUnusableException;
 import io.streamwright.log.LogErrors;
 import io.streamwright.log.client.Refusals;
 import io.streamwright.loop.Causes;
@@ -16,7 +17,6 @@ import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.InvalidPidMappingException;
-import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TransactionAbortableException;
@@ -84,16 +84,16 @@ final class KafkaFailures {
 
     /**
      * Returns the exception to report for a failed {@code abortTransaction()}. An abortable error there means that the
-     * producer is unusable, so it is reported as fenced: a new producer must initialize the transactional id, which
+     * producer is unusable: a new producer must initialize the transactional id, which
      * ends the transaction.
      */
     static RuntimeException ofAbort(String transactionalId, Throwable thrown) {
         RuntimeException failure = of(thrown);
         if (failure instanceof TransactionAbortableException || failure instanceof IllegalStateException) {
-            ProducerFencedException ended = new ProducerFencedException("producer of " + transactionalId
-                    + " cannot abort any more, reopen the transactional id: " + failure.getMessage());
-            ended.initCause(failure);
-            return ended;
+            return new ProducerUnusableException(
+                    "producer of " + transactionalId + " cannot abort any more, reopen the transactional id: "
+                            + failure.getMessage(),
+                    failure);
         }
         return failure;
     }

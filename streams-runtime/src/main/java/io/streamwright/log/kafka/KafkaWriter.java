@@ -1,6 +1,8 @@
 package io.streamwright.log.kafka;
 
+import com.google.common.util.concurrent.MoreExecutors;
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.streamwright.errors.UnknownOutcomeException;
 import io.streamwright.log.BatchRejectedException;
 import io.streamwright.log.CommitResult;
 import io.streamwright.log.GroupCommitSupport;
@@ -22,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.CommitFailedException;
@@ -37,7 +40,6 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.InterruptException;
-import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.errors.RecordBatchTooLargeException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -51,7 +53,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Writes transactions with a dedicated producer.
  *
- * <p>Blocking transactional calls run sequentially on other threads. The producer's transaction begins lazily, with the
+ * <p>Blocking transactional calls run in order on another thread. The producer's transaction begins lazily, with the
  * first record or offset.
  *
  * <p>Brokers report a timed-out transaction in three ways, one of which is fatal to the producer. The writer therefore
@@ -69,12 +71,15 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
     private final SendWindow window;
     private final OffsetLimits offsetLimits;
     private final Executor blockingCalls;
+    private final Executor inOrder;
     private final TransactionEnds ends;
     private final WriterOptions options;
     private final Clock clock;
     private final String transactionalId;
     private final WriterCallOrder<OpenTransaction> order;
     private final CountDownLatch producerClosed = new CountDownLatch(1);
+
+    private OpenTransaction latest = new OpenTransaction();
 
     // Volatile: the owner and the producer's dying thread each set one and then read the other, so one sees both.
     private volatile @Nullable CompletableFuture<?> lastReply;
@@ -108,6 +113,7 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
         this.window = window;
         this.offsetLimits = offsetLimits;
         this.blockingCalls = blockingCalls;
+        this.inOrder = MoreExecutors.newSequentialExecutor(blockingCalls);
         this.ends = ends;
         this.options = options;
         this.clock = clock;
@@ -136,6 +142,7 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
     @Override
     public void begin() {
         order.begin(OpenTransaction::new);
+        latest = order.current();
         window.reset();
         validation.transactionBegun();
     }
@@ -272,7 +279,9 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
     /** Returns the open transaction if it can still be committed. */
     private OpenTransaction writable() {
         OpenTransaction open = order.current();
-        failIfTooOld(open);
+        if (!order.isEndRequested()) {
+            failIfTooOld(open);
+        }
         requireWritable(open);
         order.requireWritable();
         return open;
@@ -283,7 +292,7 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
     }
 
     private void failIfTooOld(OpenTransaction open) {
-        if (!order.isEndRequested() && isTooOld(open)) {
+        if (isTooOld(open)) {
             open.fail(new TransactionAbortableException("transaction of " + transactionalId
                     + " was open for longer than its timeout of "
                     + options.transactionTimeout().toMillis()
@@ -305,10 +314,13 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
             open.fail(KafkaFailures.of(failure));
             throwFailureOf(open);
         }
-        open.calls(open.calls().thenRunAsync(() -> sendOffsets(open, added, member, membership), blockingCalls));
+        var unused = call(() -> sendOffsets(open, added, member, membership)).exceptionally(unexpected -> {
+            open.fail(new KafkaException("the offsets of " + transactionalId + " were not sent", unexpected));
+            return null;
+        });
     }
 
-    private void sendOffsets(
+    private @Nullable Void sendOffsets(
             OpenTransaction open,
             Map<TopicPartition, OffsetAndMetadata> offsets,
             ConsumerGroupMetadata member,
@@ -317,7 +329,7 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
             while (open.failure() == null) {
                 try {
                     producer.sendOffsetsToTransaction(offsets, member);
-                    return;
+                    break;
                 } catch (TimeoutException noResponseYet) {
                     // After a timeout the producer requires the same call again. The transaction timeout bounds the
                     // loop.
@@ -327,6 +339,7 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
         } catch (RuntimeException thrown) {
             open.fail(refusal(offsets, membership, member, thrown));
         }
+        return null;
     }
 
     private RuntimeException refusal(
@@ -347,23 +360,38 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
     @Override
     public CompletableFuture<?> flush() {
         OpenTransaction open = writable();
-        CompletableFuture<?> flushed = open.calls()
-                .thenRunAsync(
-                        () -> {
-                            if (open.failure() == null) {
-                                producer.flush();
-                            }
-                        },
-                        blockingCalls);
-        open.calls(flushed);
-        CompletableFuture<?> reply = flushed.thenRun(() -> throwFailureOf(open));
-        awaitProducer(reply);
-        return reply;
+        return call(() -> flush(open));
+    }
+
+    private @Nullable Void flush(OpenTransaction open) {
+        throwFailureOf(open);
+        try {
+            producer.flush();
+        } catch (RuntimeException failure) {
+            open.fail(KafkaFailures.of(failure));
+        }
+        throwFailureOf(open);
+        return null;
+    }
+
+    /** Runs the whole sequence on the thread that sends the offsets. */
+    @Override
+    public CompletableFuture<CommitResult> commitIf(BooleanSupplier mayCommit, Executor owner) {
+        OpenTransaction open = writable();
+        return order.end(true, call(() -> {
+            flush(open);
+            failIfTooOld(open);
+            throwFailureOf(open);
+            if (!mayCommit.getAsBoolean()) {
+                throw new TransactionAbortableException("the commit was withdrawn");
+            }
+            return commit(open);
+        }));
     }
 
     @Override
     public Map<TopicPartition, Long> unacknowledged() {
-        return order.current().unacknowledged();
+        return latest.unacknowledged();
     }
 
     @Override
@@ -378,7 +406,9 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
     @Override
     public CompletableFuture<CommitResult> commit() {
         OpenTransaction open = order.current();
-        failIfTooOld(open);
+        if (!order.isEndRequested()) {
+            failIfTooOld(open);
+        }
         RuntimeException failure = open.failure();
         if (failure != null) {
             return CompletableFuture.failedFuture(failure);
@@ -388,7 +418,7 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
             return CompletableFuture.completedFuture(CommitResult.NOTHING_WRITTEN);
         }
 
-        return end(open, true, () -> commit(open));
+        return order.end(true, call(() -> commit(open)));
     }
 
     private CommitResult commit(OpenTransaction open) {
@@ -426,10 +456,10 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
             return CompletableFuture.completedFuture(null);
         }
         if (open.outcomeIsUnknown()) {
-            return CompletableFuture.failedFuture(new ProducerFencedException("whether the transaction of "
+            return CompletableFuture.failedFuture(new UnknownOutcomeException("whether the transaction of "
                     + transactionalId + " is committed is not known: reopen the transactional id, which decides it"));
         }
-        return end(open, false, () -> abortWithProducer(open));
+        return order.end(false, this.<@Nullable Void>call(() -> abortWithProducer(open)));
     }
 
     private @Nullable Void abortWithProducer(OpenTransaction open) {
@@ -446,29 +476,23 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
         return null;
     }
 
-    private <T extends @Nullable Object> CompletableFuture<T> end(
-            OpenTransaction open, boolean isCommit, Supplier<T> call) {
+    /** Makes a blocking call of the producer after those before it. */
+    private <T extends @Nullable Object> CompletableFuture<T> call(Supplier<T> blocking) {
         CompletableFuture<T> reply = new CompletableFuture<>();
-        CompletableFuture<T> ended = order.end(isCommit, reply, result -> result);
-        awaitProducer(reply);
-        Runnable request = () -> {
-            try {
-                reply.complete(call.get());
-            } catch (RuntimeException failure) {
-                reply.completeExceptionally(failure);
-            }
-        };
-        open.calls(open.calls().thenRunAsync(request, blockingCalls).whenComplete((done, rejected) -> {
-            if (rejected != null) { // the log is closed: nothing was sent
-                reply.completeExceptionally(KafkaFailures.of(rejected));
-            }
-        }));
-        return ended;
-    }
-
-    private void awaitProducer(CompletableFuture<?> reply) {
         lastReply = reply;
         failLastReplyIfDead();
+        try {
+            inOrder.execute(() -> {
+                try {
+                    reply.complete(blocking.get());
+                } catch (Throwable failure) {
+                    reply.completeExceptionally(failure);
+                }
+            });
+        } catch (RejectedExecutionException logIsClosed) { // nothing was sent
+            reply.completeExceptionally(logIsClosed);
+        }
+        return reply;
     }
 
     /** Fails the pending flush, commit or abort, and all later ones, because the producer cannot respond. Thread-safe. */

@@ -4,7 +4,6 @@ import io.streamwright.log.CommitResult;
 import io.streamwright.log.kafka.RecordChecks.PartitionCheck;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -30,11 +29,6 @@ final class OpenTransaction {
     private volatile boolean outcomeUnknown;
 
     private @Nullable Long startNanos;
-    /**
-     * Completes when the blocking producer calls queued so far for this transaction, such as sending offsets or
-     * committing, have finished.
-     */
-    private CompletableFuture<?> calls = CompletableFuture.completedFuture(null);
 
     boolean isBegun() {
         return startNanos != null;
@@ -88,14 +82,6 @@ final class OpenTransaction {
 
     boolean outcomeIsUnknown() {
         return outcomeUnknown;
-    }
-
-    CompletableFuture<?> calls() {
-        return calls;
-    }
-
-    void calls(CompletableFuture<?> withLast) {
-        calls = withLast;
     }
 
     /**

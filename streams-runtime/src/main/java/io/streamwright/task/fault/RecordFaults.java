@@ -23,8 +23,8 @@ import io.streamwright.task.output.NoOutput;
 import io.streamwright.task.output.Output;
 import io.streamwright.task.output.OutputRecord;
 import io.streamwright.task.rollback.TransactionalState;
-import io.streamwright.transaction.HandOverFailedException;
 import io.streamwright.transaction.LogCallFailedException;
+import io.streamwright.transaction.RewindException;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
@@ -126,6 +126,11 @@ public final class RecordFaults implements TransactionalState {
         lacksOffsets = hasHandedRecords;
     }
 
+    /** Returns whether the task works on records that have no offsets, and so can blame none. */
+    public boolean isPostponing() {
+        return lacksOffsets.getAsBoolean();
+    }
+
     /** Makes the response {@code RESUME} end the running unit of work, and not only the failing step. */
     public void skipWholeRecords(boolean whole) {
         skipsWholeRecords = whole;
@@ -176,7 +181,7 @@ public final class RecordFaults implements TransactionalState {
 
     private void requireOffsets(Exception error) {
         if (unwinding == null && lacksOffsets.getAsBoolean()) {
-            unwinding = new HandOverFailedException(error.toString());
+            unwinding = new RewindException("a record without an offset has failed: " + error);
         }
         if (unwinding != null) {
             throw unwinding;

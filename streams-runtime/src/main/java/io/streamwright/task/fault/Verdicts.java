@@ -73,7 +73,7 @@ public final class Verdicts implements TransactionalState {
         }
     }
 
-    /** Returns how often an input record was left out, in any transaction. */
+    /** Returns how many input records the open transaction has left out. */
     public long leftOutInputs() {
         return leftOutInputs;
     }
@@ -87,6 +87,7 @@ public final class Verdicts implements TransactionalState {
     public void sealed() {
         committing = List.copyOf(applied);
         applied.clear();
+        leftOutInputs = 0;
     }
 
     @Override
@@ -103,6 +104,7 @@ public final class Verdicts implements TransactionalState {
         applied.addAll(0, committing);
         applied.forEach(verdict -> waiting.put(keyOf(verdict.unit), verdict));
         applied.clear();
+        leftOutInputs = 0;
         committing = List.of();
     }
 

@@ -26,6 +26,7 @@ public final class BackgroundWork {
     private SharedWork shared = new SharedWork(Runnable::run);
     private Consumer<Runnable> worker = Runnable::run;
     private Function<NodeTime, LongPredicate> catchUps = node -> wallClockMs -> true;
+    private Runnable onAdd = () -> {};
     private long results;
 
     /**
@@ -39,6 +40,11 @@ public final class BackgroundWork {
         shared = newShared;
         worker = newWorker;
         catchUps = newCatchUps;
+    }
+
+    /** Sets an action to run whenever a processor adds work. */
+    public void onAdd(Runnable action) {
+        onAdd = action;
     }
 
     SharedWork shared() {
@@ -62,6 +68,7 @@ public final class BackgroundWork {
                     + " open one store in init(), and tell its timers apart by their names");
         }
         all.add(0, new Registered(node, work)); // downstream first, which keeps little in flight
+        onAdd.run();
     }
 
     void remove(GraphNode node) {
@@ -71,10 +78,6 @@ public final class BackgroundWork {
     /** Returns how many steps have continued an input record, as the results of calls do. */
     public long results() {
         return results;
-    }
-
-    public boolean isEmpty() {
-        return all.isEmpty();
     }
 
     /** Returns in how many milliseconds {@link #step} may have something to do; {@link Long#MAX_VALUE} if never. */
@@ -137,7 +140,7 @@ public final class BackgroundWork {
         }
     }
 
-    void afterCommit() {
+    public void afterCommit() {
         all.forEach(registered -> registered.work.afterCommit());
     }
 

@@ -4,6 +4,7 @@ import io.streamwright.log.LogRecord;
 import io.streamwright.processor.api.Record;
 import io.streamwright.processor.api.RecordMetadata;
 import io.streamwright.store.view.CurrentRecord;
+import io.streamwright.task.fault.LargestWrite;
 import io.streamwright.topology.DecoratedProcessors;
 import io.streamwright.topology.Derivation;
 import io.streamwright.topology.HeldResult;
@@ -39,7 +40,7 @@ public final class Cursor implements CurrentRecord {
 
     private boolean hasDecoratedNodes;
     private long effects;
-    private final LargestWrite largestWrite = new LargestWrite();
+    private @Nullable LargestWrite largestWrite;
     private @Nullable TaskTrace trace;
 
     /** Returns the task's spans; null if it is not traced. */
@@ -174,11 +175,13 @@ public final class Cursor implements CurrentRecord {
     @Override
     public void noteWrite(int sizeBytes) {
         effects++;
-        largestWrite.written(sizeBytes);
+        if (largestWrite != null) {
+            largestWrite.written(sizeBytes);
+        }
     }
 
-    public LargestWrite largestWrite() {
-        return largestWrite;
+    void reportWritesTo(LargestWrite largest) {
+        largestWrite = largest;
     }
 
     /**

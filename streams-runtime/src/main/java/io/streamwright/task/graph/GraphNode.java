@@ -25,10 +25,13 @@ public abstract class GraphNode {
     private final Clock clock;
     private final ForwardCall forwardCall = new ForwardCall();
     private final Sampler received = new Sampler();
-    private final BusyTimer busy = new BusyTimer();
     private final Samples ageMs = new Samples();
     private GraphNode[] children = new GraphNode[0];
     private boolean isForwardedTo;
+
+    /** Null unless the node's details are published. */
+    @Nullable
+    BusyTimer busy;
 
     GraphNode(String name, NodeTime time, Clock clock) {
         this.clock = clock;
@@ -78,17 +81,13 @@ public abstract class GraphNode {
     /** Adds the metrics that only the inspector and the recording level DEBUG need. */
     final void publishDetails(MetricGroup node) {
         node.total("forward", "records that left the node", this::forwarded);
+        busy = new BusyTimer(node);
         node.total("busy-time-ns", "nanoseconds spent on records in the node, estimated from a sample", busy::nanos);
-        busy.enable(node);
     }
 
     /** Returns the number of records that have left this node. Other threads may see a slightly older number. */
     long forwarded() {
         return received.count();
-    }
-
-    final BusyTimer busy() {
-        return busy;
     }
 
     boolean isSource() {
@@ -121,6 +120,10 @@ public abstract class GraphNode {
             }
             cursor.moveTo(children[index]);
             BusyTimer busy = children[index].busy;
+            if (busy == null) {
+                children[index].process(own);
+                continue;
+            }
             busy.start();
             try {
                 children[index].process(own);

@@ -4,6 +4,7 @@ import io.streamwright.Dialect;
 import io.streamwright.StreamsConfig;
 import io.streamwright.Strictness;
 import io.streamwright.loop.Owner;
+import io.streamwright.metrics.BusyTimer;
 import io.streamwright.processor.Cancellable;
 import io.streamwright.processor.PunctuationType;
 import io.streamwright.processor.Punctuator;
@@ -238,7 +239,10 @@ public final class NodeContext extends TaskWideContext
         cursor.record(record);
         ForwardCall call = node.forwardCall();
         call.begin();
-        node.busy().pause();
+        BusyTimer busy = node.busy;
+        if (busy != null) {
+            busy.pause();
+        }
         try {
             GraphNode.deliver((Record<@Nullable Object, @Nullable Object>) record, children, cursor);
             call.runDeferred();
@@ -250,7 +254,9 @@ public final class NodeContext extends TaskWideContext
             }
             throw fault;
         } finally {
-            node.busy().resume();
+            if (busy != null) {
+                busy.resume();
+            }
             call.end();
         }
         cursor.moveTo(node);
@@ -502,7 +508,8 @@ public final class NodeContext extends TaskWideContext
             case STREAM_TIME -> 0;
             case WALL_CLOCK_TIME -> task.environment().clock().nowMs() + intervalMs;
         };
-        return asEffect(task.punctuations().schedule(node, type, first, OptionalLong.empty(), intervalMs, punctuator));
+        return asEffect(
+                task.usePunctuations().schedule(node, type, first, OptionalLong.empty(), intervalMs, punctuator));
     }
 
     @Override
@@ -522,7 +529,7 @@ public final class NodeContext extends TaskWideContext
         if (first <= now) {
             first += ((now - first) / intervalMs + 1) * intervalMs;
         }
-        return asEffect(task.punctuations()
+        return asEffect(task.usePunctuations()
                 .schedule(node, type, first, OptionalLong.of(startTime.toEpochMilli()), intervalMs, punctuator));
     }
 

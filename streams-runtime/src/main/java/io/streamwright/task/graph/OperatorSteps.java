@@ -78,7 +78,7 @@ public final class OperatorSteps {
         Supplier<HeldResult> timer = step.held();
         Object id =
                 List.of(node.name(), step.id(), timer == null ? 0L : timer.get().valueHash());
-        task.search().takeStep(id, input != null);
+        task.setbacks().search().takeStep(id, input != null);
         Exception failure = step.failure();
         Runnable action = failure == null
                 ? step.action()

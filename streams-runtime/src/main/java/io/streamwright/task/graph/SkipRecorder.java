@@ -6,6 +6,7 @@ import io.streamwright.task.fault.RecordFaults;
 import io.streamwright.task.input.InputQueue;
 import io.streamwright.task.input.InputRecord;
 import io.streamwright.task.input.InputSource;
+import io.streamwright.task.input.OffsetKeeper;
 import io.streamwright.task.input.SavedTimes;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Confined to the task's thread.
  */
-public final class SkipRecorder implements InputSource {
+public final class SkipRecorder implements InputSource, OffsetKeeper {
     private final String store;
     private final String keeper;
     private final InputQueue queue;
@@ -41,13 +42,13 @@ public final class SkipRecorder implements InputSource {
         this.faults = faults;
     }
 
-    /** Returns to the last commit, to which the queue has been reset. */
-    public void rewind(SavedTimes committed) {
+    @Override
+    public void restore(SavedTimes committed) {
         skipped = SkippedOffsets.read(committed, store, queue.partition(), queue.consumedOffset());
         offset = queue.consumedOffset() - 1;
     }
 
-    /** Adds to the metadata of an input's offset, if that is the store's source. */
+    @Override
     public void save(TopicPartition input, SavedTimes saved) {
         if (input.equals(queue.partition())) {
             skipped.write(saved, store, input, queue.consumedOffset());

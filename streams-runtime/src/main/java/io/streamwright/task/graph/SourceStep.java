@@ -7,6 +7,7 @@ import io.streamwright.processor.TimestampExtractor;
 import io.streamwright.processor.api.Record;
 import io.streamwright.task.fault.FaultContext;
 import io.streamwright.task.fault.RecordFaults;
+import io.streamwright.task.fault.Setbacks;
 import io.streamwright.task.fault.Verdicts;
 import io.streamwright.task.fault.Verdicts.Verdict;
 import io.streamwright.task.input.InputRecord;
@@ -64,28 +65,33 @@ final class SourceStep extends GraphNode implements InputSource {
 
     @Override
     public @Nullable InputRecord decode(TopicPartition partition, LogRecord record, long partitionTime) {
-        busy().start();
+        if (busy != null) {
+            busy.start();
+        }
         try {
-            Verdict verdict = task.verdicts().isEmpty() || !faults.writesDeadLetters()
+            Setbacks setbacks = task.setbacksIfAny();
+            Verdict verdict = setbacks == null || setbacks.verdicts().isEmpty() || !faults.writesDeadLetters()
                     ? null
-                    : task.verdicts().take(Verdicts.idOf(partition, record.offset()));
+                    : setbacks.verdicts().take(Verdicts.idOf(partition, record.offset()));
             if (verdict == null) {
                 return read(partition, record, partitionTime);
             }
             leaveOut(verdict, partition, record);
             return null;
         } catch (LogCallFailedException failure) {
-            task.search().failedIn(Verdicts.idOf(partition, record.offset()));
+            task.setbacks().search().failedIn(Verdicts.idOf(partition, record.offset()));
             throw failure;
         } finally {
-            busy().stop();
+            if (busy != null) {
+                busy.stop();
+            }
         }
     }
 
     /** Leaves a record out before its timestamp can advance any time. */
     private void leaveOut(Verdict verdict, TopicPartition partition, LogRecord record) {
         task.cursor().enterRecord(partition, record);
-        task.search().taken(partition, record.offset());
+        task.setbacks().search().taken(partition, record.offset());
         Record<?, ?> shown = verdict.skips().isEmpty() ? forHandler(partition.topic(), record, verdict.error()) : null;
         new WorkUnits(task, faults).leaveOut(verdict, this, shown, verdict.hasEffects());
     }

@@ -9,9 +9,7 @@ import io.streamwright.store.TaskStore;
 import io.streamwright.store.TaskStores;
 import io.streamwright.store.TaskStoresOptions;
 import io.streamwright.task.fault.FaultContext;
-import io.streamwright.task.fault.PoisonSearch;
-import io.streamwright.task.fault.Verdicts;
-import io.streamwright.task.input.TaskInputs;
+import io.streamwright.task.fault.Setbacks;
 import io.streamwright.task.input.TaskTime;
 import io.streamwright.task.rollback.RollbackRegistry;
 import io.streamwright.task.rollback.TransactionalState;
@@ -38,6 +36,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The runtime state shared by the nodes of one task.
@@ -45,6 +45,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to the task's thread.
  */
 public final class TaskContext implements TransactionalState {
+    private static final Logger LOG = LoggerFactory.getLogger(TaskContext.class);
+
     private final TaskEnvironment environment;
     private final RollbackRegistry rollback = new RollbackRegistry();
     private final Cursor cursor = new Cursor();
@@ -56,17 +58,18 @@ public final class TaskContext implements TransactionalState {
     private final SubTopology subTopology;
     private final Set<String> internalInputs;
     private final TaskTime time = rollback.register(new TaskTime());
-    private final Verdicts verdicts = rollback.register(new Verdicts());
-    private final PoisonSearch search;
-    private final Punctuations punctuations = rollback.register(new Punctuations());
+    private final Punctuations punctuations = new Punctuations();
     private final BiFunction<String, StateStoreContext, Optional<StateStore>> globals;
     private final Map<String, Optional<StateStore>> readGlobals = new HashMap<>();
-    private @Nullable TaskSink sink;
+    private @Nullable Supplier<TaskSink> sink;
+    private @Nullable Setbacks setbacks;
+    private boolean usesPunctuations;
+    private long finishedRecords;
     private boolean commitRequested;
     private boolean hasOutput;
     private long cachedUpdates;
     private long deferredBytes;
-    private @Nullable TransactionId transactionId;
+    private @Nullable Map<TopicPartition, Long> startOffsets;
 
     /**
      * Creates the context and opens the stores.
@@ -83,7 +86,6 @@ public final class TaskContext implements TransactionalState {
             long memoryMaxBytes) {
         this.environment = environment;
         this.subTopology = subTopology;
-        this.search = rollback.register(new PoisonSearch(environment.taskId(), verdicts));
         this.internalInputs = subTopology.nodes().stream()
                 .flatMap(node -> node instanceof SourceNode source ? source.topics().stream() : Stream.empty())
                 .filter(TopicRef::internal)
@@ -100,7 +102,6 @@ public final class TaskContext implements TransactionalState {
                 cursor,
                 new TaskWideContext(this),
                 memoryMaxBytes));
-        rollback.register(cursor.largestWrite());
         rollback.register(this);
     }
 
@@ -116,12 +117,9 @@ public final class TaskContext implements TransactionalState {
         return cursor;
     }
 
-    /** Connects the task's input to the sink that one of its processors may open. */
-    public TaskSink connectSink(TaskInputs inputs) {
-        TaskSink connected = rollback.register(
-                new TaskSink(inputs, this::requestCommit, environment.configs(), environment.clock()::nowMs));
-        sink = connected;
-        return connected;
+    /** Sets where processors get the task's sink, if they write to one. */
+    public void connectSink(Supplier<TaskSink> source) {
+        sink = source;
     }
 
     /** Traces the task from now on. */
@@ -132,15 +130,29 @@ public final class TaskContext implements TransactionalState {
     }
 
     TaskSink sink() {
-        return Objects.requireNonNull(sink, "only a task with input can write to a sink");
+        return Objects.requireNonNull(sink, "only a task with input can write to a sink")
+                .get();
     }
 
-    public Verdicts verdicts() {
-        return verdicts;
+    /** Returns what the task remembers of failures, which it starts to do with the first call. */
+    public Setbacks setbacks() {
+        if (setbacks == null) {
+            setbacks = rollback.register(new Setbacks(environment.taskId(), finishedRecords));
+            cursor.reportWritesTo(setbacks.largestWrite());
+        }
+        return setbacks;
     }
 
-    public PoisonSearch search() {
-        return search;
+    /** Returns null if nothing has needed the {@link #setbacks} so far. */
+    public @Nullable Setbacks setbacksIfAny() {
+        return setbacks;
+    }
+
+    public void recordFinished() {
+        finishedRecords++;
+        if (setbacks != null) {
+            setbacks.recordFinished();
+        }
     }
 
     public BackgroundWork work() {
@@ -153,6 +165,20 @@ public final class TaskContext implements TransactionalState {
 
     public Punctuations punctuations() {
         return punctuations;
+    }
+
+    /** Returns the punctuations to a processor that schedules one. */
+    Punctuations usePunctuations() {
+        if (!usesPunctuations) {
+            usesPunctuations = true;
+            rollback.register(punctuations);
+        }
+        return punctuations;
+    }
+
+    /** Returns whether a processor has ever scheduled a punctuation. */
+    public boolean usesPunctuations() {
+        return usesPunctuations;
     }
 
     public TaskStores stores() {
@@ -281,22 +307,30 @@ public final class TaskContext implements TransactionalState {
         return subTopology.label(node);
     }
 
+    /** Clears an interrupt left by a processor. The engine does not use interrupts to control workers. */
+    public void clearInterrupt() {
+        if (Thread.interrupted()) {
+            LOG.warn(
+                    "task {}: a processor left the thread interrupted, which is cleared; close the application instead",
+                    environment.taskId());
+        }
+    }
+
     /** Describes the current record and node for error messages. */
     public String location() {
         return cursor.describe(subTopology::label);
     }
 
     /** Marks the start of the next transaction, given its first offset in each input partition. */
-    public void transactionBeginsAt(Map<TopicPartition, Long> startOffsets) {
-        transactionId = new TransactionId(environment.taskId(), startOffsets);
+    public void transactionBeginsAt(Map<TopicPartition, Long> offsets) {
+        startOffsets = offsets;
     }
 
     TransactionId transactionId() {
-        TransactionId known = transactionId;
-        if (known == null) {
+        if (startOffsets == null) {
             throw new IllegalStateException("task " + environment.taskId() + " has no transaction before it is opened");
         }
-        return known;
+        return new TransactionId(environment.taskId(), startOffsets);
     }
 
     /** Returns the timestamp for work without an input record: stream time if known, otherwise wall-clock time. */
@@ -312,17 +346,12 @@ public final class TaskContext implements TransactionalState {
     public void sealed() {
         commitRequested = false;
         hasOutput = false;
-    }
-
-    @Override
-    public void committed() {
-        work.afterCommit();
+        finishedRecords = 0;
     }
 
     @Override
     public void rewound() {
-        commitRequested = false;
-        hasOutput = false;
+        sealed();
         cachedUpdates = 0;
         deferredBytes = 0;
     }

@@ -12,6 +12,7 @@ import io.streamwright.topology.Tracer.Span;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
@@ -45,6 +46,7 @@ public final class TaskTrace implements TransactionalState {
     private List<Span> open = new ArrayList<>();
     private List<Span> sealed = List.of();
     private @Nullable Span running;
+    private BooleanSupplier omitsSends = () -> false;
 
     TaskTrace(Tracing tracing, TaskId task, Runnable requestCommit) {
         this.tracer = tracing.tracer();
@@ -128,10 +130,15 @@ public final class TaskTrace implements TransactionalState {
         return running == null ? headers : running.addTo(headers);
     }
 
+    /** Gives output no spans while a condition holds. */
+    public void omitSendsWhile(BooleanSupplier condition) {
+        omitsSends = condition;
+    }
+
     /** Returns an output that gives each record a span, whose context it then carries. */
     public Appending sendingTo(Appending transaction) {
         return (partition, timestamp, key, value, headers) -> {
-            if (isFull()) {
+            if (isFull() || omitsSends.getAsBoolean()) {
                 transaction.append(partition, timestamp, key, value, headers);
                 return;
             }
@@ -166,12 +173,18 @@ public final class TaskTrace implements TransactionalState {
     }
 
     /** Called when all work since the last commit is known to be lost, including a commit that has failed. */
+    @Override
     public void aborted() {
         endSealed(Outcome.ABORTED);
         rewound();
     }
 
-    /** Ends all spans. Also called when the task closes. */
+    @Override
+    public void closed() {
+        rewound();
+    }
+
+    /** Ends all spans. */
     @Override
     public void rewound() {
         endSealed(Outcome.UNCONFIRMED);

@@ -3,6 +3,7 @@ package io.streamwright.task.graph;
 import io.streamwright.processor.api.Record;
 import io.streamwright.task.fault.RecordFaults;
 import io.streamwright.task.fault.RecordSkippedException;
+import io.streamwright.task.fault.Setbacks;
 import io.streamwright.task.fault.Skip;
 import io.streamwright.task.fault.Verdicts.Verdict;
 import io.streamwright.transaction.LogCallFailedException;
@@ -54,7 +55,7 @@ public final class WorkUnits {
                 throw skipped;
             }
         } catch (LogCallFailedException failure) {
-            task.search().failedIn(id.get());
+            task.setbacks().search().failedIn(id.get());
             throw failure;
         } finally {
             faults.unitEnded();
@@ -67,7 +68,9 @@ public final class WorkUnits {
     private boolean settle(
             Supplier<Object> id, List<Skip> skips, EarlierEffects earlier, boolean isWhole, boolean hasEffects) {
         if (isWhole && (hasEffects || earlier == EarlierEffects.UNCOMMITTED)) {
-            task.verdicts().add(new Verdict(id.get(), skips.get(0).error(), skips, earlier == EarlierEffects.LASTING));
+            task.setbacks()
+                    .verdicts()
+                    .add(new Verdict(id.get(), skips.get(0).error(), skips, earlier == EarlierEffects.LASTING));
             throw faults.rewindToSkip();
         }
         if (isWhole) {
@@ -82,13 +85,15 @@ public final class WorkUnits {
     void runAt(
             GraphNode node, Supplier<Object> id, @Nullable Record<?, ?> record, boolean maySkipWhole, Runnable work) {
         faults.check();
-        Verdict verdict = task.verdicts().isEmpty() ? null : task.verdicts().take(id.get());
+        Setbacks setbacks = task.setbacksIfAny();
+        Verdict verdict = setbacks == null || setbacks.verdicts().isEmpty()
+                ? null
+                : setbacks.verdicts().take(id.get());
         if (verdict != null) {
             leaveOut(verdict, node, record, true);
             return;
         }
-        LargestWrite largest = task.cursor().largestWrite();
-        int largestBefore = largest.sizeBytes();
+        int largestBefore = setbacks == null ? 0 : setbacks.largestWrite().sizeBytes();
         run(id, EarlierEffects.LASTING, maySkipWhole && faults.skipsWholeRecords(), () -> {
             try {
                 work.run();
@@ -96,8 +101,10 @@ public final class WorkUnits {
                 faults.unprocessed(task.faultContext(node), record, e);
             }
         });
-        if (largest.sizeBytes() > largestBefore && task.search().isActive()) {
-            largest.madeIn(id.get());
+        if (setbacks != null
+                && setbacks.search().isActive()
+                && setbacks.largestWrite().sizeBytes() > largestBefore) {
+            setbacks.largestWrite().madeIn(id.get());
         }
     }
 
@@ -110,7 +117,7 @@ public final class WorkUnits {
                         () -> faults.askProcessingHandler(task.faultContext(node), record, verdict.error()))
                 : verdict.skips();
         skips.forEach(skip -> faults.write(skip, hasEffects));
-        task.verdicts().applied(new Verdict(verdict.unit(), verdict.error(), skips, hasEffects));
+        task.setbacks().verdicts().applied(new Verdict(verdict.unit(), verdict.error(), skips, hasEffects));
     }
 
     /** What a unit's input has done before the unit starts. */

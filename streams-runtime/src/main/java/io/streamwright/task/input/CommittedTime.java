@@ -28,7 +28,7 @@ public record CommittedTime(long partitionTime, Map<String, Long> closings, Save
     private static final int CLOSING_BYTES = Integer.BYTES + Long.BYTES;
 
     /** A length of metadata that suits every broker with an {@code offset.metadata.max.bytes} of 1024 or more. */
-    static final int SAFE_LENGTH = 996;
+    public static final int SAFE_LENGTH = 996;
 
     /** The default of that setting. */
     static final int USUAL_LENGTH = 4096;

@@ -34,7 +34,6 @@ public final class TableGate implements TransactionalState {
     private final List<Input> feeders = new ArrayList<>();
     private final List<Link> loads = new ArrayList<>();
 
-    /** Whether timestamp order alone decides. */
     private final boolean isOpen;
 
     /** What the earliest record waited for when it was last examined. */
@@ -73,25 +72,28 @@ public final class TableGate implements TransactionalState {
         this.isOpen = loads.isEmpty() && (!rowsTakeTime || queues.neverWaits());
     }
 
+    /** Returns whether timestamp order alone decides, so that the task need not ask the gate. */
+    public boolean isOpen() {
+        return isOpen;
+    }
+
     /** Notes the end offsets of the tables to load, as soon as the reader knows them. Call it before each turn. */
     public void poll() {
-        if (!isOpen) {
-            loads.forEach(Link::findEnd);
-        }
+        loads.forEach(Link::findEnd);
     }
 
     /**
      * Returns whether {@link #next} may return a queue. Deserializes no record, so it needs no open transaction.
      */
     public boolean mayProcess() {
-        return isOpen || !queues.all().stream().allMatch(InputQueue::isPeeked) || next() != null;
+        return !queues.all().stream().allMatch(InputQueue::isPeeked) || next() != null;
     }
 
     /** Returns the queue whose record is to be processed next; null if there is none, or all must wait. */
     public @Nullable InputQueue next() {
         InputQueue earliest = queues.earliest();
-        if (isOpen || earliest == null) {
-            return earliest;
+        if (earliest == null) {
+            return null;
         }
         blocking = null;
         Input first = Objects.requireNonNull(inputs.get(earliest));

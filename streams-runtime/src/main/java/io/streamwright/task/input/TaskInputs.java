@@ -42,6 +42,7 @@ public final class TaskInputs {
     private final Map<TopicPartition, Long> countedOffsets = new HashMap<>();
 
     private long lostOffsets;
+    private long handedRecords;
 
     public TaskInputs(
             TaskId task, InputQueues queues, StartOffsets startOffsets, TaskInput input, int maxBufferedRecords) {
@@ -203,6 +204,15 @@ public final class TaskInputs {
     /** Returns how many offsets the task has skipped because the log no longer had them. */
     public long lostOffsets() {
         return lostOffsets;
+    }
+
+    /** Counts committed input records that came from memory. */
+    public void countHandedRecords(long records) {
+        handedRecords += records;
+    }
+
+    public long handedRecords() {
+        return handedRecords;
     }
 
     private record Gap(long offset, boolean isConfirmed) {}

@@ -1,7 +1,7 @@
 package io.streamwright.task.rollback;
 
-import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
  * Passes each seal, commit and rewind of a task to all of its {@link TransactionalState}.
@@ -9,9 +9,9 @@ import java.util.List;
  * <p>Confined to the task's thread.
  */
 public final class RollbackRegistry {
-    private final List<TransactionalState> states = new ArrayList<>();
+    private final List<TransactionalState> states = new CopyOnWriteArrayList<>();
 
-    /** Registers a state for the life of the task, and returns it. */
+    /** Registers a state for the rest of the task's life, and returns it. A feature may wait with that until it is first used. */
     public <S extends TransactionalState> S register(S state) {
         states.add(state);
         return state;
@@ -25,7 +25,15 @@ public final class RollbackRegistry {
         states.forEach(TransactionalState::committed);
     }
 
+    public void aborted() {
+        states.forEach(TransactionalState::aborted);
+    }
+
     public void rewound() {
         states.forEach(TransactionalState::rewound);
+    }
+
+    public void closed() {
+        states.forEach(TransactionalState::closed);
     }
 }

@@ -13,6 +13,12 @@ public interface TransactionalState {
     /** Called when the transaction that was last sealed has committed. The next one may already have changes. */
     default void committed() {}
 
+    /** Called when the work since the last commit is known never to commit. A rewind follows. */
+    default void aborted() {}
+
     /** Drops all changes since the last successful commit. Called before the processors are recreated. */
     void rewound();
+
+    /** Called when the task has closed. The outcome of its last commit may be unknown. */
+    default void closed() {}
 }

@@ -5,6 +5,7 @@ import io.streamwright.StreamsConfig;
 import io.streamwright.log.client.PartitionLookups;
 import io.streamwright.log.client.SubstituteId;
 import io.streamwright.task.input.InputQueue;
+import io.streamwright.task.input.OffsetKeeper;
 import io.streamwright.task.input.SavedTimes;
 import io.streamwright.task.input.TaskInputs;
 import io.streamwright.task.rollback.TransactionalState;
@@ -23,8 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Confined to the task's thread.
  */
-public final class TaskSink implements TransactionalState {
-
+public final class TaskSink implements TransactionalState, OffsetKeeper {
     private static final String SUBSTITUTE_ID = "sink-topic-id";
 
     private final TaskInputs inputs;
@@ -58,7 +58,8 @@ public final class TaskSink implements TransactionalState {
         return mirrors;
     }
 
-    public boolean isPresent() {
+    @Override
+    public boolean deliversInput() {
         return delivery != null;
     }
 
@@ -74,7 +75,7 @@ public final class TaskSink implements TransactionalState {
         return inputs.lookups();
     }
 
-    /** Returns the offset to commit for an input, which never exceeds the position of the sink. */
+    @Override
     public long offsetOf(InputQueue queue) {
         return delivery == null ? queue.consumedOffset() : Math.min(queue.consumedOffset(), delivery.writtenBelow());
     }
@@ -83,12 +84,14 @@ public final class TaskSink implements TransactionalState {
         inputs.seek(queue(), offset, queue().partitionTime());
     }
 
-    /** Returns the offset below which an input may be purged. */
+    /** Returns whether an input is the topic of a sink. A task knows its offsets before its processors have started. */
+    public static boolean isSinkTopic(TopicPartition input) {
+        return input.topic().endsWith(SinkDefinition.TOPIC_SUFFIX);
+    }
+
+    @Override
     public long purgeableBelow(TopicPartition input, long committedOffset) {
-        // By name, because a task knows its offsets before its processors have started.
-        return input.topic().endsWith(SinkDefinition.TOPIC_SUFFIX)
-                ? Math.min(committedOffset, retention.purgeableBelow())
-                : committedOffset;
+        return isSinkTopic(input) ? Math.min(committedOffset, retention.purgeableBelow()) : committedOffset;
     }
 
     /**
@@ -138,7 +141,8 @@ public final class TaskSink implements TransactionalState {
         return !needsCommit && !awaitsSealedCommit;
     }
 
-    public void save(SavedTimes saved) {
+    @Override
+    public void save(TopicPartition input, SavedTimes saved) {
         mirrors.save(saved);
         if (delivery != null) {
             skipped.save(saved, offsetOf(queue()));
@@ -148,6 +152,7 @@ public final class TaskSink implements TransactionalState {
         }
     }
 
+    @Override
     public void restore(SavedTimes saved) {
         mirrors.restore(saved);
         skipped.restore(saved);
@@ -156,7 +161,7 @@ public final class TaskSink implements TransactionalState {
         substituteId = substituteIdIn(saved);
     }
 
-    /** Returns whether the last commit left records waiting for a sink that has written nothing since the commit before. */
+    @Override
     public boolean wasStalled() {
         return sealedWhileStalled;
     }

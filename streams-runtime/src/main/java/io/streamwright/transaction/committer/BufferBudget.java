@@ -24,15 +24,11 @@ final class BufferBudget {
     private final AtomicLong usedBytes = new AtomicLong();
     private final AtomicInteger buffers = new AtomicInteger();
 
-    private final SpareChunks spareChunks = new SpareChunks(MAX_CHUNK_BYTES);
+    final SpareChunks spareChunks = new SpareChunks(MAX_CHUNK_BYTES);
 
     BufferBudget(long maxBytes, Path overflowDirectory) {
         this.maxBytes = maxBytes;
         this.overflowDirectory = overflowDirectory;
-    }
-
-    SpareChunks spareChunks() {
-        return spareChunks;
     }
 
     /** Adds to the heap usage of a buffer that has used {@code ownBytes} so far. */

@@ -2,7 +2,9 @@ package io.streamwright.transaction.committer;
 
 import static java.util.Objects.requireNonNull;
 
-import com.google.common.collect.Iterables;
+import com.google.common.collect.BiMap;
+import com.google.common.collect.EnumHashBiMap;
+import io.streamwright.loop.Signal;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -11,33 +13,37 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.IntConsumer;
+import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Holds the commits that wait for a committer, and decides which of them share a transaction.
  *
  * <p>Each commit is in one {@link Lane}, and each lane has at most one transaction in flight. There are as many
- * committers as lanes, so a lane that is slow or stuck delays no other. A slower broker makes the groups larger, never
+ * committers as lanes, so a lane that is slow or stuck delays no other. A slower broker makes the bundles larger, never
  * more numerous.
+ *
+ * <p>Two committers are enough while all goes well: one sends while the other checks its last transaction. The others open their
+ * producers at the first sign of trouble, and keep them.
  *
  * <p>Thread-safe: one lock, under which nothing blocks. Times are milliseconds of a monotonic clock.
  */
 final class CommitQueue {
-    private static final long NEVER = Long.MAX_VALUE;
+    private static final int USUAL_COMMITTERS = 2;
+    private static final Lane[] LANES = Lane.values();
 
     private final Gathering gathering;
     private final LongSupplier clockMs;
-    private final IntConsumer wake;
+    private final List<Signal> committers;
 
     /** The commits that are ready to go. Those of one batch stay together, unless a partition stalls. */
-    private final Map<Lane, Deque<List<PendingCommit>>> waiting = new EnumMap<>(Lane.class);
+    private final Map<Lane, Deque<List<TaskCommit>>> waiting = new EnumMap<>(Lane.class);
 
-    private final Map<Lane, CommitGroup> inFlight = new EnumMap<>(Lane.class);
+    private final BiMap<Lane, Bundle> inFlight = EnumHashBiMap.create(Lane.class);
     private final Set<TopicPartition> stalled = new HashSet<>();
 
     /** The idle committers by number. */
@@ -46,16 +52,34 @@ final class CommitQueue {
     /** The partitions in which no transaction can end, and the commits that wait for them outside the lanes. */
     private Set<TopicPartition> unavailable = Set.of();
 
-    private final List<PendingCommit> held = new ArrayList<>();
+    private final List<TaskCommit> held = new ArrayList<>();
 
-    private long mainSentMs;
+    private boolean needsAll;
 
-    CommitQueue(int stages, LongSupplier clockMs, IntConsumer wake) {
+    /**
+     * Creates an empty queue.
+     *
+     * @param gatherings creates the gathering from its lock and the action that wakes a committer
+     * @param committers wakes each of them
+     */
+    CommitQueue(BiFunction<Object, Runnable, Gathering> gatherings, LongSupplier clockMs, List<Signal> committers) {
         this.clockMs = clockMs;
-        this.wake = wake;
-        this.gathering = new Gathering(this, stages, this::wakeCommitter);
-        for (Lane lane : Lane.values()) {
+        this.committers = committers;
+        this.gathering = gatherings.apply(this, this::wakeCommitter);
+        for (Lane lane : LANES) {
             waiting.put(lane, new ArrayDeque<>());
+        }
+    }
+
+    /** Returns how many of the committers, from the first, should have a producer. */
+    synchronized int neededCommitters() {
+        return needsAll ? committers.size() : USUAL_COMMITTERS;
+    }
+
+    synchronized void needAllCommitters() {
+        if (!needsAll) {
+            needsAll = true;
+            committers.forEach(Signal::raise);
         }
     }
 
@@ -66,34 +90,37 @@ final class CommitQueue {
     /**
      * Adds a task's commit.
      *
-     * @param alone whether it is likely to delay or fail a group
+     * @param alone whether it is likely to delay or fail a bundle
      */
-    synchronized void add(PendingCommit commit, boolean alone) {
+    synchronized void add(TaskCommit commit, boolean alone) {
         enqueue(alone ? Lane.ALONE : Lane.MAIN, List.of(commit));
         if (!alone) {
             gathering.commitArrived(clockMs.getAsLong());
         }
     }
 
-    private void enqueue(Lane lane, List<PendingCommit> commits) {
-        List<PendingCommit> free = new ArrayList<>();
-        List<PendingCommit> apart = new ArrayList<>();
-        for (PendingCommit pending : commits) {
-            if (pending.commit().writesTo(unavailable)) {
+    private void enqueue(Lane lane, List<TaskCommit> commits) {
+        List<TaskCommit> free = new ArrayList<>();
+        List<TaskCommit> apart = new ArrayList<>();
+        for (TaskCommit pending : commits) {
+            if (pending.writesTo(unavailable)) {
                 held.add(pending);
             } else {
-                (pending.commit().writesTo(stalled) ? apart : free).add(pending);
+                (pending.writesTo(stalled) ? apart : free).add(pending);
             }
         }
         append(lane, free);
         append(Lane.STALLED, apart);
     }
 
-    private void append(Lane lane, List<PendingCommit> commits) {
+    private void append(Lane lane, List<TaskCommit> commits) {
         if (commits.isEmpty()) {
             return;
         }
-        Deque<List<PendingCommit>> batches = batches(lane);
+        if (lane != Lane.MAIN) {
+            needAllCommitters();
+        }
+        Deque<List<TaskCommit>> batches = batches(lane);
         if (batches.isEmpty()) {
             changed(lane);
         }
@@ -113,45 +140,41 @@ final class CommitQueue {
 
     private void wakeCommitter() {
         if (!idle.isEmpty()) {
-            wake.accept(idle.first());
+            committers.get(idle.first()).raise();
         }
     }
 
-    private Deque<List<PendingCommit>> batches(Lane lane) {
+    private Deque<List<TaskCommit>> batches(Lane lane) {
         return requireNonNull(waiting.get(lane));
     }
 
-    /** Returns the next group for an idle committer; empty if there is none, or another committer should send it. */
-    synchronized Optional<CommitGroup> take(int committer, long nowMs) {
+    /** Returns the next bundle for an idle committer; null if there is none, or another committer should send it. */
+    synchronized @Nullable Bundle take(int committer, long nowMs) {
         boolean isNew = idle.add(committer);
         if (committer != idle.first()) {
             if (isNew) {
                 wakeIfDue();
             }
-            return Optional.empty();
+            return null;
         }
-        while (gathering.hasMoreStages() && gathering.endMs() <= nowMs) {
-            gathering.nextStage(Iterables.concat(batches(Lane.MAIN)), nowMs);
-        }
-        for (Lane lane : Lane.values()) {
-            if (dueMs(lane) <= nowMs) {
-                CommitGroup group = nextGroup(lane);
+        for (Lane lane : LANES) {
+            if (lane == Lane.MAIN ? gathering.isComplete(batches(lane), nowMs) : dueMs(lane) <= nowMs) {
+                Bundle bundle = nextBundle(lane);
                 if (lane == Lane.MAIN) {
-                    mainSentMs = nowMs;
-                    gathering.sent();
+                    gathering.sent(nowMs);
                 }
-                inFlight.put(lane, group);
+                inFlight.put(lane, bundle);
                 idle.remove(committer);
                 wakeIfDue();
-                return Optional.of(group);
+                return bundle;
             }
         }
-        return Optional.empty();
+        return null;
     }
 
     /** Wakes the first idle committer, which may have changed, if there is work for it. */
     private void wakeIfDue() {
-        if (nextDueMs() != NEVER) {
+        if (nextDueMs() != SteppedLoop.NEVER) {
             wakeCommitter();
         }
     }
@@ -159,14 +182,14 @@ final class CommitQueue {
     /** Returns when an idle committer must call {@link #take} again, unless it is woken. */
     synchronized long nextDueMs(int committer) {
         if (!idle.contains(committer)) {
-            return Long.MIN_VALUE;
+            return SteppedLoop.AT_ONCE;
         }
-        return committer == idle.first() ? nextDueMs() : NEVER;
+        return committer == idle.first() ? nextDueMs() : SteppedLoop.NEVER;
     }
 
     private long nextDueMs() {
-        long dueMs = NEVER;
-        for (Lane lane : Lane.values()) {
+        long dueMs = SteppedLoop.NEVER;
+        for (Lane lane : LANES) {
             dueMs = Math.min(dueMs, dueMs(lane));
         }
         return dueMs;
@@ -176,45 +199,43 @@ final class CommitQueue {
         if (lane == Lane.MAIN) {
             return gathering.endMs();
         }
-        return inFlight.containsKey(lane) || batches(lane).isEmpty() ? NEVER : Long.MIN_VALUE;
+        return inFlight.containsKey(lane) || batches(lane).isEmpty() ? SteppedLoop.NEVER : SteppedLoop.AT_ONCE;
     }
 
-    private CommitGroup nextGroup(Lane lane) {
-        Deque<List<PendingCommit>> batches = batches(lane);
-        List<PendingCommit> commits = new ArrayList<>();
+    private Bundle nextBundle(Lane lane) {
+        Deque<List<TaskCommit>> batches = batches(lane);
+        List<TaskCommit> commits = new ArrayList<>();
         while ((lane.merges || commits.isEmpty()) && !batches.isEmpty()) {
             commits.addAll(batches.remove());
         }
-        commits.removeIf(PendingCommit::isWithdrawn);
+        commits.removeIf(TaskCommit::isWithdrawn);
         Set<TopicPartition> written = new HashSet<>();
         if (!stalled.isEmpty()) {
-            commits.forEach(commit -> written.addAll(commit.commit().records().partitions()));
+            commits.forEach(commit -> written.addAll(commit.records.partitions));
             written.retainAll(stalled);
         }
-        return new CommitGroup(commits, written);
+        return gathering.bundle(commits, written);
     }
 
-    /** Ends a group's transaction, and queues those of its commits that are to be sent again. */
-    synchronized void finish(CommitGroup group, List<PendingCommit> again) {
-        Lane lane = release(group);
-
+    /** Ends a bundle's transaction, and queues those of its commits that are to be sent again. */
+    synchronized void finish(Bundle bundle, List<TaskCommit> again) {
+        Lane lane = release(bundle);
         enqueue(lane == Lane.STALLED ? Lane.MAIN : lane, again);
         wakeIfDue();
     }
 
-    /** Ends a group's transaction, and queues its commits in two halves, to find the one that made it fail. */
-    synchronized void split(CommitGroup group) {
-        finish(group, List.of());
-        List<PendingCommit> commits = group.commits();
+    /** Ends a bundle's transaction, and queues its commits in two halves, to find the one that made it fail. */
+    synchronized void split(Bundle bundle) {
+        finish(bundle, List.of());
+        List<TaskCommit> commits = bundle.commits;
         append(Lane.SPLIT, commits.subList(0, commits.size() / 2));
         append(Lane.SPLIT, commits.subList(commits.size() / 2, commits.size()));
     }
 
-    private Lane release(CommitGroup group) {
-        Lane lane = laneOf(group);
-        inFlight.remove(lane);
+    private Lane release(Bundle bundle) {
+        Lane lane = requireNonNull(inFlight.inverse().remove(bundle));
         if (lane == Lane.MAIN) {
-            gathering.ended(mainSentMs, clockMs.getAsLong());
+            gathering.ended(clockMs.getAsLong());
         }
         if (!batches(lane).isEmpty()) {
             changed(lane);
@@ -222,35 +243,26 @@ final class CommitQueue {
         return lane;
     }
 
-    @SuppressWarnings("ReferenceEquality") // comparing the commits would only be slower
-    private Lane laneOf(CommitGroup group) {
-        return inFlight.entrySet().stream()
-                .filter(entry -> entry.getValue() == group)
-                .findFirst()
-                .orElseThrow()
-                .getKey();
-    }
-
     /**
-     * Notes that a group waits for partitions that do not acknowledge. Commits that write to them are set apart from
-     * now on, and so is the group if there is room.
+     * Notes that a bundle waits for partitions that do not acknowledge. Commits that write to them are set apart from
+     * now on, and so is the bundle if there is room.
      */
-    synchronized void stalled(CommitGroup group, Set<TopicPartition> partitions) {
+    synchronized void stalled(Bundle bundle, Set<TopicPartition> partitions) {
+        needAllCommitters();
         if (!inFlight.containsKey(Lane.STALLED)) {
-            release(group);
-            inFlight.put(Lane.STALLED, group);
+            release(bundle);
+            inFlight.put(Lane.STALLED, bundle);
         }
-        stalled.removeAll(group.stalled());
+        stalled.removeAll(bundle.stalled);
         stalled.addAll(partitions);
         reconsider(Lane.MAIN, Lane.MAIN);
         reconsider(Lane.STALLED, Lane.MAIN);
     }
 
-    /** Notes that the partitions of a group have acknowledged all its records. */
-    synchronized void acknowledged(CommitGroup group) {
+    /** Notes that the partitions of a bundle have acknowledged all its records. */
+    synchronized void acknowledged(Bundle bundle) {
         if (!stalled.isEmpty()) {
-            group.commits()
-                    .forEach(commit -> commit.commit().records().partitions().forEach(stalled::remove));
+            bundle.commits.forEach(commit -> commit.records.partitions.forEach(stalled::remove));
             reconsider(Lane.STALLED, Lane.MAIN);
         }
     }
@@ -259,7 +271,7 @@ final class CommitQueue {
     synchronized void unavailable(Set<TopicPartition> partitions) {
         if (!partitions.equals(unavailable)) {
             unavailable = partitions;
-            List<PendingCommit> before = List.copyOf(held);
+            List<TaskCommit> before = List.copyOf(held);
             held.clear();
             reconsider(Lane.MAIN, Lane.MAIN);
             reconsider(Lane.STALLED, Lane.MAIN);
@@ -268,8 +280,7 @@ final class CommitQueue {
     }
 
     private void reconsider(Lane from, Lane to) {
-        List<PendingCommit> commits =
-                batches(from).stream().flatMap(List::stream).toList();
+        List<TaskCommit> commits = batches(from).stream().flatMap(List::stream).toList();
         batches(from).clear();
         enqueue(to, commits);
     }
@@ -283,9 +294,9 @@ final class CommitQueue {
 
     /** Tells the tasks whose commits wait for unavailable partitions why they do. */
     void delayHeld(RuntimeException error) {
-        List<PendingCommit> commits;
+        List<TaskCommit> commits;
         synchronized (this) {
-            held.removeIf(PendingCommit::isWithdrawn);
+            held.removeIf(TaskCommit::isWithdrawn);
             commits = List.copyOf(held);
         }
         commits.forEach(commit -> commit.delayed(error));
@@ -293,7 +304,7 @@ final class CommitQueue {
 
     /** Tells the tasks with waiting commits of an error that keeps all committers from sending them. */
     void delayAll(RuntimeException error) {
-        List<PendingCommit> commits = new ArrayList<>();
+        List<TaskCommit> commits = new ArrayList<>();
         synchronized (this) {
             waiting.values().forEach(batches -> batches.forEach(commits::addAll));
         }
@@ -306,7 +317,7 @@ final class CommitQueue {
         MAIN(true),
         /** Commits that write to a partition that has stopped acknowledging records. */
         STALLED(true),
-        /** The halves of groups that have failed. */
+        /** The halves of bundles that have failed. */
         SPLIT(false),
         /** Very large commits, and those of tasks whose last commit failed. */
         ALONE(false);

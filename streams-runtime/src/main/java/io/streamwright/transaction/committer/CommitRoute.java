@@ -14,9 +14,9 @@ interface CommitRoute {
     /**
      * Queues a commit.
      *
-     * @param alone whether it is likely to delay or fail a group
+     * @param alone whether it is likely to delay or fail a bundle
      */
-    void add(PendingCommit commit, boolean alone);
+    void add(TaskCommit commit, boolean alone);
 
     /** Gives up a producer that only this task uses. The next {@link #open} replaces it. */
     default void abandon() {}

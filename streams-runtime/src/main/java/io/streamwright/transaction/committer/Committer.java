@@ -2,48 +2,38 @@ package io.streamwright.transaction.committer;
 
 import static java.util.Objects.requireNonNull;
 
-import io.streamwright.errors.ErrorCategory;
-import io.streamwright.errors.ErrorClassifier;
-import io.streamwright.errors.TransactionApi;
+import io.streamwright.errors.UnknownOutcomeException;
 import io.streamwright.log.BatchRejectedException;
 import io.streamwright.log.CommitResult;
+import io.streamwright.log.GroupCommitSupport.Writer;
 import io.streamwright.log.LogErrors;
-import io.streamwright.log.TransactionalWriter;
-import io.streamwright.transaction.HandOverFailedException;
 import io.streamwright.transaction.LogCallFailedException;
+import io.streamwright.transaction.committer.Affected.Stage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.function.Predicate;
-import org.apache.kafka.clients.consumer.CommitFailedException;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.AuthenticationException;
-import org.apache.kafka.common.errors.AuthorizationException;
-import org.apache.kafka.common.errors.FencedInstanceIdException;
-import org.apache.kafka.common.errors.ProducerFencedException;
-import org.apache.kafka.common.errors.RebalanceInProgressException;
 import org.apache.kafka.common.errors.TimeoutException;
-import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Owns one producer, and sends one group of commits at a time in a transaction.
+ * Owns one producer, and sends one {@link Bundle} of commits at a time in a transaction. It appends the records itself. The
+ * writer then sends the offsets and commits, while the committer watches its progress.
  *
  * <p><b>Invariant: a transaction commits only if each of its tasks has been held by this instance from its opening until
- * the offsets were sent.</b> The broker checks the generation in which they are sent. {@link #commit} checks the rest,
+ * the offsets were sent.</b> The broker checks the generation in which they are sent. {@link #mayCommit} checks the rest,
  * afterwards: the member has missed no rebalance, and no task has withdrawn its commit in order to close.
  *
  * <p><b>Invariant: an id begins a transaction only once its last one is closed in all of its partitions.</b> The {@link
- * ProducerSource} checks that after each transaction, while other committers take the next groups.
- *
- * <p><b>Invariant: a commit that has taken records from an {@link Offer} shares its transaction with the commit that
- * offered them,</b> and only such a transaction leaves them out.
+ * ProducerSource} checks that after each transaction, while other committers take the next bundles.
  *
  * <p><b>Rule for waiting: a commit waits only for what it needs itself.</b> Whenever a transaction has had no
  * acknowledgement for the {@link StallLimit}, it is given up if it {@linkplain #holdsUpACommit holds up a commit}, and
@@ -51,37 +41,35 @@ import org.slf4j.LoggerFactory;
  * attempt tests that: it waits twice as long, and writes to the silent partitions first. If they respond and it still
  * times out, it is too large. A broker that throttles the producer says so itself, and that needs no test.
  *
- * <p>Likewise, a task hears of a failure only if it concerns that task:
+ * <p>Likewise, a task hears of a failure only if it is {@link Affected}.
  *
- * <ul>
- *   <li>After a rebalance, the group is sent again.
- *   <li>If the producer or the membership is lost, or the outcome is unknown, all tasks of the group are told.
- *   <li>Any other failure may come from one commit. The group is halved until that commit fails alone.
- * </ul>
- *
- * <p>Confined to its thread, which a step may block. Times are milliseconds of a monotonic clock.
+ * <p>Confined to its thread, which a step may block, except for {@link #mayCommit}. Times are milliseconds of a monotonic
+ * clock.
  */
 final class Committer implements SteppedLoop {
     private static final Logger LOG = LoggerFactory.getLogger(Committer.class);
-    private static final ErrorClassifier STANDARD = ErrorClassifier.standard();
 
     /** Acknowledgements are counted and not timed, so a silence is noticed late by the time between two checks. */
-    private static final int CHECKS_PER_STALL_LIMIT = 8;
+    private static final long CHECK_INTERVAL_MS = StallLimit.MIN_MS / 8;
 
     private static final long SETTLE_PAUSE_MS = 20;
 
     private final int number;
     private final ProducerSource producers;
-    private final long timeoutMs;
     private final CommitterResources shared;
+    private final long timeoutMs;
+    private final long requestTimeoutMs;
     private final CommitQueue queue;
     private final TaskOpenings openings;
     private final DeletedInputs deletedInputs;
     private final StallLimit stallLimit;
     private final Runnable wake;
 
+    /** What a writer has asked to be run on this thread. */
+    private final Queue<Runnable> continuations = new ConcurrentLinkedQueue<>();
+
     private State state = State.CLOSED;
-    private @Nullable TransactionalWriter writer;
+    private @Nullable Writer writer;
     private @Nullable Attempt attempt;
 
     /** The call that the state waits for. */
@@ -90,7 +78,7 @@ final class Committer implements SteppedLoop {
     /** When the state must be looked at again, even if the call has not returned. */
     private long dueMs = AT_ONCE;
 
-    private long settleDeadlineMs;
+    private long endedMs;
     private int failuresInARow;
 
     Committer(
@@ -104,8 +92,9 @@ final class Committer implements SteppedLoop {
             Runnable wake) {
         this.number = number;
         this.producers = producers;
-        this.timeoutMs = shared.settings().transactionTimeout().toMillis();
         this.shared = shared;
+        this.timeoutMs = shared.settings().transactionTimeout().toMillis();
+        this.requestTimeoutMs = shared.errors().requestTimeoutMs();
         this.queue = queue;
         this.openings = openings;
         this.deletedInputs = deletedInputs;
@@ -115,35 +104,42 @@ final class Committer implements SteppedLoop {
 
     @Override
     public long step(long nowMs) {
+        for (Runnable next = continuations.poll(); next != null; next = continuations.poll()) {
+            next.run();
+        }
         try {
             switch (state) {
                 case CLOSED -> open(nowMs);
-                case IDLE -> queue.take(number, nowMs).ifPresent(group -> begin(group, nowMs));
-                case PROBING, SENDING_OFFSETS, WRITING -> awaitAcknowledgements(nowMs);
+                case IDLE -> begin(nowMs);
+                case PROBING, SENDING_OFFSETS -> awaitAcknowledgements(nowMs);
                 case COMMITTING -> awaitCommit(nowMs);
                 case COMMIT_BACKOFF -> repeatCommit(nowMs);
                 case ABORTING -> awaitAbort(nowMs);
                 case SETTLING -> settle();
             }
         } catch (RuntimeException e) {
-            failed(e, nowMs);
+            failed(e);
         }
         return switch (state) {
             case IDLE -> queue.nextDueMs(number);
             case CLOSED -> producers.isNeeded() ? dueMs : NEVER;
             case SETTLING -> dueMs;
-            case PROBING, SENDING_OFFSETS, WRITING, COMMITTING, COMMIT_BACKOFF, ABORTING ->
-                call.isDone() ? AT_ONCE : dueMs;
+            case PROBING, SENDING_OFFSETS, COMMITTING, COMMIT_BACKOFF, ABORTING -> call.isDone() ? AT_ONCE : dueMs;
         };
     }
 
     private void open(long nowMs) {
-        if (nowMs < dueMs || !producers.isNeeded()) {
+        if (nowMs < dueMs) {
             return;
         }
         try {
+            producers.closeTransactions();
+            if (!producers.isNeeded()) {
+                return;
+            }
             writer = producers.open();
         } catch (RuntimeException e) {
+            queue.needAllCommitters();
             dueMs = shared.nowMs() + shared.errors().backoffMs(++failuresInARow);
             LOG.warn("{} cannot be opened yet, attempt={}: {}", this, failuresInARow, e.toString());
             if (openings.producerFailed(e)) {
@@ -158,12 +154,19 @@ final class Committer implements SteppedLoop {
 
     // ---- writing
 
-    private void begin(CommitGroup group, long nowMs) {
-        attempt = new Attempt(group, nowMs);
-        if (group.commits().isEmpty()
-                || !group.commits().stream().allMatch(this::isHeld)
-                || !group.withoutTheirWriters().isEmpty()
-                || (deletedInputs.areSuspectedIn(group) && deletedInputs.areFoundIn(group))) {
+    private void begin(long nowMs) {
+        Bundle bundle = queue.take(number, nowMs);
+        if (bundle == null) {
+            return;
+        }
+        Attempt current = new Attempt(bundle, nowMs + timeoutMs);
+        attempt = current;
+        deletedInputs.checkAgain(bundle);
+        boolean isSendable = !bundle.commits.isEmpty();
+        for (TaskCommit commit : bundle.commits) {
+            isSendable &= obstacleTo(commit).isEmpty();
+        }
+        if (!isSendable) {
             sendAgain();
             return;
         }
@@ -172,47 +175,50 @@ final class Committer implements SteppedLoop {
         } catch (RuntimeException failure) {
             throw LogCallFailedException.inBegin(failure);
         }
-        attempt().isBegun = true;
-        if (group.stalled().isEmpty()) {
-            write();
+        current.isBegun = true;
+        if (bundle.stalled.isEmpty()) {
+            write(current);
         } else {
             // These go first, so that the open transaction does not hold back the readers of other partitions.
-            append(group.stalled()::contains);
-            flush(State.PROBING);
+            append(current, true);
+            watch(State.PROBING, writer().flush());
         }
     }
 
-    private boolean isHeld(PendingCommit pending) {
-        return pending.commit().memberSince() == shared.membership().memberSince();
+    private Optional<RuntimeException> obstacleTo(TaskCommit commit) {
+        Optional<RuntimeException> ofBundle = attempt().bundle.obstacleTo(commit);
+        if (ofBundle.isPresent()) {
+            return ofBundle;
+        }
+        return isHeld(commit) ? deletedInputs.errorOf(commit) : Optional.of(shared.droppedOut(commit.task));
+    }
+
+    private boolean isHeld(TaskCommit commit) {
+        return commit.memberSince == shared.membership().memberSince();
     }
 
     /** A rebalance waits for the offsets. If it has begun, they go first, so that their refusal aborts no records. */
-    private void write() {
-        CommitGroup group = attempt().group;
+    private void write(Attempt current) {
         Optional<Runnable> delay = shared.membership().delayRebalance();
         if (delay.isEmpty()) {
-            writer().addOffsets(group.offsets(), shared.membership());
-            flush(State.SENDING_OFFSETS);
+            writer().addOffsets(current.bundle.offsets(), shared.membership());
+            watch(State.SENDING_OFFSETS, writer().flush());
             return;
         }
-        attempt().endRebalanceDelay = delay.get();
-        long probed = attempt().records;
-        appendUnprobed();
-        if (attempt().records > probed) {
+        current.endRebalanceDelay = delay.get();
+        if (append(current, false)) {
             var unused = writer().flush(); // before the offsets, so that a stall shows which of the two it is
         }
-        writer().addOffsets(group.offsets(), shared.membership());
-        flush(State.WRITING);
+        writer().addOffsets(current.bundle.offsets(), shared.membership());
+        commit(current);
     }
 
-    private void appendUnprobed() {
-        Set<TopicPartition> probed = attempt().group.stalled();
-        append(partition -> !probed.contains(partition));
-    }
-
-    private void append(Predicate<TopicPartition> selected) {
+    /** Appends the records for the stalled partitions or for the others, and returns whether there were any. */
+    private boolean append(Attempt current, boolean stalled) {
         try {
-            attempt().records += attempt().group.writeTo(writer(), selected);
+            long records = current.bundle.writeTo(writer(), to -> current.bundle.stalled.contains(to) == stalled);
+            current.records += records;
+            return records > 0;
         } catch (RuntimeException failure) {
             // The task's own check will reject the record when it is produced again, and call the production handler.
             throw LogCallFailedException.beforeWriting(
@@ -222,13 +228,30 @@ final class Committer implements SteppedLoop {
         }
     }
 
-    private void flush(State next) {
+    private void awaitAcknowledgements(long nowMs) {
+        if (!call.isDone()) {
+            checkProgress(nowMs);
+            return;
+        }
+        var unused = resultOf(call);
+        if (state == State.PROBING) {
+            write(attempt());
+        } else {
+            append(attempt(), false);
+            commit(attempt());
+        }
+    }
+
+    /** Waits for a call that ends when all records are acknowledged, or later. */
+    private void watch(State next, CompletableFuture<?> started) {
         Attempt current = attempt();
         long nowMs = shared.nowMs();
-        current.flushedMs = Math.min(current.flushedMs, nowMs);
-        current.unacknowledged = writer().unacknowledged();
+        synchronized (current) {
+            current.writtenMs = Math.min(current.writtenMs, nowMs);
+        }
+        current.unacknowledged = null;
         current.silentSinceMs = nowMs;
-        await(next, writer().flush(), nextCheckMs(nowMs));
+        await(next, started, Math.min(nowMs + CHECK_INTERVAL_MS, current.expiryMs));
     }
 
     private void await(State next, CompletableFuture<?> started, long untilMs) {
@@ -238,64 +261,32 @@ final class Committer implements SteppedLoop {
         var unused = started.whenComplete((result, failure) -> wake.run());
     }
 
-    private long expiryMs() {
-        return attempt().begunMs + timeoutMs;
-    }
-
-    private void awaitAcknowledgements(long nowMs) {
-        if (!call.isDone()) {
-            if (nowMs >= dueMs) {
-                checkProgress(nowMs);
-            }
+    private void checkProgress(long nowMs) {
+        if (nowMs < dueMs) {
             return;
         }
-        var unused = resultOf(call);
-        if (state == State.PROBING) {
-            write();
-        } else if (state == State.SENDING_OFFSETS) {
-            appendUnprobed();
-            flush(State.WRITING);
-        } else {
-            attempt().endRebalanceDelay.run();
-            stallLimit.acknowledgedAfter(nowMs - attempt().flushedMs);
-            queue.acknowledged(attempt().group);
-            commit(nowMs);
-        }
-    }
-
-    private long nextCheckMs(long nowMs) {
-        return Math.min(nowMs + stallLimitMs() / CHECKS_PER_STALL_LIMIT + 1, expiryMs());
-    }
-
-    private long stallLimitMs() {
-        return stallLimit.msAfter(attempt().group.stalls());
-    }
-
-    private void checkProgress(long nowMs) {
         Attempt current = attempt();
         Map<TopicPartition, Long> unacknowledged = writer().unacknowledged();
-        if (!unacknowledged.equals(current.unacknowledged)) {
-            current.unacknowledged = unacknowledged;
+        if (current.unacknowledged != null && !unacknowledged.equals(current.unacknowledged)) {
             current.silentSinceMs = nowMs;
         }
-        boolean hasExpired = nowMs >= expiryMs();
-        if (hasExpired || nowMs - current.silentSinceMs >= stallLimitMs()) {
-            current.silentSinceMs = nowMs;
-            Set<TopicPartition> silent = unacknowledged.keySet();
-            queue.stalled(current.group, silent);
-            if (hasExpired) {
-                expire(unacknowledged);
-                return;
-            }
-            if (holdsUpACommit(silent)) {
-                LOG.warn("{} sets apart the tasks that wait for {}", this, describe(silent));
-                current.group.commits().forEach(PendingCommit::stalled);
-                closeWriter(); // an abort would wait for the same partitions
-                sendAgain();
-                return;
-            }
+        current.unacknowledged = unacknowledged;
+        dueMs = Math.min(nowMs + CHECK_INTERVAL_MS, current.expiryMs);
+        boolean hasExpired = nowMs >= current.expiryMs;
+        if (!hasExpired && nowMs - current.silentSinceMs < stallLimit.msAfter(current.bundle.stalls())) {
+            return;
         }
-        dueMs = nextCheckMs(nowMs);
+        current.silentSinceMs = nowMs;
+        Set<TopicPartition> silent = unacknowledged.keySet();
+        queue.stalled(current.bundle, silent);
+        if (hasExpired) {
+            expire(unacknowledged);
+        } else if (holdsUpACommit(silent)) {
+            LOG.warn("{} sets apart the tasks that wait for {}", this, describe(silent));
+            current.bundle.commits.forEach(TaskCommit::stalled);
+            closeWriter(); // an abort would wait for the same partitions
+            sendAgain();
+        }
     }
 
     /**
@@ -304,12 +295,12 @@ final class Committer implements SteppedLoop {
      * offsets that will never be accepted holds up all.
      */
     private boolean holdsUpACommit(Set<TopicPartition> silent) {
-        CommitGroup group = attempt().group;
+        Bundle bundle = attempt().bundle;
         if (silent.isEmpty()) {
-            return deletedInputs.areFoundIn(group);
+            return deletedInputs.areFoundIn(bundle);
         }
-        return group.waitingFor(silent).size() < group.commits().size()
-                || (state == State.WRITING && group.writesBeside(silent));
+        return bundle.waitingFor(silent).size() < bundle.commits.size()
+                || (state == State.COMMITTING && bundle.writesBeside(silent));
     }
 
     /** Gives up a transaction that has reached its timeout. */
@@ -321,12 +312,12 @@ final class Committer implements SteppedLoop {
         long waiting =
                 unacknowledged.values().stream().mapToLong(Long::longValue).sum();
         boolean isTooLarge = writer().throttleTimeMs() >= stallLimit.msAfter(0)
-                || (!current.group.stalled().isEmpty() && waiting > 0 && waiting < current.records);
-        closeWriter();
+                || (!current.bundle.stalled.isEmpty() && waiting > 0 && waiting < current.records);
         if (isTooLarge) {
-            isolate(tooSlow(timeout));
+            shrink(timeout);
         } else {
-            current.group.waitingFor(unacknowledged.keySet()).forEach(pending -> pending.delayed(timeout));
+            closeWriter();
+            current.bundle.waitingFor(unacknowledged.keySet()).forEach(commit -> commit.delayed(timeout));
             sendAgain();
         }
     }
@@ -337,210 +328,216 @@ final class Committer implements SteppedLoop {
 
     // ---- committing
 
-    private void commit(long nowMs) {
-        if (attempt().group.commits().stream().allMatch(pending -> isHeld(pending) && pending.claim())) {
-            attempt().commitDeadlineMs = nowMs + shared.errors().requestTimeoutMs();
-            await(State.COMMITTING, writer().commit(), attempt().commitDeadlineMs);
-        } else {
-            abort(this::sendAgain, nowMs);
+    private void commit(Attempt current) {
+        watch(State.COMMITTING, writer().commitIf(() -> mayCommit(current), continuation -> {
+            continuations.add(continuation);
+            wake.run();
+        }));
+    }
+
+    /** Decides the transaction once its records and offsets are acknowledged. Any thread may call it. */
+    private boolean mayCommit(Attempt current) {
+        synchronized (current) {
+            if (current.isGivenUp) {
+                return false;
+            }
+            long nowMs = shared.nowMs();
+            current.endRebalanceDelay.run();
+            stallLimit.acknowledgedAfter(nowMs - Math.min(nowMs, current.writtenMs));
+            queue.acknowledged(current.bundle);
+            for (TaskCommit commit : current.bundle.commits) {
+                if (!isHeld(commit) || !commit.claim()) {
+                    current.isGivenUp = true;
+                    return false;
+                }
+            }
+            current.commitDeadlineMs = nowMs + requestTimeoutMs;
+            return true;
         }
     }
 
     private void awaitCommit(long nowMs) {
-        if (call.isDone()) {
-            CommitResult result = (CommitResult) requireNonNull(resultOf(call));
-            attempt().group.commits().forEach(pending -> pending.committed(result));
-            finish(List.of());
-        } else if (nowMs >= dueMs) {
-            throw new TimeoutException("no response to a commit within request.timeout.ms="
-                    + shared.errors().requestTimeoutMs());
+        Attempt current = attempt();
+        synchronized (current) { // keeps the writer from committing while the transaction is given up
+            boolean isDone = call.isDone();
+            if (isDone && current.isGivenUp) {
+                abort(this::sendAgain);
+            } else if (isDone) {
+                CommitResult result = (CommitResult) requireNonNull(resultOf(call));
+                for (TaskCommit commit : current.bundle.commits) {
+                    commit.committed(result);
+                }
+                finish(List.of());
+            } else if (current.commitDeadlineMs == NEVER) {
+                checkProgress(nowMs);
+            } else if (nowMs < current.commitDeadlineMs) {
+                dueMs = current.commitDeadlineMs;
+            } else {
+                throw new TimeoutException("no response to a commit within request.timeout.ms=" + requestTimeoutMs);
+            }
         }
     }
 
     /** Repeats a commit when one of its tasks asks for that, or it has held up its lane for long enough. */
     private void repeatCommit(long nowMs) {
-        if (attempt().group.commits().stream().allMatch(PendingCommit::isWithdrawn)) {
-            abort(() -> finish(List.of()), nowMs);
+        if (attempt().bundle.commits.stream().allMatch(TaskCommit::isWithdrawn)) {
+            abort(() -> finish(List.of()));
         } else if (call.isDone() || nowMs >= dueMs) {
             await(State.COMMITTING, writer().commit(), attempt().commitDeadlineMs);
         }
     }
 
     private void settle() {
-        if (producers.isSettled()) {
-            state = State.IDLE;
-        } else if (shared.nowMs() < settleDeadlineMs) {
-            dueMs = shared.nowMs() + SETTLE_PAUSE_MS;
-        } else {
-            closeWriter();
-            state = State.CLOSED;
+        try {
+            if (producers.isSettled()) {
+                state = State.IDLE;
+                return;
+            }
+            if (shared.nowMs() - endedMs < stallLimit.msAfter(0)) {
+                dueMs = shared.nowMs() + SETTLE_PAUSE_MS;
+                return;
+            }
+        } catch (RuntimeException e) {
+            LOG.warn("{} cannot check its last transaction: {}", this, e.toString());
         }
+        closeWriter();
+        state = State.CLOSED;
     }
 
     // ---- failures
 
-    private void failed(RuntimeException thrown, long nowMs) {
-        if (state == State.SETTLING) {
-            LOG.warn("{} cannot check its last transaction: {}", this, thrown.toString());
-            reset(thrown);
-            return;
-        }
+    private void failed(RuntimeException thrown) {
         Attempt current = attempt();
+        current.giveUpUnlessDecided();
         current.endRebalanceDelay.run();
         RuntimeException error = thrown instanceof LogCallFailedException tagged ? tagged.failure() : thrown;
-        LOG.debug("{} has failed to commit {} in state {}", this, current.group, state, error);
-        if (state == State.ABORTING) {
-            abortFailed(error);
-        } else if (current.isCommitRequested() && isRetriable(error) && nowMs < current.commitDeadlineMs) {
-            CompletableFuture<?>[] reactions = current.group.commits().stream()
-                    .map(pending -> pending.delay(error))
-                    .toArray(CompletableFuture<?>[]::new);
-            long latestMs = producers.isExclusive()
-                    ? current.commitDeadlineMs
-                    : nowMs + shared.errors().backoffMs(++current.commitFailures);
-            await(State.COMMIT_BACKOFF, CompletableFuture.anyOf(reactions), latestMs);
-        } else if (!current.isCommitRequested() && shared.nowMs() >= expiryMs()) {
-            closeWriter(); // an append has blocked, and the broker may have aborted the transaction
-            isolate(tooSlow(new TimeoutException("the records were not written in time: " + error, error)));
-        } else if (concernsAllTasks(error) || (current.isCommitRequested() && !isAbortable(error))) {
-            closeWriter();
-            failAll(thrown);
-        } else if (error instanceof RebalanceInProgressException) {
-            abort(this::sendAgain, nowMs);
-        } else {
-            abort(() -> isolate(thrown), nowMs);
+        LOG.debug("{} has failed to commit {} in state {}", this, current.bundle, state, error);
+        switch (Affected.by(error, current.stage(shared.nowMs()))) {
+            case NOBODY -> abort(this::sendAgain);
+            case ONE_COMMIT -> abort(() -> isolate(thrown));
+            case SLOW_COMMITS -> shrink(new TimeoutException("the records were not written in time: " + error, error));
+            case ALL_FOR_NOW -> backOff(current, error);
+            case ALL -> {
+                closeWriter();
+                failAll(thrown);
+            }
         }
     }
 
-    private static boolean isRetriable(RuntimeException error) {
-        ErrorCategory category = STANDARD.classify(error, TransactionApi.TRANSACTION);
-        return category == ErrorCategory.PRODUCER_RETRIABLE || category == ErrorCategory.PRODUCER_REFRESH_RETRIABLE;
-    }
-
-    private static boolean isAbortable(RuntimeException error) {
-        return STANDARD.classify(error, TransactionApi.TRANSACTION) == ErrorCategory.ABORTABLE;
-    }
-
-    /** Returns whether an error is about the producer, the membership or the login, whatever the records are. */
-    private static boolean concernsAllTasks(RuntimeException error) {
-        return LogErrors.isFenced(error)
-                || error instanceof CommitFailedException
-                || error instanceof FencedInstanceIdException
-                || error instanceof AuthenticationException
-                || (error instanceof AuthorizationException && !(error instanceof TopicAuthorizationException));
+    private void backOff(Attempt current, RuntimeException error) {
+        CompletableFuture<?>[] reactions = current.bundle.commits.stream()
+                .map(commit -> commit.delay(error))
+                .toArray(CompletableFuture<?>[]::new);
+        long latestMs = producers.isExclusive()
+                ? current.commitDeadlineMs
+                : shared.nowMs() + shared.errors().backoffMs(++current.commitFailures);
+        await(State.COMMIT_BACKOFF, CompletableFuture.anyOf(reactions), latestMs);
     }
 
     /** Aborts the transaction, and runs {@code next} once it is certain not to commit. */
-    private void abort(Runnable next, long nowMs) {
+    private void abort(Runnable next) {
         if (!attempt().isBegun) {
             next.run();
             return;
         }
         attempt().afterAbort = next;
-        state = State.ABORTING;
+        CompletableFuture<?> aborted;
         try {
-            await(State.ABORTING, writer().abort(), nowMs + shared.errors().requestTimeoutMs());
+            aborted = writer().abort();
         } catch (RuntimeException e) {
-            abortFailed(e);
+            aborted = CompletableFuture.failedFuture(e);
         }
+        await(State.ABORTING, aborted, shared.nowMs() + requestTimeoutMs);
     }
 
     private void awaitAbort(long nowMs) {
-        if (call.isDone()) {
+        if (!call.isDone() && nowMs < dueMs) {
+            return;
+        }
+        Attempt current = attempt();
+        try {
+            if (!call.isDone()) {
+                throw new TimeoutException("no response to an abort within request.timeout.ms=" + requestTimeoutMs);
+            }
             var unused = resultOf(call);
-            aborted();
-        } else if (nowMs >= dueMs) {
-            throw new TimeoutException("no response to an abort within request.timeout.ms="
-                    + shared.errors().requestTimeoutMs());
+        } catch (RuntimeException error) {
+            LOG.warn("{} reopens its transactional id, because it cannot abort: {}", this, error.toString());
+            closeWriter();
+            if (current.commitDeadlineMs != NEVER) {
+                // The error must not tell the tasks that the transaction is aborted.
+                failAll(
+                        Affected.by(error, Stage.OVERDUE) == Affected.ALL
+                                ? error
+                                : new UnknownOutcomeException(
+                                        this + " cannot abort after a failed commit: " + error, error));
+                return;
+            }
         }
-    }
-
-    private void aborted() {
-        attempt().group.commits().forEach(PendingCommit::aborted);
-        attempt().afterAbort.run();
-    }
-
-    private void abortFailed(RuntimeException error) {
-        LOG.warn("{} reopens its transactional id, because it cannot abort: {}", this, error.toString());
-        closeWriter();
-        if (!attempt().isCommitRequested()) {
-            aborted();
-        } else if (isAbortable(error)) {
-            var fenced = new ProducerFencedException(this + " cannot abort after a failed commit: " + error);
-            fenced.initCause(error);
-            failAll(fenced);
-        } else {
-            failAll(error);
-        }
+        current.bundle.commits.forEach(TaskCommit::aborted);
+        current.afterAbort.run();
     }
 
     /** A task takes an abortable error with a retriable cause as the sign to make its transaction smaller. */
-    private static RuntimeException tooSlow(TimeoutException timeout) {
-        return LogErrors.abortable("the transaction has timed out: " + timeout.getMessage(), timeout);
+    private void shrink(TimeoutException timeout) {
+        closeWriter();
+        isolate(LogErrors.abortable("the transaction has timed out: " + timeout.getMessage(), timeout));
     }
 
-    /** Reports an error to a task whose commit has failed alone, and halves a larger group. */
+    /** Reports an error to a task whose commit has failed alone, and halves a larger bundle. */
     private void isolate(RuntimeException error) {
-        CommitGroup group = attempt().group;
-        if (group.commits().size() == 1) {
+        Bundle bundle = attempt().bundle;
+        if (bundle.commits.size() == 1) {
             failAll(error);
             return;
         }
-        LOG.warn("{} sends the commits of {} again in two halves: {}", this, group, error.toString());
-        queue.split(group);
+        LOG.warn("{} sends the commits of {} again in two halves: {}", this, bundle, error.toString());
+        queue.split(bundle);
         endAttempt();
     }
 
     private void failAll(RuntimeException error) {
-        attempt().group.commits().forEach(pending -> pending.failed(error));
+        attempt().bundle.commits.forEach(commit -> commit.failed(error));
         finish(List.of());
     }
 
     /** Queues the commits again, except those that cannot succeed. */
     private void sendAgain() {
-        List<PendingCommit> again = new ArrayList<>();
-        Set<PendingCommit> separated = attempt().group.withoutTheirWriters();
-        for (PendingCommit pending : attempt().group.commits()) {
-            if (separated.contains(pending)) {
-                pending.failed(new HandOverFailedException("their writer does not commit in the same transaction"));
-            } else {
-                obstacleTo(pending).ifPresentOrElse(pending::failed, () -> again.add(pending));
-            }
+        List<TaskCommit> again = new ArrayList<>();
+        for (TaskCommit commit : attempt().bundle.commits) {
+            obstacleTo(commit).ifPresentOrElse(commit::failed, () -> again.add(commit));
         }
         finish(again);
     }
 
-    private Optional<RuntimeException> obstacleTo(PendingCommit pending) {
-        return isHeld(pending)
-                ? deletedInputs.errorOf(pending)
-                : Optional.of(shared.droppedOut(pending.commit().task()));
-    }
-
-    private void finish(List<PendingCommit> again) {
-        queue.finish(attempt().group, again);
+    private void finish(List<TaskCommit> again) {
+        queue.finish(attempt().bundle, again);
         endAttempt();
     }
 
     private void endAttempt() {
-        boolean wasBegun = attempt().isBegun;
-        attempt().endRebalanceDelay.run();
+        Attempt ended = attempt();
+        ended.endRebalanceDelay.run();
         attempt = null;
         dueMs = AT_ONCE;
-        settleDeadlineMs = shared.nowMs() + stallLimit.msAfter(0);
+        endedMs = shared.nowMs();
         if (writer == null) {
             state = State.CLOSED;
         } else {
-            state = wasBegun ? State.SETTLING : State.IDLE;
+            state = ended.isBegun ? State.SETTLING : State.IDLE;
         }
     }
 
     /** Discards the producer. The next one ends its transaction. */
     private void closeWriter() {
-        TransactionalWriter old = writer;
+        if (attempt != null) {
+            attempt.giveUpUnlessDecided();
+        }
+        Writer old = writer;
         if (old != null) {
             writer = null;
             dueMs = AT_ONCE;
             openings.producerClosed();
+            queue.needAllCommitters();
             try {
                 old.close();
             } catch (RuntimeException e) {
@@ -566,7 +563,7 @@ final class Committer implements SteppedLoop {
         }
     }
 
-    private TransactionalWriter writer() {
+    private Writer writer() {
         return requireNonNull(writer);
     }
 
@@ -582,15 +579,13 @@ final class Committer implements SteppedLoop {
     private enum State {
         /** There is no producer. Ends when the transactional id has been opened. */
         CLOSED,
-        /** Ends when the queue has a group. */
+        /** Ends when the queue has a bundle. */
         IDLE,
         /** Only the records for stalled partitions have been written. Ends when they are acknowledged. */
         PROBING,
         /** During a rebalance, the offsets have been sent before the records. Ends when they are accepted. */
         SENDING_OFFSETS,
-        /** All records and offsets have been written. Ends when they are acknowledged. */
-        WRITING,
-        /** A commit is in flight. */
+        /** All records and offsets have been written, and the writer commits once they are acknowledged. */
         COMMITTING,
         /** A commit has failed with a retriable error, and will be repeated unless all its tasks withdraw. */
         COMMIT_BACKOFF,
@@ -600,27 +595,38 @@ final class Committer implements SteppedLoop {
         SETTLING
     }
 
-    /** One transaction for a group. */
+    /** One transaction for a bundle. Its lock decides whether it is given up or committed, and guards the three fields for that. */
     private static final class Attempt {
-        private final CommitGroup group;
-        private final long begunMs;
-        private long records;
-        private long flushedMs = NEVER;
-        private long silentSinceMs;
-        private Map<TopicPartition, Long> unacknowledged = Map.of();
-        private long commitDeadlineMs = NEVER;
-        private int commitFailures;
+        private final Bundle bundle;
+        private final long expiryMs;
         private boolean isBegun;
+        private long records;
+        private long silentSinceMs;
+        private @Nullable Map<TopicPartition, Long> unacknowledged;
+        private int commitFailures;
         private Runnable afterAbort = () -> {};
         private Runnable endRebalanceDelay = () -> {};
 
-        Attempt(CommitGroup group, long begunMs) {
-            this.group = group;
-            this.begunMs = begunMs;
+        private long writtenMs = NEVER;
+        private boolean isGivenUp;
+
+        /** Set when the commit is first requested. */
+        private long commitDeadlineMs = NEVER;
+
+        Attempt(Bundle bundle, long expiryMs) {
+            this.bundle = bundle;
+            this.expiryMs = expiryMs;
         }
 
-        boolean isCommitRequested() {
-            return commitDeadlineMs != NEVER;
+        synchronized void giveUpUnlessDecided() {
+            isGivenUp |= commitDeadlineMs == NEVER;
+        }
+
+        synchronized Stage stage(long nowMs) {
+            if (commitDeadlineMs == NEVER) {
+                return nowMs < expiryMs ? Stage.WRITING : Stage.TIMED_OUT;
+            }
+            return nowMs < commitDeadlineMs ? Stage.COMMITTING : Stage.OVERDUE;
         }
     }
 }

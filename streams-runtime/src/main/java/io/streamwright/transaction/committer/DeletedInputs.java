@@ -10,7 +10,7 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /**
  * Keeps the offsets of deleted topics out of transactions. A producer would retry them until the transaction times out,
- * and so hold up the other tasks of the group.
+ * and so hold up the other tasks of the bundle.
  *
  * <p>Thread-safe: a race at worst repeats a lookup.
  */
@@ -22,16 +22,18 @@ final class DeletedInputs {
         this.topics = topics;
     }
 
-    /** Returns whether the group has offsets for a topic that was missing when it was last looked up. */
-    boolean areSuspectedIn(CommitGroup group) {
-        return !deleted.isEmpty()
-                && group.commits().stream().anyMatch(pending -> errorOf(pending).isPresent());
+    /** Looks again if the bundle has offsets for a topic that was missing when it was last looked up. */
+    void checkAgain(Bundle bundle) {
+        if (!deleted.isEmpty()
+                && bundle.commits.stream().anyMatch(commit -> errorOf(commit).isPresent())) {
+            boolean unused = areFoundIn(bundle);
+        }
     }
 
-    /** Looks up the group's input topics, and returns whether one is missing. */
-    boolean areFoundIn(CommitGroup group) {
+    /** Looks up the bundle's input topics, and returns whether one is missing. */
+    boolean areFoundIn(Bundle bundle) {
         Set<String> inputs =
-                group.offsets().keySet().stream().map(TopicPartition::topic).collect(Collectors.toSet());
+                bundle.offsets().keySet().stream().map(TopicPartition::topic).collect(Collectors.toSet());
         Set<String> existing = topics.partitionCounts(inputs).keySet();
         deleted.removeAll(existing);
         inputs.removeAll(existing);
@@ -40,8 +42,11 @@ final class DeletedInputs {
     }
 
     /** Returns why a commit cannot be sent; empty if none of its inputs is known to be deleted. */
-    Optional<RuntimeException> errorOf(PendingCommit pending) {
-        return pending.commit().offsets().keySet().stream()
+    Optional<RuntimeException> errorOf(TaskCommit commit) {
+        if (deleted.isEmpty()) {
+            return Optional.empty();
+        }
+        return commit.offsets.keySet().stream()
                 .filter(input -> deleted.contains(input.topic()))
                 .findFirst()
                 .map(input -> new UnknownTopicOrPartitionException(

@@ -19,14 +19,12 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Which repartition topics are handed over in memory, and in which stage of a {@link Gathering} each task seals its
+ * Which repartition topics are handed over in memory, and in which stage of a {@link StagedGathering} each task seals its
  * transaction: a reader after its writers.
  *
  * @param stageBySubTopology omits those in stage 0
  */
 public record HandOverPlan(Set<String> topics, Map<Integer, Integer> stageBySubTopology) {
-    public static final HandOverPlan NONE = new HandOverPlan(Set.of(), Map.of());
-
     /** Plans for the given readers. Where sub-topologies feed each other, the way back goes through the topic. */
     public static HandOverPlan of(Blueprint topology, Predicate<SubTopology> takesOffers, String applicationId) {
         var planner = new Planner(topology, takesOffers);

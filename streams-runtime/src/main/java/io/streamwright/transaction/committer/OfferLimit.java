@@ -1,6 +1,6 @@
 package io.streamwright.transaction.committer;
 
-import java.util.List;
+import java.util.Collection;
 import java.util.OptionalDouble;
 
 /**
@@ -26,7 +26,7 @@ final class OfferLimit {
     }
 
     /** Adapts the limit to a commit with this many records for offered topics. */
-    void committed(int written, List<BufferedOffer> offers) {
+    void committed(int written, Collection<BufferedOffer> offers) {
         if (written == 0) {
             return;
         }

@@ -1,11 +1,13 @@
 package io.streamwright.transaction.committer;
 
+import io.streamwright.errors.ProducerUnusableException;
+import io.streamwright.log.GroupCommitSupport;
 import io.streamwright.log.GroupMembership;
-import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.WriterLoad;
 import io.streamwright.log.WriterOptions;
 import io.streamwright.loop.Signal;
 import io.streamwright.processor.TaskId;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
@@ -13,7 +15,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.ProducerFencedException;
 
 /**
  * A committer for one task, under the task's transactional id.
@@ -44,7 +45,7 @@ final class OwnCommitter implements CommitRoute, SteppedLoop {
         this.task = task;
         this.shared = shared;
         this.loops = loops;
-        this.queue = new CommitQueue(1, shared::nowMs, any -> signal.raise());
+        this.queue = new CommitQueue(Gathering::new, shared::nowMs, List.of(signal));
         this.openings = new TaskOpenings(shared, load, signal::raise);
         this.committer = new Committer(
                 0,
@@ -70,14 +71,14 @@ final class OwnCommitter implements CommitRoute, SteppedLoop {
     }
 
     @Override
-    public void add(PendingCommit commit, boolean alone) {
+    public void add(TaskCommit commit, boolean alone) {
         queue.add(commit, alone);
         signal.raise(); // the queue wakes only a committer that has a producer
     }
 
     @Override
     public void abandon() {
-        call(() -> committer.reset(new ProducerFencedException("task " + task + " has given up its producer")));
+        call(() -> committer.reset(new ProducerUnusableException("task " + task + " has given up its producer")));
     }
 
     private void call(Runnable action) {
@@ -133,7 +134,7 @@ final class OwnCommitter implements CommitRoute, SteppedLoop {
         }
 
         @Override
-        public TransactionalWriter open() {
+        public GroupCommitSupport.Writer open() {
             GroupMembership membership = shared.membership();
             membership.confirm(usedGeneration);
             if (membership.memberSince() != memberSince) {
@@ -144,7 +145,7 @@ final class OwnCommitter implements CommitRoute, SteppedLoop {
                 throw ParkedIds.notSettled(unsettled);
             }
             int generation = membership.generation();
-            TransactionalWriter writer = shared.support().openSharedWriter(options);
+            GroupCommitSupport.Writer writer = shared.support().openSharedWriter(options);
             usedGeneration = generation;
             return writer;
         }

@@ -1,12 +1,15 @@
 package io.streamwright.transaction.committer;
 
+import io.streamwright.log.GroupCommitSupport.RecordCheck;
 import io.streamwright.log.WriterLoad;
 import io.streamwright.processor.TaskId;
 import io.streamwright.transaction.TaskWriter;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
 
 /** Gives each task an {@link OwnCommitter}, for as long as it is open. Thread-safe. */
 public final class OwnCommitters implements Committers {
@@ -15,7 +18,7 @@ public final class OwnCommitters implements Committers {
     private final BufferBudget budget;
 
     /** Never starts, because no transaction is shared. */
-    private final Gathering gathering = new Gathering(this, 1, () -> {});
+    private final Gathering gathering = new Gathering(this, () -> {});
 
     public OwnCommitters(CommitterResources resources, Loops loops) {
         this.resources = resources;
@@ -27,13 +30,13 @@ public final class OwnCommitters implements Committers {
     @Override
     public TaskWriter writerFor(TaskId task, WriterLoad load) {
         String id = resources.settings().ownId(task);
-        return new GroupedWriter(
+        Function<TopicPartition, RecordCheck> checks = resources.checksFor(id);
+        return new BufferingWriter<>(
                 task,
+                resources.membership().memberSince(),
                 id,
                 new OwnCommitter(task, load, resources, loops),
-                resources,
-                budget,
-                new OfferedTopics(Set.of()));
+                () -> new RecordBuffer(budget, checks));
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.streamwright.transaction.committer;
 
 import com.google.common.collect.Sets;
-import io.streamwright.log.TransactionalWriter;
+import io.streamwright.log.GroupCommitSupport;
 import io.streamwright.log.WriterLoad;
 import java.util.List;
 import java.util.Map;
@@ -45,8 +45,8 @@ final class ParkedIds implements SteppedLoop {
     }
 
     /** Returns the producers of a committer, which takes the first of its ids that is not parked. */
-    Sequence sequence(List<String> ids) {
-        return new Sequence(ids);
+    Sequence sequence(int committer, List<String> ids) {
+        return new Sequence(committer, ids);
     }
 
     @Override
@@ -117,19 +117,31 @@ final class ParkedIds implements SteppedLoop {
 
     /** The transactional ids of one committer. */
     final class Sequence implements ProducerSource {
+        private final int committer;
         private final List<String> ids;
-        private boolean hasCheckedAll;
 
-        // Volatile: other threads report it.
+        // Volatile: other threads report them.
+        private volatile boolean hasCheckedAll;
         private volatile String current;
 
-        private Sequence(List<String> ids) {
+        private Sequence(int committer, List<String> ids) {
+            this.committer = committer;
             this.ids = ids;
             this.current = ids.get(0);
         }
 
         @Override
-        public TransactionalWriter open() {
+        public boolean isNeeded() {
+            return committer < queue.neededCommitters();
+        }
+
+        /** Returns whether the transactions of an earlier run are closed or parked. */
+        boolean hasCheckedAll() {
+            return hasCheckedAll;
+        }
+
+        @Override
+        public void closeTransactions() {
             // At first any of the ids may have a transaction of an earlier run, and later only the last one used.
             Set<String> checked = Sets.difference(
                             hasCheckedAll ? Set.of(current) : Set.copyOf(ids),
@@ -139,6 +151,10 @@ final class ParkedIds implements SteppedLoop {
                 update(checked, shared.settle(checked, load));
             }
             hasCheckedAll = true;
+        }
+
+        @Override
+        public GroupCommitSupport.Writer open() {
             Map<String, Set<TopicPartition>> unusable = snapshot();
             current = ids.stream()
                     .filter(id -> !unusable.containsKey(id))

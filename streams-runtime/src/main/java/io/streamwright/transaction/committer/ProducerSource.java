@@ -1,13 +1,14 @@
 package io.streamwright.transaction.committer;
 
-import io.streamwright.log.TransactionalWriter;
+import io.streamwright.log.GroupCommitSupport;
 
 /** Opens the producers of one committer. Confined to its thread, which it may block. */
 interface ProducerSource {
     /** Returns whether the committer should have a producer now. */
-    default boolean isNeeded() {
-        return true;
-    }
+    boolean isNeeded();
+
+    /** Closes what earlier producers have left open. Called whenever the committer has no producer, whether it needs one or not. */
+    default void closeTransactions() {}
 
     /** Returns whether its transactions carry one task only, so that no other waits while that task backs off. */
     default boolean isExclusive() {
@@ -19,7 +20,7 @@ interface ProducerSource {
      *
      * @throws org.apache.kafka.common.errors.TimeoutException if there is no such id yet
      */
-    TransactionalWriter open();
+    GroupCommitSupport.Writer open();
 
     /** Returns whether the last transaction of the open producer is closed in all of its partitions. */
     boolean isSettled();

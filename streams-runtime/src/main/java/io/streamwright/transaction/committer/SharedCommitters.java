@@ -1,5 +1,6 @@
 package io.streamwright.transaction.committer;
 
+import io.streamwright.log.GroupCommitSupport.RecordCheck;
 import io.streamwright.log.WriterLoad;
 import io.streamwright.loop.Signal;
 import io.streamwright.processor.TaskId;
@@ -10,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -22,13 +24,13 @@ import org.apache.kafka.common.TopicPartition;
  * <p>Thread-safe.
  */
 public final class SharedCommitters implements Committers {
-    /** The number of producers. */
+    /** The largest number of producers. */
     public static final int COUNT = CommitQueue.Lane.values().length;
 
     private final CommitterResources resources;
     private final String instance;
     private final BufferBudget budget;
-    private final OfferedTopics offeredTopics;
+    private final Optional<OfferedTopics> offeredTopics;
     private final CommitQueue queue;
     private final TaskOpenings openings;
     private final List<ParkedIds.Sequence> ids = new ArrayList<>();
@@ -36,7 +38,7 @@ public final class SharedCommitters implements Committers {
     private final DepartedInstances departed;
 
     /**
-     * Starts the committers. Opening their transactional ids ends the transactions of an earlier run of this instance.
+     * Starts the committers. They first end the transactions of an earlier run of this instance.
      *
      * @param instance the part of the ids that tells this instance from the others
      * @param load the topics that the tasks write
@@ -46,19 +48,24 @@ public final class SharedCommitters implements Committers {
             CommitterResources resources,
             String instance,
             WriterLoad load,
-            HandOverPlan handOver,
+            Optional<HandOverPlan> handOver,
             boolean isCluster,
             Loops loops) {
         this.resources = resources;
         this.instance = instance;
-        this.offeredTopics = new OfferedTopics(handOver.topics());
+        this.offeredTopics = handOver.map(plan -> new OfferedTopics(plan.topics()));
         CommitterSettings settings = resources.settings();
         this.budget = new BufferBudget(settings.bufferBytes(), settings.overflowDirectory());
         List<Signal> signals = Stream.generate(Signal::new).limit(COUNT).toList();
         this.queue = new CommitQueue(
-                handOver.stages(),
+                (lock, wake) -> handOver.isPresent()
+                        ? new StagedGathering(lock, wake, handOver.get().stages())
+                        : new Gathering(lock, wake),
                 resources::nowMs,
-                committer -> signals.get(committer).raise());
+                signals);
+        if (!isCluster) {
+            queue.needAllCommitters(); // only opening an id ends its transaction there
+        }
         var openingsSignal = new Signal();
         this.openings = new TaskOpenings(resources, load, openingsSignal::raise);
         var parkingSignal = new Signal();
@@ -72,7 +79,7 @@ public final class SharedCommitters implements Committers {
         var stallLimit = new StallLimit(settings.transactionTimeout());
         var deletedInputs = new DeletedInputs(resources.topics());
         for (int number = 0; number < COUNT; number++) {
-            ParkedIds.Sequence own = parked.sequence(settings.sharedIds(instance, number));
+            ParkedIds.Sequence own = parked.sequence(number, settings.sharedIds(instance, number));
             ids.add(own);
             Signal signal = signals.get(number);
             var committer =
@@ -84,7 +91,15 @@ public final class SharedCommitters implements Committers {
     @Override
     public TaskWriter writerFor(TaskId task, WriterLoad load) {
         String pattern = resources.settings().sharedIdPrefix(instance) + "*";
-        return new GroupedWriter(task, pattern, new Route(task), resources, budget, offeredTopics);
+        Function<TopicPartition, RecordCheck> checks = resources.checksFor(pattern);
+        int memberSince = resources.membership().memberSince();
+        if (offeredTopics.isEmpty()) {
+            return new BufferingWriter<>(
+                    task, memberSince, pattern, new Route(task), () -> new RecordBuffer(budget, checks));
+        }
+        OfferedTopics topics = offeredTopics.get();
+        return new OfferingWriter(
+                task, memberSince, pattern, new Route(task), () -> new OfferingBuffer(budget, checks, topics), topics);
     }
 
     @Override
@@ -108,10 +123,11 @@ public final class SharedCommitters implements Committers {
         fencingSignal.raise();
     }
 
-    /** A committer without a producer has yet to end the transaction that its last one left. */
+    /** A committer that lacks its producer has yet to end the transaction that its last one left. */
     @Override
     public boolean mayHoldBackOutput() {
-        return openings.openProducers() < COUNT;
+        return openings.openProducers() < queue.neededCommitters()
+                || !ids.stream().allMatch(ParkedIds.Sequence::hasCheckedAll);
     }
 
     private final class Route implements CommitRoute {
@@ -129,13 +145,12 @@ public final class SharedCommitters implements Committers {
             // It fences only once: later this instance may be a zombie, which must not fence the next owner.
             return openings.open(task, inputs, !hasFencedPredecessor).thenApply(committed -> {
                 hasFencedPredecessor = true;
-                offeredTopics.taskOpened();
                 return committed;
             });
         }
 
         @Override
-        public void add(PendingCommit commit, boolean alone) {
+        public void add(TaskCommit commit, boolean alone) {
             queue.add(commit, alone);
         }
     }

@@ -10,7 +10,8 @@ import java.time.Duration;
  * <p>Thread-safe: one lock.
  */
 final class StallLimit {
-    private static final long MIN_MS = 500;
+    static final long MIN_MS = 500;
+
     private static final long FIRST_MS = 2_000;
     private static final int MARGIN = 3;
     private static final int MAX_DOUBLINGS = 16;

@@ -2,7 +2,9 @@ package io.streamwright.log.simulated;
 
 import com.google.common.base.Throwables;
 import com.google.common.reflect.Reflection;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
@@ -20,6 +22,9 @@ public final class Proxies {
         return Reflection.newProxy(
                 type,
                 (proxy, method, arguments) -> interceptor.intercept(method.getName(), arguments, () -> {
+                    if (method.getName().equals("commitIf")) {
+                        return byDefault(proxy, method, arguments);
+                    }
                     try {
                         return method.invoke(target, arguments);
                     } catch (InvocationTargetException e) {
@@ -29,6 +34,16 @@ public final class Proxies {
                         throw new LinkageError(type + " is not public", e);
                     }
                 }));
+    }
+
+    /** Runs a default method on the proxy, which then sees the calls that it consists of. */
+    public static Object byDefault(Object proxy, Method method, Object[] arguments) {
+        try {
+            return InvocationHandler.invokeDefault(proxy, method, arguments);
+        } catch (Throwable e) {
+            Throwables.throwIfUnchecked(e);
+            throw new AssertionError(e);
+        }
     }
 
     /** Returns a proxy that changes the results of the methods with one name. */

@@ -1,6 +1,7 @@
 package io.streamwright.log.simulated;
 
 import com.google.common.collect.Maps;
+import io.streamwright.errors.UnknownOutcomeException;
 import io.streamwright.log.CommitResult;
 import io.streamwright.log.GroupCommitSupport;
 import io.streamwright.log.GroupMembership;
@@ -17,12 +18,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.errors.RebalanceInProgressException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TransactionAbortableException;
@@ -183,6 +184,12 @@ final class SimulatedWriter implements GroupCommitSupport.Writer {
         return true;
     }
 
+    /** As on Kafka, the decision falls between two steps of the committer. */
+    @Override
+    public CompletableFuture<CommitResult> commitIf(BooleanSupplier mayCommit, Executor owner) {
+        return GroupCommitSupport.Writer.super.commitIf(mayCommit, Runnable::run);
+    }
+
     @Override
     public CompletableFuture<CommitResult> commit() {
         Open open = order.current();
@@ -210,13 +217,13 @@ final class SimulatedWriter implements GroupCommitSupport.Writer {
         return order.abort(open -> {
             if (open.isOutcomeUnknown) {
                 return CompletableFuture.failedFuture(
-                        new ProducerFencedException("the outcome of " + open.transaction + " is unknown"));
+                        new UnknownOutcomeException("the outcome of " + open.transaction + " is unknown"));
             }
             CompletableFuture<Void> reply = call(Request.ABORT, open, () -> {
                 id.end(epoch, open.transaction, Outcome.ABORTED);
                 return true;
             });
-            return order.end(false, reply, none -> null);
+            return order.end(false, reply);
         });
     }
 

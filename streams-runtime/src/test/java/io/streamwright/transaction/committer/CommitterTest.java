@@ -348,7 +348,7 @@ class CommitterTest {
         TaskWriter writer = instance.committers.writerFor(new TaskId(0, task), WriterLoad.UNKNOWN);
         byte[] value = Integer.toString(task).getBytes(UTF_8);
         outputs.forEach(output -> writer.append(output, 0, null, value, LogRecord.NO_HEADERS));
-        writer.addOffsets(Map.of(new TopicPartition(input, task), new OffsetAndMetadata(1)), true);
+        writer.seal(Map.of(new TopicPartition(input, task), new OffsetAndMetadata(1)), true);
         return writer;
     }
 

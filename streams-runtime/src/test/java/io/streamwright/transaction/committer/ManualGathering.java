@@ -1,8 +1,8 @@
 package io.streamwright.transaction.committer;
 
-/** A {@link Gathering} whose groups a test starts, sends and ends in place of the committers. */
+/** A {@link Gathering} whose bundles a test starts, sends and ends in place of the committers. */
 public final class ManualGathering {
-    private final Gathering gathering = new Gathering(this, 1, () -> {});
+    private final Gathering gathering = new Gathering(this, () -> {});
 
     public Gathering.Attendee attend(Runnable wake) {
         return gathering.attend(wake);
@@ -17,10 +17,10 @@ public final class ManualGathering {
     }
 
     public void send() {
-        gathering.sent();
+        gathering.sent(0);
     }
 
-    public void end(long sentMs, long nowMs) {
-        gathering.ended(sentMs, nowMs);
+    public void end(long nowMs) {
+        gathering.ended(nowMs);
     }
 }

@@ -9,9 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
-import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
@@ -30,8 +28,7 @@ class RecordBufferTest {
     @ValueSource(ints = {1, 300, 10_000})
     void records_areWrittenAsAppended_eachTime_withinTheBudget(int count) {
         var budget = new BufferBudget(BUDGET_BYTES, directory);
-        var buffer = new RecordBuffer(
-                budget, partition -> (timestamp, key, value, headers) -> {}, new OfferedTopics(Set.of()));
+        var buffer = new RecordBuffer(budget, partition -> (timestamp, key, value, headers) -> {});
         Random random = new Random(count);
         List<String> appended = new ArrayList<>();
         for (int index = 0; index < count; index++) {
@@ -83,7 +80,7 @@ class RecordBufferTest {
         }
 
         try {
-            byte[] next = budget.spareChunks().allocate(BufferBudget.MAX_CHUNK_BYTES);
+            byte[] next = budget.spareChunks.allocate(BufferBudget.MAX_CHUNK_BYTES);
             assertThat(Arrays.equals(next, new byte[next.length])).as("is new").isEqualTo(!committed);
             assertThat(budget.usedBytes()).isZero();
         } finally {
@@ -98,11 +95,10 @@ class RecordBufferTest {
         List<RecordBuffer> buffers = List.of(filled(budget, records), filled(budget, records));
         List<Long> timestamps = new ArrayList<>();
 
-        long count = RecordBuffer.writeTo(
-                buffers,
-                Map.of(),
-                Reflection.newProxy(TransactionalWriter.class, (proxy, append, args) -> timestamps.add((Long) args[1])),
-                partition -> true);
+        long count = RecordBuffer.merge(
+                buffers.stream().map(buffer -> buffer.read(partition -> true)).toList(),
+                Reflection.newProxy(
+                        TransactionalWriter.class, (proxy, append, args) -> timestamps.add((Long) args[1])));
 
         assertThat(count).isEqualTo(2L * records);
         long[] nextOfBuffer = {0, 0};
@@ -114,8 +110,7 @@ class RecordBufferTest {
     }
 
     private static RecordBuffer filled(BufferBudget budget, int records) {
-        var buffer = new RecordBuffer(
-                budget, partition -> (timestamp, key, value, headers) -> {}, new OfferedTopics(Set.of()));
+        var buffer = new RecordBuffer(budget, partition -> (timestamp, key, value, headers) -> {});
         for (int index = 0; index < records; index++) {
             buffer.append(new TopicPartition("out", 0), index, null, new byte[10], new Header[0]);
         }
@@ -132,14 +127,12 @@ class RecordBufferTest {
         return bytes;
     }
 
-    private static List<String> written(RecordBuffer... buffers) {
+    private static List<String> written(RecordBuffer buffer) {
         List<String> records = new ArrayList<>();
-        RecordBuffer.writeTo(
-                List.of(buffers),
-                Map.of(),
+        RecordBuffer.merge(
+                List.of(buffer.read(partition -> true)),
                 Reflection.newProxy(
-                        TransactionalWriter.class, (proxy, append, args) -> records.add(Arrays.deepToString(args))),
-                partition -> true);
+                        TransactionalWriter.class, (proxy, append, args) -> records.add(Arrays.deepToString(args))));
         return records;
     }
 }

@@ -14,6 +14,7 @@ import io.streamwright.transaction.ErrorRules;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 
@@ -50,7 +51,7 @@ final class SteppedCommitters {
                 resources,
                 instance,
                 new WriterLoad(SharedCommitters.COUNT, cluster.topics().names(), Set.of(), false),
-                HandOverPlan.NONE,
+                Optional.empty(),
                 true,
                 loops);
     }

@@ -1,6 +1,7 @@
 package io.streamwright.log.embedded.shared;
 
 import com.google.common.base.Preconditions;
+import io.streamwright.errors.ProducerUnusableException;
 import io.streamwright.log.CommitResult;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.TransactionalWriter;
@@ -19,7 +20,6 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
@@ -156,7 +156,7 @@ final class SpoolingWriter implements TransactionalWriter {
     private CompletableFuture<@Nullable Void> abort(Transaction open) {
         try {
             if (open.commitEpoch.isPresent() && link.run(connection -> resume(connection, open))) {
-                throw new ProducerFencedException("the transaction of " + transactionalId()
+                throw new ProducerUnusableException("the transaction of " + transactionalId()
                         + " was committed, although the commit reported a failure; reopen the writer");
             }
         } catch (RuntimeException failure) {

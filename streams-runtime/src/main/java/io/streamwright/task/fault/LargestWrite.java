@@ -1,4 +1,4 @@
-package io.streamwright.task.graph;
+package io.streamwright.task.fault;
 
 import io.streamwright.task.rollback.TransactionalState;
 import java.util.Optional;
@@ -14,26 +14,26 @@ public final class LargestWrite implements TransactionalState {
     private int sizeBytes;
     private @Nullable Object unit;
 
-    void written(int bytes) {
+    public void written(int bytes) {
         if (bytes > sizeBytes) {
             sizeBytes = bytes;
             unit = null;
         }
     }
 
-    int sizeBytes() {
+    public int sizeBytes() {
         return sizeBytes;
     }
 
     /** Notes a unit during which the write was made. The first is the innermost. */
-    void madeIn(Object id) {
+    public void madeIn(Object id) {
         if (unit == null) {
             unit = id;
         }
     }
 
     /** Returns the id of the result or timer that made the write; empty for an input record. */
-    public Optional<Object> unit() {
+    Optional<Object> unit() {
         return Optional.ofNullable(unit);
     }
 

@@ -1,0 +1,74 @@
+package io.streamwright.task;
+
+import io.streamwright.metrics.SampledTimer;
+import io.streamwright.processor.PunctuationType;
+import io.streamwright.processor.Punctuator;
+import io.streamwright.task.fault.RecordFaults;
+import io.streamwright.task.graph.GraphNode;
+import io.streamwright.task.graph.Punctuations;
+import io.streamwright.task.graph.TaskContext;
+
+/** Runs the punctuations of a task that are due. Confined to the task's thread. */
+final class DuePunctuations {
+    final SampledTimer timer = new SampledTimer();
+
+    private final TaskContext context;
+    private final Punctuations scheduled;
+    private final RecordFaults faults;
+
+    DuePunctuations(TaskContext context, RecordFaults faults) {
+        this.context = context;
+        this.scheduled = context.punctuations();
+        this.faults = faults;
+    }
+
+    /** Returns in how many milliseconds the next wall-clock punctuation is due; {@link Long#MAX_VALUE} if there is none. */
+    long untilWallClockMs() {
+        long dueMs = scheduled.nextWallClockMs();
+        return dueMs == Long.MAX_VALUE
+                ? Long.MAX_VALUE
+                : Math.max(0, dueMs - context.environment().clock().nowMs());
+    }
+
+    void byWallClock() {
+        if (untilWallClockMs() == 0) {
+            long nowMs = context.environment().clock().nowMs();
+            scheduled.punctuate(PunctuationType.WALL_CLOCK_TIME, nowMs, node -> true, this::run);
+        }
+    }
+
+    void byStreamTime() {
+        long streamTime = context.time().streamTime();
+        if (scheduled.isStreamTimeDue(streamTime)) {
+            scheduled.punctuate(PunctuationType.STREAM_TIME, streamTime, node -> true, this::run);
+        }
+    }
+
+    /**
+     * Runs one processor's due stream-time punctuations during a commit. Event time advances downstream only
+     * afterwards, so the records that they forward are not late there.
+     */
+    void inPass(String processor, long streamTime) {
+        if (scheduled.isStreamTimeDue(streamTime)) {
+            context.time().punctuatingAt(streamTime);
+            scheduled.punctuate(
+                    PunctuationType.STREAM_TIME, streamTime, node -> node.name().equals(processor), this::run);
+            context.cursor().enterWithoutRecord(context.workTimeMs());
+        }
+    }
+
+    private void run(GraphNode node, Punctuator punctuator, long time) {
+        context.cursor().enterWithoutRecord(time);
+        context.cursor().moveTo(node);
+        try {
+            long start = timer.start();
+            punctuator.punctuate(time);
+            timer.stop(start);
+        } catch (Exception e) { // also checked ones, which other languages throw undeclared
+            faults.unprocessed(context.faultContext(node), null, e);
+        }
+        faults.check();
+        context.clearInterrupt();
+        context.cursor().moveTo(null);
+    }
+}

@@ -1,0 +1,110 @@
+package io.streamwright.task;
+
+import io.streamwright.task.fault.RecordFaults;
+import io.streamwright.task.graph.BackgroundWork;
+import io.streamwright.task.graph.OperatorSteps;
+import io.streamwright.task.graph.TaskContext;
+import io.streamwright.task.graph.WorkUnits.EarlierEffects;
+import io.streamwright.task.input.InputQueue;
+import io.streamwright.task.rollback.TransactionalState;
+import io.streamwright.task.time.EventTime;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Runs the results of calls and the timers of a task between its input records. A task has this only if a processor has such work.
+ *
+ * <p>Timers that a record's timestamp makes due fire before the record runs, but are its effects.
+ *
+ * <p>Confined to the task's thread.
+ */
+final class StepsBetweenRecords implements TransactionalState {
+    final BackgroundWork work;
+
+    private final TaskContext context;
+    private final RecordFaults faults;
+    private final EventTime time;
+    private final TransactionBudget budget;
+    private final OperatorSteps steps;
+
+    // The offset of each input's last record that has fired timers.
+    private final Map<InputQueue, Long> uncommitted = new HashMap<>();
+    private final Map<InputQueue, Long> sealed = new HashMap<>();
+
+    StepsBetweenRecords(TaskContext context, RecordFaults faults, EventTime time, TransactionBudget budget) {
+        this.work = context.work();
+        this.context = context;
+        this.faults = faults;
+        this.time = time;
+        this.budget = budget;
+        this.steps = new OperatorSteps(context, faults);
+    }
+
+    /** Forwards the result of a call or fires a timer, and returns whether there was one. */
+    boolean runNext() {
+        budget.startEmission();
+        if (!steps.runNext()) {
+            return false;
+        }
+        budget.size.taken();
+        faults.check();
+        context.setbacks().stepFinished();
+        context.clearInterrupt();
+        return true;
+    }
+
+    /** Returns whether a timer must fire before the queue's next record. */
+    boolean makesTimerDue(InputQueue queue) {
+        long dueMs = work.dueEventTimeMs();
+        if (dueMs == Long.MAX_VALUE || dueMs >= queue.nextTimestamp()) {
+            return false;
+        }
+        time.approach(queue);
+        if (work.untilDueMs() != 0) {
+            return false;
+        }
+        uncommitted.put(queue, queue.consumedOffset());
+        return true;
+    }
+
+    /**
+     * Fires the timers before a record beyond the task's turn, so that they are still uncommitted if the record is skipped.
+     * Returns false if a commit cannot wait.
+     */
+    boolean fireTimers() {
+        context.setbacks().approachingRecord();
+        long deadlineMs = context.environment().monotonicMs() + TransactionBudget.MAX_EMISSION_MS;
+        while (runNext()) {
+            if (budget.isFull()
+                    || context.clocks().isPaused()
+                    || context.environment().monotonicMs() >= deadlineMs) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Returns what has become of the timers that a record has fired. */
+    EarlierEffects effectsOf(InputQueue queue, long offset) {
+        if (Long.valueOf(offset).equals(sealed.get(queue))) {
+            return EarlierEffects.LASTING;
+        }
+        return Long.valueOf(offset).equals(uncommitted.get(queue)) ? EarlierEffects.UNCOMMITTED : EarlierEffects.NONE;
+    }
+
+    @Override
+    public void sealed() {
+        sealed.putAll(uncommitted);
+        uncommitted.clear();
+    }
+
+    @Override
+    public void committed() {
+        work.afterCommit();
+    }
+
+    @Override
+    public void rewound() {
+        uncommitted.clear();
+    }
+}

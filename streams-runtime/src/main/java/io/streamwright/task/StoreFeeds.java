@@ -1,0 +1,51 @@
+package io.streamwright.task;
+
+import io.streamwright.log.FetchedRecords;
+import io.streamwright.task.graph.StoreFeed;
+import io.streamwright.task.graph.TaskContext;
+import io.streamwright.transaction.LogCallFailedException;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.jspecify.annotations.Nullable;
+
+/** The stores of a task that are restored by reprocessing their source topic. Confined to the task's thread. */
+final class StoreFeeds {
+    private final List<StoreFeed> feeds = new ArrayList<>();
+    private @Nullable RuntimeException failure;
+
+    StoreFeeds(TaskDefinition definition, TaskSettings settings, TaskContext context) {
+        definition.restoredThrough().forEach((store, keeper) -> {
+            StoreFeed feed = new StoreFeed(
+                    store,
+                    definition.subTopology().keeping(keeper),
+                    context,
+                    settings.handlers(),
+                    settings.skipsWholeRecords(),
+                    settings.defaultExtractor(),
+                    definition.samples());
+            feeds.add(feed);
+            context.stores()
+                    .restoreThrough(store, (fetched, committed) -> restore(feed, fetched, committed), feed::close);
+        });
+    }
+
+    private long restore(StoreFeed feed, FetchedRecords fetched, OffsetAndMetadata committed) {
+        try {
+            return feed.restore(fetched, committed);
+        } catch (RuntimeException e) {
+            failure = e;
+            throw e;
+        }
+    }
+
+    /** Returns whether an error of a restore came from a feed, and not from the log. */
+    boolean hasThrown(RuntimeException error) {
+        return error == failure && LogCallFailedException.in(error) == null;
+    }
+
+    /** Closes the processors of the feeds. */
+    void close() {
+        feeds.forEach(StoreFeed::close);
+    }
+}
