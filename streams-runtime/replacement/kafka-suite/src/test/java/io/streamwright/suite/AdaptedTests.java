@@ -128,7 +128,9 @@ final class AdaptedTests {
             if (instruction instanceof LineNumberNode line) {
                 place = test.sourceFile + ":" + line.line;
             } else if (instruction instanceof LdcInsnNode constant && constant.cst instanceof String text) {
-                constant.cst = text.replaceAll("\\bStreamThread-", "worker-");
+                constant.cst = text.replaceAll("\\bStreamThread-", "worker-")
+                        .replace("GlobalStreamThread-global-consumer", "-global-consumer")
+                        .replace("-GlobalStreamThread", "-global");
             } else if (instruction instanceof MethodInsnNode call) {
                 if (waived.contains(place) && call.desc.endsWith(")V") && !call.name.equals("<init>")) {
                     unusedWaivers.remove(place);
