@@ -45,7 +45,18 @@ final class SupplierFormatTest {
     private static final ValueAndTimestamp<Object> UNTIMED = ValueAndTimestamp.make("1", -1);
 
     @Test
-    void windowsOnAPlainSupplier_queryReturnsBareValues(@TempDir Path directory) throws InterruptedException {
+    void windowsOnAPlainSupplier_queryReturnsTimestamps(@TempDir Path directory) throws InterruptedException {
+        assertWindowQueryReturns(TIMED, directory);
+    }
+
+    @Test
+    @KafkaNames.Replacement
+    void windowsOnAPlainSupplierInTheReplacement_queryReturnsBareValues(@TempDir Path directory)
+            throws InterruptedException {
+        assertWindowQueryReturns("1", directory);
+    }
+
+    private void assertWindowQueryReturns(Object value, Path directory) throws InterruptedException {
         Duration hour = Duration.ofHours(1);
         var builder = new StreamsBuilder();
         builder.<String, String>stream("in")
@@ -56,7 +67,7 @@ final class SupplierFormatTest {
         afterOneRecord(directory, builder.build(), app -> {
             try (var windows =
                     query(app, WindowKeyQuery.withKeyAndWindowStartRange("a", Instant.EPOCH, Instant.EPOCH))) {
-                assertThat(windows).toIterable().containsExactly(KeyValue.pair(0L, "1"));
+                assertThat(windows).toIterable().containsExactly(KeyValue.pair(0L, value));
             }
         });
     }

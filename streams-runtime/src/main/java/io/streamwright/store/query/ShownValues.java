@@ -57,10 +57,11 @@ public record ShownValues(DslStoreFormat supplied, boolean isCached) {
         return withoutHeaders(asStored(stored));
     }
 
-    /** Returns a value for a window query, whose result type follows the supplier in both dialects. */
+    /** Returns a value for a window query, whose result type follows the supplier in the replacement. */
     @Nullable
     Object ofWindow(@Nullable Object stored) {
-        return supplied == DslStoreFormat.PLAIN ? bare(stored) : withoutHeaders(stored);
+        boolean isBare = supplied == DslStoreFormat.PLAIN && Dialect.CURRENT.queriesFollowSupplierFormat();
+        return isBare ? bare(stored) : withoutHeaders(stored);
     }
 
     /** Returns a value in the type that the store has. */
