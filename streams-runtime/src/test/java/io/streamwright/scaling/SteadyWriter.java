@@ -35,10 +35,10 @@ final class SteadyWriter {
     }
 
     private void run(String address, String topic) {
-        try (var producer = new KafkaProducer<>(
-                Map.<String, Object>of("bootstrap.servers", address, "linger.ms", 100),
-                new StringSerializer(),
-                new StringSerializer())) {
+        // One request at a time: a new partition may refuse the first batch and take the second, for good.
+        Map<String, Object> settings =
+                Map.of("bootstrap.servers", address, "linger.ms", 100, "max.in.flight.requests.per.connection", 1);
+        try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
             int rounds = 0;
             while (!stop.await(PAUSE_MS, TimeUnit.MILLISECONDS)) {
                 var sent = keys.stream()
