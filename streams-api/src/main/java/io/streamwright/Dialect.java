@@ -189,6 +189,11 @@ public class Dialect {
         return false;
     }
 
+    /** Returns whether {@code default.timestamp.extractor} applies to the topics of global stores. */
+    public boolean extractsGlobalTimestampsByDefault() {
+        return true;
+    }
+
     /** Returns whether the deletion of an input topic goes to the uncaught exception handler. */
     public boolean failsWithoutInputTopic() {
         return false;
@@ -354,6 +359,11 @@ public class Dialect {
         @Override
         public boolean failsWithGlobalStores() {
             return true;
+        }
+
+        @Override
+        public boolean extractsGlobalTimestampsByDefault() {
+            return false;
         }
 
         @Override

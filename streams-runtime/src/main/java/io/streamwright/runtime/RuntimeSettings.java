@@ -8,6 +8,7 @@ import io.streamwright.errors.ErrorHandlerContext;
 import io.streamwright.errors.ProcessingExceptionHandler;
 import io.streamwright.errors.TransactionErrorHandler;
 import io.streamwright.loop.Jitter;
+import io.streamwright.processor.FailOnInvalidTimestamp;
 import io.streamwright.processor.api.Record;
 import io.streamwright.runtime.status.ErrorTimeline;
 import io.streamwright.task.TaskSettings;
@@ -80,19 +81,35 @@ record RuntimeSettings(
     }
 
     /** Returns the settings for the global stores. */
-    @SuppressWarnings("deprecation") // the setting is deprecated in Kafka Streams, but applies
     TaskSettings globalTask() {
+        return new TaskSettings(
+                task.commitIntervalMs(),
+                task.transactionTimeoutMs(),
+                task.uncommittedMaxBytes(),
+                task.maxIdleMs(),
+                task.maxBufferedRecords(),
+                task.stateMemoryMaxBytes(),
+                Dialect.CURRENT.extractsGlobalTimestampsByDefault()
+                        ? task.defaultExtractor()
+                        : new FailOnInvalidTimestamp(),
+                globalHandlers(),
+                task.skipsWholeRecords(),
+                task.time());
+    }
+
+    @SuppressWarnings("deprecation") // the setting is deprecated in Kafka Streams, but applies
+    private RecordHandlers globalHandlers() {
+        RecordHandlers all = task.handlers();
         Object enabled = configs.get(StreamsConfig.PROCESSING_EXCEPTION_HANDLER_GLOBAL_ENABLED_CONFIG);
         if (!Dialect.CURRENT.failsWithGlobalStores() || Boolean.TRUE.equals(enabled)) {
-            return task;
+            return all;
         }
-        RecordHandlers all = task.handlers();
-        return task.with(new RecordHandlers(
+        return new RecordHandlers(
                 all.deserialization(),
                 new DisabledForGlobalStores(),
                 all.production(),
                 all.classifier(),
-                all.listener()));
+                all.listener());
     }
 
     Strictness strictness() {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.primitives.Longs;
 import io.streamwright.AutoOffsetReset;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.TaskMetadata;
@@ -17,6 +18,7 @@ import io.streamwright.harness.broker.KafkaBroker;
 import io.streamwright.kstream.Consumed;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.log.Logs;
+import io.streamwright.processor.TimestampExtractor;
 import io.streamwright.query.KeyQuery;
 import io.streamwright.query.StateQueryRequest;
 import io.streamwright.query.StateQueryResult;
@@ -27,9 +29,11 @@ import io.streamwright.testing.LongRuns;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.NoOffsetForPartitionException;
 import org.apache.kafka.common.Metric;
 import org.apache.kafka.common.TopicPartition;
@@ -239,6 +243,29 @@ final class LifeCycleAfterSwapTest {
                 await().atMost(LONG).until(() -> !processed.isEmpty() || app.state() == State.ERROR);
                 assertThat(app.state()).hasToString(state);
             }
+        }
+    }
+
+    @Test
+    void defaultExtractorKnowsOnlyTheStream_globalTableHasItsRows(@TempDir Path directory) throws InterruptedException {
+        builder.<String, String>stream("in")
+                .leftJoin(builder.globalTable("names"), (key, value) -> key, (value, name) -> value + " " + name)
+                .to("out");
+        try (AppHarness harness = withInput(directory)) {
+            harness.createTopic("names", 1);
+            harness.write("names", "a", "Ann");
+            harness.write("in", "a", "17");
+
+            harness.runToEnd(builder.build(), "default.timestamp.extractor", ValueAsTime.class.getName());
+
+            assertThat(harness.read("out")).containsExactly("a=17 Ann@17");
+        }
+    }
+
+    public static final class ValueAsTime implements TimestampExtractor {
+        @Override
+        public long extract(ConsumerRecord<Object, Object> record, long partitionTime) {
+            return Objects.requireNonNullElse(Longs.tryParse(String.valueOf(record.value())), -1L);
         }
     }
 
