@@ -32,6 +32,7 @@ import io.streamwright.savepoint.SavedStore;
 import io.streamwright.savepoint.Savepoint;
 import io.streamwright.savepoint.SavepointEdit;
 import io.streamwright.savepoint.Savepoints;
+import io.streamwright.state.KeyValueStore;
 import io.streamwright.testing.SchemaIds;
 import io.streamwright.testing.SchemaIds.Style;
 import java.io.UncheckedIOException;
@@ -39,6 +40,7 @@ import java.net.ConnectException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -51,6 +53,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.SerializationException;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
+import org.apache.kafka.common.utils.Bytes;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -156,16 +159,7 @@ final class RegistrySerdesTest {
 
     @Test
     void globalTableHasAnotherIdThanItsLookups_stopsUntilListedOrRebuilt() throws InterruptedException {
-        Function<String, Topology> join = schema -> {
-            var builder = new StreamsBuilder();
-            builder.<String, String>stream("orders")
-                    .leftJoin(
-                            builder.globalTable("in", Materialized.as("totals", idOnlyInStores(schema), TEXT)),
-                            (key, order) -> key,
-                            (order, total) -> order + " " + total)
-                    .to("out");
-            return builder.build();
-        };
+        Function<String, Topology> join = schema -> joinOfOrders(idOnlyInStores(schema));
         harness.createTopic("orders", 1);
         harness.runToEnd(join.apply("v1"));
         harness.write("orders", "ann", "tea");
@@ -182,6 +176,62 @@ final class RegistrySerdesTest {
         harness.write("orders", "ann", "jam");
         harness.runToEnd(join.apply("v2"));
         assertThat(totals()).isEqualTo(Map.of("ann", "jam 500"));
+    }
+
+    @Test
+    void lookupKeysBeginWithANumberAndCannotBeDeserialized_runs() throws InterruptedException {
+        Serde<String> oneWay = Serdes.serdeFrom(
+                (topic, key) -> ByteBuffer.allocate(2 * Long.BYTES)
+                        .putLong(key.length())
+                        .putLong(7)
+                        .array(),
+                (topic, bytes) -> {
+                    throw new UnsupportedOperationException("keys are only looked up");
+                });
+        var builder = new StreamsBuilder();
+        builder.<String, String>stream("in")
+                .groupByKey()
+                .reduce(
+                        String::concat,
+                        Materialized.<String, String, KeyValueStore<Bytes, byte[]>>as("totals", oneWay, TEXT)
+                                .withLoggingDisabled()
+                                .withCachingDisabled())
+                .toStream()
+                .to("out", Produced.with(TEXT, TEXT));
+        harness.write("in", "bert", "1");
+
+        harness.runToEnd(builder.build());
+
+        assertThat(totals()).isEqualTo(Map.of("ann", "500", "bert", "1"));
+    }
+
+    @Test
+    void globalTableHasKeysOfAnIdThatIsNoLongerKnown_stops() throws InterruptedException {
+        harness.createTopic("orders", 1);
+        harness.runToEnd(joinOfOrders(idOnlyInStores("v1")));
+        harness.write("orders", "ann", "tea");
+        Serde<String> now = idOnlyInStores("v2");
+        byte[] id = Arrays.copyOf(now.serializer().serialize("in", "ann"), 5);
+
+        assertStops(
+                joinOfOrders(Serdes.serdeFrom(now.serializer(), (topic, bytes) -> {
+                    if (bytes[0] == 0 && !Arrays.equals(Arrays.copyOf(bytes, id.length), id)) {
+                        throw new SerializationException("unknown id");
+                    }
+                    return now.deserializer().deserialize(topic, bytes);
+                })),
+                "schema id");
+    }
+
+    private static Topology joinOfOrders(Serde<String> keys) {
+        var builder = new StreamsBuilder();
+        builder.<String, String>stream("orders")
+                .leftJoin(
+                        builder.globalTable("in", Materialized.as("totals", keys, TEXT)),
+                        (key, order) -> key,
+                        (order, total) -> order + " " + total)
+                .to("out");
+        return builder.build();
     }
 
     @Test

@@ -26,7 +26,8 @@ import org.slf4j.LoggerFactory;
  * their keys are serialized again, so it reads the local copy.
  *
  * <p><b>Rule:</b> a key that is written or looked up has the only id under which the store has its schema. A key that brings no schema
- * must not be stored under another id. A restore is exempt, because the past of a topic may have rows that were deleted since.
+ * must not be stored under another id, if its serde can read it. A restore is exempt, because the past of a topic may have rows that were
+ * deleted since.
  *
  * <p>The store is read once for each new id, and for the first keys without a schema. No serializer is called. Thread-safe: one lock,
  * which a known id does not take.
@@ -73,12 +74,20 @@ final class LocalKeys implements KeyWatch {
         Optional<Bytes> former = schema.isPresent()
                 ? storedId(id, Bytes.EMPTY, schema.get()::isVersionOfKey).or(() -> ids.claim(id, schema.get()))
                 : storedId(id, RegistryPrefix.bodyOf(bytes), stored -> ObjectFields.haveSameContent(key, stored));
+        if (schema.isEmpty() && former.isPresent() && !isReadable(bytes)) {
+            return false; // the serde may only write keys, and these may begin with a number that is no id
+        }
         former.ifPresent(other -> change.report(
                 KeyChange.ofId(id, other),
                 "Give all of its keys and lookups one schema, and delete the rows with the other id."
                         + " If only the local state has those, delete that",
                 "list the store in " + StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG + " while it has them"));
         return former.isEmpty() && (schema.isPresent() || --keysLeft > 0);
+    }
+
+    private boolean isReadable(byte[] key) {
+        return read(rows.orElseThrow(), new LogRecord(-1, -1, key, null, LogRecord.NO_HEADERS))
+                .isPresent();
     }
 
     /** Returns another id behind which a key that begins with some bytes passes a test. */
