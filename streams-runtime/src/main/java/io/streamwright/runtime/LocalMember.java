@@ -101,11 +101,6 @@ final class LocalMember implements RebalanceParticipant.Member {
                 (isNeeded ? Strictness.STRICT : settings.strictness()).reject(unusable);
             }
         }
-        long maxAgeMs = config.getLong(StreamsConfig.STATE_CLEANUP_DIR_MAX_AGE_MS_CONFIG);
-        if (maxAgeMs != StreamsConfig.STATE_CLEANUP_DIR_MAX_AGE_MS_DISABLED) {
-            directory.deleteOlderThan(
-                    Duration.ofMillis(maxAgeMs), services.clock().nowMs());
-        }
         this.abandoned = new AbandonedState(
                 directory,
                 directories,

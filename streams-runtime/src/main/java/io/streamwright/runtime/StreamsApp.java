@@ -241,11 +241,10 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
     }
 
     private void startUp() {
+        if (state() == State.CREATED) {
+            inspectLocalState();
+        }
         if (Dialect.CURRENT.startsInBackground()) {
-            if (state() == State.CREATED) {
-                DowngradeCheck.verify(
-                        new StateDirectory(settings.stateDirectory()), blueprint, settings.applicationId());
-            }
             ClassLoading.run(config.classLoader(), () -> lifecycle.startInBackground(this::assemble));
             if (blueprint.globals().isEmpty()) {
                 awaitWorkers(START_WAIT);
@@ -255,6 +254,18 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
             }
         } else {
             ClassLoading.run(config.classLoader(), () -> lifecycle.start(this::assemble));
+        }
+    }
+
+    /** Deletes outdated state first, so that its format cannot prevent the start. */
+    private void inspectLocalState() {
+        var directory = new StateDirectory(settings.stateDirectory());
+        long maxAgeMs = config.getLong(StreamsConfig.STATE_CLEANUP_DIR_MAX_AGE_MS_CONFIG);
+        if (maxAgeMs != StreamsConfig.STATE_CLEANUP_DIR_MAX_AGE_MS_DISABLED) {
+            directory.deleteOlderThan(Duration.ofMillis(maxAgeMs), clock.nowMs());
+        }
+        if (Dialect.CURRENT.keepsRowsOnFormatChange()) {
+            DowngradeCheck.verify(directory, blueprint, settings.applicationId());
         }
     }
 

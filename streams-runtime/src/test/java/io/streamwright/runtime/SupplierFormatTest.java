@@ -26,11 +26,15 @@ import io.streamwright.state.TimestampedKeyValueStoreWithHeaders;
 import io.streamwright.state.ValueAndTimestamp;
 import io.streamwright.state.ValueTimestampHeaders;
 import io.streamwright.testing.KafkaNames;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
@@ -138,6 +142,27 @@ final class SupplierFormatTest {
                         .hasMessageContainingAll(STORE, "would lose");
 
                 app.cleanUp();
+                app.start();
+
+                assertThat(app.awaitCaughtUp(LONG)).isTrue();
+                assertThat(query(app, TimestampedKeyQuery.withKey("a"))).isEqualTo(TIMED);
+            }
+        }
+    }
+
+    @Test
+    @KafkaNames.Replacement
+    void outdatedLocalStoreWouldLoseItsHeaders_isDeletedAndRestored(@TempDir Path directory)
+            throws InterruptedException, IOException {
+        try (var harness = withOneRecord(directory)) {
+            harness.runToEnd(withHeaders(Stores.persistentTimestampedKeyValueStoreWithHeaders(STORE)));
+            try (Stream<Path> files = Files.walk(directory)) {
+                for (Path file : files.toList()) {
+                    Files.setLastModifiedTime(file, FileTime.fromMillis(0));
+                }
+            }
+
+            try (StreamsApp app = harness.app(table(true), harness.settings("state.cleanup.dir.max.age.ms", "60000"))) {
                 app.start();
 
                 assertThat(app.awaitCaughtUp(LONG)).isTrue();
