@@ -31,6 +31,7 @@ import io.streamwright.task.time.TimeSettings;
 import io.streamwright.task.time.UpstreamMonitor;
 import io.streamwright.transaction.TransactionEvent;
 import io.streamwright.transaction.TransactionResources;
+import io.streamwright.transaction.committer.Loops;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
@@ -66,26 +67,23 @@ final class Engine {
     private final AtomicLong commits = new AtomicLong();
 
     /**
-     * Creates the engine and opens the global stores, if the topology has any. The caller must run or close the {@code
+     * Starts the committers and opens the global stores, if the topology has any. The caller must run or close the {@code
      * GlobalLoop} that updates them.
      *
      * @param layout supplies the application's current tasks and internal topics
      * @param time the settings for watermarks
-     * @param background runs the requests for the progress of upstream tasks, and transfers snapshots; null in the
-     *     test driver, which has no threads
      * @param history the end offset of the replay ledger, read after joining the group, which keeps tools out
      */
     Engine(
             AppServices services,
+            StreamsConfig config,
             TaskDefinitions definitions,
             LogClient log,
             TopicSetup topics,
             Supplier<TaskLayout> layout,
             GroupMembership membership,
-            TaskWriters writers,
             TimeSettings time,
-            @Nullable Executor background,
-            SharedWork work,
+            Threads threads,
             long history,
             Cleanup cleanup) {
         this.services = services;
@@ -96,7 +94,9 @@ final class Engine {
         this.membership = membership;
         this.substituteIds =
                 new SubstituteIds(new RecordedIds(log.forBookkeeping(), settings.applicationId()), membership);
-        this.writers = writers;
+        this.writers = new TaskWriters(
+                services, config, definitions, log, membership, layout.get().tasks(), threads.committers());
+        Executor background = threads.background();
         this.initialTasks = layout.get().tasks().size();
         this.upstream = new UpstreamMonitor(
                 services.topology(),
@@ -107,7 +107,8 @@ final class Engine {
                 services.clock(),
                 membership::requestRound,
                 background);
-        this.forTasks = new InstanceServices(upstream, new MetadataLimit(log), work, definitions.tracing(), history);
+        this.forTasks =
+                new InstanceServices(upstream, new MetadataLimit(log), threads.work(), definitions.tracing(), history);
         this.repartitionTopics = services.topology().repartitionTopics().values().stream()
                 .map(topic -> topic.topic().resolve(settings.applicationId()))
                 .collect(Collectors.toUnmodifiableSet());
@@ -235,4 +236,13 @@ final class Engine {
     private TaskDefinition.GlobalStores globalStores() {
         return globalLoop.isPresent() ? globalLoop.get().task() : TaskDefinition.GlobalStores.NONE;
     }
+
+    /**
+     * Where the engine's work runs apart from the workers. Only this differs between production, the test driver and a simulation.
+     *
+     * @param background runs the requests for the progress of upstream tasks, and transfers snapshots; null in the test driver,
+     *     which has no threads
+     * @param work runs the blocking functions and sinks of the topology
+     */
+    record Threads(Loops committers, @Nullable Executor background, SharedWork work) {}
 }

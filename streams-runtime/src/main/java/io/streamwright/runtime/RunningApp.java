@@ -166,22 +166,14 @@ final class RunningApp {
         cleanup.add(loops::close);
         this.engine = new Engine(
                 services,
+                config,
                 definitions,
                 log,
                 topics,
                 layout::current,
                 membership,
-                new TaskWriters(
-                        services,
-                        config,
-                        definitions,
-                        log,
-                        membership,
-                        layout.current().tasks(),
-                        loops),
                 settings.task().time(),
-                background,
-                SharedWork.withThreads(),
+                new Engine.Threads(loops, background, SharedWork.withThreads()),
                 call(
                         "look up the replay ledger",
                         () -> LedgerTopic.highWatermark(log.forBookkeeping().topics(), applicationId)),

@@ -185,18 +185,16 @@ public final class SteppedApp {
             TimeSettings time = timeIfReordered.apply(reorders);
             var committers = new SteppedLoops();
             cleanup.add(committers::close);
-            var writers = new TaskWriters(services, config, definitions, log, membership, layout.tasks(), committers);
             var engine = new Engine(
                     services,
+                    config,
                     definitions,
                     log,
                     topics,
                     () -> layout,
                     membership,
-                    writers,
                     time,
-                    null,
-                    new SharedWork(Runnable::run),
+                    new Engine.Threads(committers, null, new SharedWork(Runnable::run)),
                     LedgerTopic.highWatermark(log.topics(), services.settings().applicationId()),
                     cleanup);
             engine.globalLoop().ifPresent(loop -> cleanup.add(loop::close));

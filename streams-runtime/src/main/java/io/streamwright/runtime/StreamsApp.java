@@ -478,7 +478,7 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
                 .or(() -> running().flatMap(RunningApp::removeWorker));
         if (removed.isPresent() && (timeout.isNegative() || !awaitRemoval(removed.get(), timeout))) {
             throw new TimeoutException(
-                    "worker " + removed.get().name() + " has not handed over its tasks within " + timeout);
+                    "worker " + removed.get().name() + " has not released its tasks within " + timeout);
         }
         return removed.map(Removal::name);
     }

@@ -8,10 +8,8 @@ import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.WriterLoad;
 import io.streamwright.store.TaskStore;
-import io.streamwright.topology.SinkNode;
 import io.streamwright.topology.SubTopology;
 import io.streamwright.topology.TopicRef;
-import io.streamwright.topology.TopologyNode;
 import io.streamwright.transaction.TaskWriter;
 import io.streamwright.transaction.committer.CommitterResources;
 import io.streamwright.transaction.committer.CommitterSettings;
@@ -161,16 +159,9 @@ final class TaskWriters {
 
     private WriterLoad loadOf(TaskSpec spec) {
         Set<String> sinkTopics = new HashSet<>(sideOutputs);
-        boolean hasDynamicTopics = false;
-        for (TopologyNode node : spec.subTopology().nodes()) {
-            if (node instanceof SinkNode sink) {
-                if (sink.target() instanceof SinkNode.FixedTopic fixed) {
-                    sinkTopics.add(fixed.topic().resolve(settings.applicationId()));
-                } else {
-                    hasDynamicTopics = true;
-                }
-            }
-        }
+        spec.subTopology().outputs().forEach(topic -> sinkTopics.add(topic.resolve(settings.applicationId())));
+        boolean hasDynamicTopics = spec.subTopology().sinks().stream()
+                .anyMatch(sink -> sink.topic().isEmpty());
         Set<String> changelogs = definitions.stores(spec).stream()
                 .filter(TaskStore::writesChangelog)
                 .flatMap(store -> store.changelog().stream())

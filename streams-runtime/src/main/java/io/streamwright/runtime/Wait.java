@@ -42,7 +42,7 @@ public record Wait(Kind kind, String sentence) {
         DISK,
         /** The application is paused. */
         PAUSED,
-        /** The task is assigned but not open yet, or is being handed over. */
+        /** The task is assigned but not open yet, or is moving to another thread or instance. */
         REBALANCE,
         /** The task has failed or is closed. */
         STOPPED,

@@ -46,7 +46,7 @@ final class WorkerPool implements TaskHolder {
     private static final String RESIZE = "the change of workers";
 
     /**
-     * Revoked tasks are handed over in one rebalance, unless none has closed for this long: the others may be waiting for
+     * Revoked tasks are released in one rebalance, unless none has closed for this long: the others may be waiting for
      * an unavailable partition or a slow record.
      */
     private static final long HAND_OVER_WAIT_MS = 1_000;
@@ -72,7 +72,7 @@ final class WorkerPool implements TaskHolder {
     private final Set<TaskId> returning = new HashSet<>();
     // Volatile: replaced under the lock, read by any.
     private volatile List<Worker> workers = List.of();
-    // Removed workers that may still be handing over tasks. Also replaced under the lock.
+    // Removed workers that may still be releasing tasks. Also replaced under the lock.
     private volatile List<Worker> retired = List.of();
     /** Workers that have not been started yet. */
     private List<Worker> waiting = List.of();
@@ -223,7 +223,7 @@ final class WorkerPool implements TaskHolder {
     }
 
     @Override
-    public synchronized boolean isHandOverDue() {
+    public synchronized boolean isReleaseDue() {
         return releasedMs.isPresent() && nowMs() - releasedMs.getAsLong() >= HAND_OVER_WAIT_MS;
     }
 
@@ -439,7 +439,7 @@ final class WorkerPool implements TaskHolder {
             move(moves);
         }
         removed.requestRetirement();
-        LOG.info("worker {} was removed and hands over tasks={}", removed.name(), tasks);
+        LOG.info("worker {} was removed and releases tasks={}", removed.name(), tasks);
     }
 
     /** Moves tasks after a change of workers. The state listener hears of a rebalance even if there are none. */
@@ -517,7 +517,7 @@ final class WorkerPool implements TaskHolder {
     /**
      * A worker that was removed.
      *
-     * @param endsWithin waits for the worker to hand over its tasks, and returns whether it has
+     * @param endsWithin waits for the worker to release its tasks, and returns whether it has
      */
     record Removal(String name, Predicate<Duration> endsWithin) {
         static Removal ofUnstarted(String name) {

@@ -107,7 +107,7 @@ final class TaskOpening {
         var call = writer.open(participant.inputs());
         awaited = call;
         TransactionEvent response = atMs -> {
-            if (call.equals(awaited)) {
+            if (call == awaited) {
                 opened(call, atMs);
             }
         };

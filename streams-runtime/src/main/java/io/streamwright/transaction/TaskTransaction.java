@@ -301,7 +301,7 @@ public final class TaskTransaction {
         awaited = call;
         calledAtMs = nowMs;
         var unused = call.whenComplete((result, error) -> events.accept(completedMs -> {
-            if (call.equals(awaited)) {
+            if (call == awaited) {
                 completion.accept(result, error instanceof CompletionException ? error.getCause() : error, completedMs);
             }
         }));

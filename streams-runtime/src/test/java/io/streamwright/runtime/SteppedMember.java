@@ -83,22 +83,14 @@ final class SteppedMember implements AutoCloseable {
         membership = log.join(member.options(), participant);
         var engine = new Engine(
                 services,
+                config,
                 definitions,
                 log,
                 topics,
                 layout::current,
                 membership,
-                new TaskWriters(
-                        services,
-                        config,
-                        definitions,
-                        log,
-                        membership,
-                        layout.current().tasks(),
-                        committers),
                 services.settings().task().time(),
-                background,
-                new SharedWork(blockingCalls),
+                new Engine.Threads(committers, background, new SharedWork(blockingCalls)),
                 LedgerTopic.highWatermark(log.topics(), services.settings().applicationId()),
                 new Cleanup());
         var noStandbys = new Standbys(

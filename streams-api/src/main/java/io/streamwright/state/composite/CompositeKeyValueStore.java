@@ -59,7 +59,7 @@ public final class CompositeKeyValueStore<K, V> implements ReadOnlyKeyValueStore
     public long approximateNumEntries() {
         long sum = 0;
         for (StorePart<ReadOnlyKeyValueStore<K, V>> part : parts.get()) {
-            sum += Objects.requireNonNull(part.<Long>lookUp(ReadOnlyKeyValueStore::approximateNumEntries));
+            sum += Objects.requireNonNull(part.<Long>lookUp(store -> store.approximateNumEntries()));
             if (sum < 0) {
                 return Long.MAX_VALUE;
             }

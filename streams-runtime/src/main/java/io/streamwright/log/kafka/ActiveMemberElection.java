@@ -21,10 +21,10 @@ final class ActiveMemberElection implements GroupParticipant {
     private static final byte ACTIVE = 1;
     private static final byte REFUSED = 0;
     private static final int INTRODUCTION_BYTES = 1 + Integer.BYTES;
-    private static final int NEVER = -1;
+    private static final int NO_GENERATION = -1;
 
     private final String groupId;
-    private int lastGeneration = NEVER;
+    private int lastGeneration = NO_GENERATION;
 
     ActiveMemberElection(String groupId) {
         this.groupId = groupId;
@@ -53,7 +53,7 @@ final class ActiveMemberElection implements GroupParticipant {
 
     private static int lastGeneration(byte[] introduction) {
         return introduction.length < INTRODUCTION_BYTES || introduction[0] != FORMAT
-                ? NEVER
+                ? NO_GENERATION
                 : ByteBuffer.wrap(introduction).getInt(1);
     }
 

@@ -145,7 +145,7 @@ public final class RebalanceParticipant implements GroupParticipant {
 
     @Override
     public synchronized boolean wantsRound() {
-        if (holder != null && holder.isHandOverDue()) {
+        if (holder != null && holder.isReleaseDue()) {
             return true;
         }
         return nextRebalanceNanos.isPresent() && (caughtUp || clock.nanoTime() - nextRebalanceNanos.getAsLong() >= 0);

@@ -16,7 +16,7 @@ public interface TaskHolder {
     void rebalanceBegins();
 
     /** Returns whether a closed task should go to its next owner, although other revoked tasks are still closing. */
-    boolean isHandOverDue();
+    boolean isReleaseDue();
 
     /** Returns the tasks whose stores are open or about to open, including lost tasks that are still closing. */
     Set<TaskId> present();

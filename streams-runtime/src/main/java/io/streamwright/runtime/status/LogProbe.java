@@ -47,14 +47,14 @@ public final class LogProbe {
     /** How long after a call of {@link #watch} the shorter interval applies. */
     private static final long WATCHED_FOR_MS = 60_000;
 
-    private static final long NEVER = Long.MIN_VALUE;
+    private static final long NOT_YET = Long.MIN_VALUE;
 
     private final Clock clock;
 
     private LogOffsets offsets = LogOffsets.NONE;
-    private long watchedUntilMs = NEVER;
-    private long lastEndedMs = NEVER;
-    private long waitingSinceMs = NEVER;
+    private long watchedUntilMs = NOT_YET;
+    private long lastEndedMs = NOT_YET;
+    private long waitingSinceMs = NOT_YET;
     /** The partitions for which the current look-up, or the last one if it failed, has no response. */
     private final Set<TopicPartition> unanswered = new HashSet<>();
 
@@ -79,7 +79,7 @@ public final class LogProbe {
 
     /** Returns for how long at least one broker has not responded; empty if there is no outage. */
     synchronized OptionalLong outageMs() {
-        long silentMs = waitingSinceMs == NEVER ? 0 : clock.monotonicMs() - waitingSinceMs;
+        long silentMs = waitingSinceMs == NOT_YET ? 0 : clock.monotonicMs() - waitingSinceMs;
         return silentMs >= OUTAGE_AFTER_MS ? OptionalLong.of(silentMs) : OptionalLong.empty();
     }
 
@@ -104,7 +104,7 @@ public final class LogProbe {
     void start(LogClient log, Map<TopicPartition, Long> positions) {
         synchronized (this) {
             lookingUp = true;
-            if (waitingSinceMs == NEVER) {
+            if (waitingSinceMs == NOT_YET) {
                 restartWait(positions.keySet());
             }
         }
@@ -163,7 +163,7 @@ public final class LogProbe {
         lookingUp = false;
         lastEndedMs = clock.monotonicMs();
         if (responded) {
-            waitingSinceMs = NEVER;
+            waitingSinceMs = NOT_YET;
             unanswered.clear();
         }
     }

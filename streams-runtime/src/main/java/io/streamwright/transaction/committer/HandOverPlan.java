@@ -1,13 +1,11 @@
 package io.streamwright.transaction.committer;
 
 import com.google.common.collect.ArrayListMultimap;
-import com.google.common.collect.Iterables;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import io.streamwright.processor.TaskId;
 import io.streamwright.topology.Blueprint;
-import io.streamwright.topology.SinkNode;
 import io.streamwright.topology.SourceNode;
 import io.streamwright.topology.SubTopology;
 import io.streamwright.topology.TopicRef;
@@ -55,12 +53,7 @@ public record HandOverPlan(Set<String> topics, Map<Integer, Integer> stageBySubT
         Planner(Blueprint topology, Predicate<SubTopology> takesOffers) {
             this.takesOffers = takesOffers;
             for (SubTopology part : topology.subTopologies()) {
-                for (SinkNode sink : Iterables.filter(part.nodes(), SinkNode.class)) {
-                    if (sink.target() instanceof SinkNode.FixedTopic fixed
-                            && fixed.topic().internal()) {
-                        writers.put(fixed.topic(), part);
-                    }
-                }
+                part.outputs().stream().filter(TopicRef::internal).forEach(topic -> writers.put(topic, part));
             }
         }
 
@@ -71,7 +64,7 @@ public record HandOverPlan(Set<String> topics, Map<Integer, Integer> stageBySubT
             }
             int stage = 0;
             if (takesOffers.test(reader)) {
-                for (SourceNode source : Iterables.filter(reader.nodes(), SourceNode.class)) {
+                for (SourceNode source : reader.sources()) {
                     stage = source.topics().stream()
                             .mapToInt(this::firstStageToRead)
                             .reduce(stage, Math::max);

@@ -246,7 +246,7 @@ final class RebalanceParticipantTest {
         public void rebalanceBegins() {}
 
         @Override
-        public boolean isHandOverDue() {
+        public boolean isReleaseDue() {
             return false;
         }
 
