@@ -2,6 +2,8 @@ package io.streamwright.task;
 
 import com.google.common.base.Suppliers;
 import com.google.common.collect.Maps;
+import io.streamwright.log.LogRecord;
+import io.streamwright.processor.api.Record;
 import io.streamwright.task.fault.DeadLetterOutput;
 import io.streamwright.task.fault.RecordFaults;
 import io.streamwright.task.fault.RecordHandlers;
@@ -30,6 +32,7 @@ import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Builds the tasks of one worker. This is the only place that knows which optional features a task has: one that is off is
@@ -128,8 +131,12 @@ public record TaskAssembly(
     }
 
     private static void traceRecords(RecordPipeline pipeline, TaskTrace trace) {
-        pipeline.wrapDelivery(plain -> (queue, raw, record) -> trace.process(
-                queue.partition(), raw, record.key(), () -> plain.deliver(queue, raw, trace.withContext(record))));
+        pipeline.wrapDelivery(plain ->
+                (InputQueue queue, LogRecord raw, Record<@Nullable Object, @Nullable Object> record) -> trace.process(
+                        queue.partition(),
+                        raw,
+                        record.key(),
+                        () -> plain.deliver(queue, raw, trace.withContext(record))));
     }
 
     /** The topic of a sink must not be purged before its processor starts. A mirror asks for the sink when it does. */

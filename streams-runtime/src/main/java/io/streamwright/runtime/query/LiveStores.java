@@ -94,6 +94,7 @@ final class LiveStores implements StateStoreProvider {
         }
 
         @Override
+        @SuppressWarnings("NullAway") // the function may return null, which is not seen in the interface's class file
         public <V> @Nullable V lookUp(Function<S, @Nullable V> read) {
             V stored = this.<@Nullable V>ask(read);
             return stored == null ? null : (V) mapper.show(stored);

@@ -75,9 +75,9 @@ public record RecordPath(List<String> methods, SortedMap<String, Long> methodsBy
         }
         Map<String, Object> committed = new TreeMap<>(client);
         committed.putAll(Map.of("isolation.level", "read_committed", "auto.offset.reset", "earliest"));
-        try (var producer = new KafkaProducer<>(client, new StringSerializer(), new StringSerializer());
-                var consumer = new KafkaConsumer<>(committed, new StringDeserializer(), new StringDeserializer());
-                AutoCloseable unused = start(program, input, output, settings)) {
+        AutoCloseable application = start(program, input, output, settings);
+        try (application; var producer = new KafkaProducer<>(client, new StringSerializer(), new StringSerializer());
+                var consumer = new KafkaConsumer<>(committed, new StringDeserializer(), new StringDeserializer())) {
             consumer.assign(List.of(new TopicPartition(output, 0)));
             return medianPath(input, producer, consumer);
         }
@@ -117,8 +117,11 @@ public record RecordPath(List<String> methods, SortedMap<String, Long> methodsBy
     private static void passRecord(String input, Producer<String, String> producer, Consumer<String, String> consumer)
             throws Exception {
         producer.send(new ProducerRecord<>(input, "key", "value")).get();
-        if (consumer.poll(OUTPUT_LIMIT).isEmpty() && consumer.poll(OUTPUT_LIMIT).isEmpty()) {
-            throw new IllegalStateException("the count has no output");
+        long deadlineNanos = System.nanoTime() + OUTPUT_LIMIT.toNanos();
+        while (consumer.poll(AFTER_OUTPUT).isEmpty()) { // a poll also returns for a marker
+            if (System.nanoTime() > deadlineNanos) {
+                throw new IllegalStateException("the count has no output");
+            }
         }
         Thread.sleep(AFTER_OUTPUT.toMillis());
     }
