@@ -150,6 +150,10 @@ final class ParkedIds implements SteppedLoop {
             if (!checked.isEmpty()) {
                 update(checked, shared.settle(checked, load));
             }
+            if (!hasCheckedAll && !isNeeded() && !snapshot().containsKey(current)) {
+                // In place of opening the id: settling ends nothing on a log that describes no transactions.
+                shared.support().fence(Set.of(current), shared.settings().transactionTimeout());
+            }
             hasCheckedAll = true;
         }
 

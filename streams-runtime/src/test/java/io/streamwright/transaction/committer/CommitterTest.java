@@ -6,13 +6,18 @@ import static io.streamwright.transaction.committer.SteppedCommitters.TRANSACTIO
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.streamwright.errors.UnknownOutcomeException;
 import io.streamwright.log.CommitResult;
+import io.streamwright.log.GroupCommitSupport;
+import io.streamwright.log.GroupCommitSupport.Writer;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.WriterLoad;
 import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.CommitterIds;
 import io.streamwright.log.simulated.Partition;
 import io.streamwright.log.simulated.Partition.Availability;
 import io.streamwright.log.simulated.Proxies;
@@ -31,8 +36,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -65,7 +72,7 @@ class CommitterTest {
     }
 
     @Test
-    void groupTooLargeForTheTimeout_isHalved_andNoTaskIsToldToShrink() {
+    void bundleTooLargeForTheTimeout_isHalved_andNoTaskIsToldToShrink() {
         SteppedCommitters instance = join(0);
         acceptOneRecordEvery(TRANSACTION_TIMEOUT_MS / 6);
         List<TaskWriter> writers =
@@ -81,7 +88,7 @@ class CommitterTest {
 
     @ParameterizedTest
     @CsvSource({"40, false", "60, true"})
-    void workerThatIsStillSealing_keepsTheGroupOpen_forALimitedTime(int tasks, boolean isSent) {
+    void workerThatIsStillSealing_keepsTheBundleOpen_forALimitedTime(int tasks, boolean isSent) {
         SteppedCommitters instance = join(0);
         run(instance);
         var unusedWorker = instance.committers.attend(() -> {});
@@ -183,7 +190,7 @@ class CommitterTest {
     }
 
     @Test
-    void somePartitionIsSlowInEveryTransaction_theGroupIsGivenUpOnce() {
+    void somePartitionIsSlowInEveryTransaction_theBundleIsGivenUpOnce() {
         SteppedCommitters instance = join(0);
         run(instance);
         cluster.throttle((isLastPartition, ageMs) -> !isLastPartition || ageMs >= TRANSACTION_TIMEOUT_MS / 2);
@@ -289,6 +296,140 @@ class CommitterTest {
         assertThat(commit).isNotDone();
     }
 
+    @Test
+    void noTrouble_onlyTwoCommittersOpenAProducer() {
+        SteppedCommitters instance = join(0);
+
+        for (int task = 0; task < 8; task++) {
+            runUntil(sealed(instance, task).commit()::isDone, instance);
+        }
+
+        assertThat(instance.client.writersOpened()).isEqualTo(2);
+        assertThat(instance.committers.mayHoldBackOutput()).isFalse();
+    }
+
+    @Test
+    void partitionStalls_allCommittersOpenAProducer() {
+        SteppedCommitters instance = join(0);
+        run(instance);
+        set(OUTPUT, NO_LEADER);
+
+        CompletableFuture<?> commit = sealed(instance, 0).commit();
+        run(instance);
+
+        assertThat(commit).isNotDone();
+        assertThat(instance.client.writersOpened()).isEqualTo(SharedCommitters.COUNT);
+        assertThat(instance.committers.mayHoldBackOutput()).isFalse();
+    }
+
+    @ParameterizedTest(name = "describesTransactions={0}")
+    @CsvSource({"true", "false"})
+    void crashLeftATransactionOfACommitterWithoutAProducer_aRestartEndsIt(boolean describesTransactions) {
+        Duration timeout = Duration.ofMinutes(1);
+        String id = CommitterIds.prefix("app", "instance") + (SharedCommitters.COUNT - 1);
+        TransactionalWriter crashed = cluster.connect("crashed").openWriter(new WriterOptions(id, timeout, timeout));
+        crashed.begin();
+        crashed.append(OUTPUT, 0, null, "aborted".getBytes(UTF_8), LogRecord.NO_HEADERS);
+        runUntil(crashed.flush()::isDone);
+
+        SteppedCommitters instance = joinWith(support -> Proxies.around(
+                GroupCommitSupport.class,
+                support,
+                (method, arguments, call) ->
+                        describesTransactions || !method.equals("settle") ? call.get() : Map.of()));
+        assertThat(instance.committers.mayHoldBackOutput()).isTrue();
+        runUntil(sealed(instance, 0).commit()::isDone, instance);
+        run(instance);
+
+        assertThat(cluster.partition(OUTPUT).read(0, 10).records()).hasSize(1);
+        assertThat(instance.client.writersOpened()).isEqualTo(2);
+        assertThat(instance.committers.mayHoldBackOutput()).isFalse();
+    }
+
+    @Test
+    void writerAsksToCommitWhileTheTransactionIsGivenUp_isRefused() {
+        var mayCommit = new AtomicReference<BooleanSupplier>();
+        var decision = new CompletableFuture<Boolean>();
+        var asking = new Thread(() -> decision.complete(mayCommit.get().getAsBoolean()));
+        SteppedCommitters instance = joinWithWriters((method, arguments, call) -> {
+            if (method.equals("commitIf") && mayCommit.compareAndSet(null, (BooleanSupplier) arguments[0])) {
+                return new CompletableFuture<>();
+            }
+            if (method.equals("throttleTimeMs")) { // the committer has found the transaction expired
+                asking.start();
+                while (asking.isAlive() && asking.getState() != Thread.State.BLOCKED) {
+                    Thread.onSpinWait();
+                }
+            }
+            return call.get();
+        });
+
+        CompletableFuture<?> commit = retried(sealed(instance, 0));
+        runUntil(commit::isDone, instance);
+        Uninterruptibles.joinUninterruptibly(asking);
+
+        assertThat(decision).isCompletedWithValue(false);
+        assertThat(commit).isCompleted();
+        assertThat(committedValues(OUTPUT)).containsExactly("0");
+    }
+
+    @Test
+    void commitIsDecidedButUnanswered_isNotSentAgain_andItsOutcomeIsUnknown() {
+        SteppedCommitters instance = joinWithWriters((method, arguments, call) -> {
+            Object result = call.get();
+            return method.equals("commit") ? new CompletableFuture<>() : result;
+        });
+        TaskWriter writer = sealed(instance, 0);
+
+        assertThat(failureOf(writer.commit(), instance)).isInstanceOf(TimeoutException.class);
+
+        assertThat(failureOf(writer.commit(), instance)).isInstanceOf(UnknownOutcomeException.class);
+        assertThat(failureOf(writer.abort(), instance)).hasCauseInstanceOf(UnknownOutcomeException.class);
+        run(instance);
+        assertThat(committedValues(OUTPUT)).containsExactly("0");
+    }
+
+    @Test
+    void commitAndThenAbortFailAsAbortable_theOutcomeIsUnknown() {
+        SteppedCommitters instance =
+                joinWithWriters((method, arguments, call) -> method.equals("commit") || method.equals("abort")
+                        ? CompletableFuture.failedFuture(new TransactionAbortableException(method))
+                        : call.get());
+
+        assertThat(failureOf(sealed(instance, 0).commit(), instance))
+                .isInstanceOf(UnknownOutcomeException.class)
+                .hasRootCauseMessage("abort");
+    }
+
+    @Test
+    void commitIsWithdrawnWhileItsRecordsAreWritten_theOthersOfItsBundleAreSentAgain() {
+        SteppedCommitters instance = join(0);
+        run(instance);
+        cluster.offsetsPartition().become(NO_LEADER);
+        CompletableFuture<?> other = sealed(instance, 0).commit();
+        TaskWriter withdrawing = sealed(instance, 1);
+        var unused = withdrawing.commit();
+        runUntil(() -> cluster.partition(OUTPUT).recordCount() == 2, instance);
+
+        assertThat(withdrawing.abort()).isCompleted();
+        cluster.offsetsPartition().become(AVAILABLE);
+        runUntil(other::isDone, instance);
+
+        assertThat(other).isCompleted();
+        assertThat(committedValues(OUTPUT)).containsExactly("0");
+    }
+
+    private SteppedCommitters joinWithWriters(Proxies.Interceptor calls) {
+        UnaryOperator<Writer> change = writer -> Proxies.around(Writer.class, writer, calls);
+        return joinWith(support -> Proxies.mapping(GroupCommitSupport.class, support, "openSharedWriter", change));
+    }
+
+    private SteppedCommitters joinWith(UnaryOperator<GroupCommitSupport> supports) {
+        var instance = new SteppedCommitters(cluster, "instance", directory, member -> member, supports);
+        runUntil(cluster::isGroupStable);
+        return instance;
+    }
+
     private SteppedCommitters joinWithDelays(Supplier<Optional<Runnable>> delays) {
         var instance = new SteppedCommitters(
                 cluster,
@@ -297,7 +438,8 @@ class CommitterTest {
                 member -> Proxies.around(
                         GroupMembership.class,
                         member,
-                        (method, arguments, call) -> method.equals("delayRebalance") ? delays.get() : call.get()));
+                        (method, arguments, call) -> method.equals("delayRebalance") ? delays.get() : call.get()),
+                support -> support);
         runUntil(cluster::isGroupStable);
         return instance;
     }

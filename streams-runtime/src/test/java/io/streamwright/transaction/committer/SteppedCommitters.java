@@ -2,6 +2,7 @@ package io.streamwright.transaction.committer;
 
 import io.streamwright.errors.ErrorClassifier;
 import io.streamwright.errors.TransactionErrorResponse;
+import io.streamwright.log.GroupCommitSupport;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.GroupParticipant;
 import io.streamwright.log.MemberOptions;
@@ -32,19 +33,23 @@ final class SteppedCommitters {
     private final Clock clock;
 
     SteppedCommitters(SimulatedCluster cluster, String instance, Path directory) {
-        this(cluster, instance, directory, membership -> membership);
+        this(cluster, instance, directory, membership -> membership, support -> support);
     }
 
     SteppedCommitters(
-            SimulatedCluster cluster, String instance, Path directory, UnaryOperator<GroupMembership> wrapper) {
+            SimulatedCluster cluster,
+            String instance,
+            Path directory,
+            UnaryOperator<GroupMembership> members,
+            UnaryOperator<GroupCommitSupport> supports) {
         client = cluster.connect(instance);
         clock = cluster.timeline();
         var settings = new CommitterSettings(
                 "app", Duration.ofMillis(TRANSACTION_TIMEOUT_MS), Duration.ofMillis(500), 1 << 20, directory, ERRORS);
         var resources = new CommitterResources(
-                client,
+                supports.apply(client),
                 client.topics(),
-                wrapper.apply(client.join(MemberOptions.of("app"), new WithoutTasks())),
+                members.apply(client.join(MemberOptions.of("app"), new WithoutTasks())),
                 settings,
                 clock);
         committers = new SharedCommitters(
