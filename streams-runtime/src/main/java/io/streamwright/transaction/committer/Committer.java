@@ -43,8 +43,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Likewise, a task hears of a failure only if it is {@link Affected}.
  *
- * <p>Confined to its thread, which a step may block, except for {@link #mayCommit}. Times are milliseconds of a monotonic
- * clock.
+ * <p>Confined to its thread, which a step may block, except for {@link #mayCommit}. Locks are taken in the order attempt,
+ * queue, commit. Times are milliseconds of a monotonic clock.
  */
 final class Committer implements SteppedLoop {
     private static final Logger LOG = LoggerFactory.getLogger(Committer.class);
@@ -369,7 +369,12 @@ final class Committer implements SteppedLoop {
                 }
                 finish(List.of());
             } else if (current.commitDeadlineMs == NEVER) {
-                checkProgress(nowMs);
+                try {
+                    checkProgress(nowMs);
+                } catch (RuntimeException e) {
+                    current.giveUpUnlessDecided(); // or a failed lookup could pass for the response to a commit
+                    throw e;
+                }
             } else if (nowMs < current.commitDeadlineMs) {
                 dueMs = current.commitDeadlineMs;
             } else {
