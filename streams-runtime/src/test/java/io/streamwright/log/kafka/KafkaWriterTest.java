@@ -1,0 +1,104 @@
+package io.streamwright.log.kafka;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.common.base.Throwables;
+import io.streamwright.harness.broker.KafkaBroker;
+import io.streamwright.log.CommitResult;
+import io.streamwright.log.GroupCommitSupport;
+import io.streamwright.log.GroupMembership;
+import io.streamwright.log.LogClient;
+import io.streamwright.log.LogRecord;
+import io.streamwright.log.Logs;
+import io.streamwright.log.TopicSpec;
+import io.streamwright.log.WriterOptions;
+import io.streamwright.log.simulated.Proxies;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import org.apache.kafka.clients.consumer.CommitFailedException;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TransactionAbortableException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.api.Timeout;
+
+/** The sequence in which the writer flushes, sends the offsets, asks its committer and commits. */
+@Timeout(120)
+@Tag("broker")
+final class KafkaWriterTest {
+    private final LogClient log = Logs.open(KafkaBroker.shared().address(), Map.of());
+    private TopicPartition partition;
+    private GroupMembership member;
+    private GroupCommitSupport.Writer writer;
+
+    @BeforeEach
+    void open(TestInfo test) {
+        String name = test.getTestMethod().orElseThrow().getName();
+        log.topics().create(new TopicSpec(name, 1, Map.of()));
+        partition = new TopicPartition(name, 0);
+        member = log.join(name);
+        Duration timeout = Duration.ofMinutes(1);
+        writer = GroupCommitSupport.of(log).openSharedWriter(new WriterOptions(name, timeout, timeout));
+    }
+
+    @AfterEach
+    void close() {
+        log.close();
+    }
+
+    @Test
+    void committerAgreesOnceAllIsAcknowledged_recordsAndOffsetsCommit() {
+        CommitResult result =
+                commitIf(member, 7, () -> writer.unacknowledged().isEmpty()).join();
+
+        assertThat(result.nextOffsets()).containsEntry(partition, 1L);
+        assertThat(committedOffsets()).containsEntry(partition, new OffsetAndMetadata(7));
+    }
+
+    @Test
+    void committerRefuses_theTransactionCanBeAborted_andTheNextCommits() {
+        assertThatThrownBy(commitIf(member, 7, () -> false)::join)
+                .hasCauseInstanceOf(TransactionAbortableException.class);
+        writer.abort().join();
+        assertThat(committedOffsets()).isEmpty();
+
+        commitIf(member, 8, () -> true).join();
+        assertThat(committedOffsets()).containsEntry(partition, new OffsetAndMetadata(8));
+    }
+
+    @Test
+    void offsetsAreRejected_theCommitterIsNotAsked() {
+        GroupMembership stale =
+                Proxies.<GroupMembership, Integer>mapping(GroupMembership.class, member, "generation", now -> now + 1);
+        var wasAsked = new AtomicBoolean();
+
+        assertThatThrownBy(() ->
+                        commitIf(stale, 7, () -> !wasAsked.getAndSet(true)).join())
+                .satisfies(thrown -> assertThat(Throwables.getCausalChain(thrown))
+                        .hasAtLeastOneElementOfType(CommitFailedException.class));
+
+        assertThat(wasAsked).isFalse();
+        writer.abort().join();
+        assertThat(committedOffsets()).isEmpty();
+    }
+
+    private CompletableFuture<CommitResult> commitIf(GroupMembership sender, long offset, BooleanSupplier mayCommit) {
+        writer.begin();
+        writer.append(partition, 0, null, new byte[1], LogRecord.NO_HEADERS);
+        writer.addOffsets(Map.of(partition, new OffsetAndMetadata(offset)), sender);
+        return writer.commitIf(mayCommit, Runnable::run);
+    }
+
+    private Map<TopicPartition, OffsetAndMetadata> committedOffsets() {
+        return log.topics().committedOffsets(member.groupId(), Set.of(partition));
+    }
+}
