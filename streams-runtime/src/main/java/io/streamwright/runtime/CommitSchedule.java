@@ -30,6 +30,10 @@ class CommitSchedule {
     private static final long SMALL_TRANSACTION_BYTES = 2L << 20;
 
     private static final long MAX_DELAY_MS = 1_000;
+
+    /** Under a light load, many bundles have no input, although the next record is about to arrive. */
+    private static final long EXPECTS_INPUT_MS = 1_000;
+
     private static final int MIN_TASKS_WITHOUT_INPUT = 16;
 
     /** The most bundles over which the tasks without input are spread. */
@@ -40,8 +44,6 @@ class CommitSchedule {
 
     long nextDueMs = NEVER;
     private long lastStartMs = Long.MIN_VALUE;
-
-    /** Under a light load, many bundles have no input, although the next record is about to arrive. */
     private long expectsInputUntilMs = Long.MIN_VALUE;
 
     CommitSchedule(Gathering.Attendee gathering, long transactionTimeoutMs) {
@@ -126,7 +128,7 @@ class CommitSchedule {
             }
         }
         if (!bundle.isEmpty()) {
-            expectsInputUntilMs = nowMs + MAX_DELAY_MS;
+            expectsInputUntilMs = nowMs + EXPECTS_INPUT_MS;
         }
         int limit = withoutInput.size();
         if (nowMs < expectsInputUntilMs) {

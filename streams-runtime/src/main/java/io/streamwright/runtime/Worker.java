@@ -324,7 +324,7 @@ final class Worker {
                 nowMs = nowMs();
             }
         }
-        busy |= takeResponses(); // so that a task whose commit has just ended can join the next group
+        busy |= takeResponses(); // so that a task whose commit has just ended can join the next bundle
         busy |= commitDue();
         for (ScheduledTask scheduled : round) {
             report(scheduled, nowMs);

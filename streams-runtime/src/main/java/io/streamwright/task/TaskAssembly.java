@@ -35,8 +35,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the tasks of one worker. This is the only place that knows which optional features a task has: one that is off is
- * not connected, and so never runs.
+ * Builds the tasks of one worker, and connects the optional features that they have: one that is off never runs. Hand-over is
+ * attached afterwards, by {@link HandedInput#attachTo}.
  *
  * @param input the worker's consumer, which gets the tasks' partitions
  * @param partitionCount returns a live view of the partition count of an output topic, which it may create

@@ -102,11 +102,11 @@ final class CommitQueue {
     private void enqueue(Lane lane, List<TaskCommit> commits) {
         List<TaskCommit> free = new ArrayList<>();
         List<TaskCommit> apart = new ArrayList<>();
-        for (TaskCommit pending : commits) {
-            if (pending.writesTo(unavailable)) {
-                held.add(pending);
+        for (TaskCommit commit : commits) {
+            if (commit.writesTo(unavailable)) {
+                held.add(commit);
             } else {
-                (pending.writesTo(stalled) ? apart : free).add(pending);
+                (commit.writesTo(stalled) ? apart : free).add(commit);
             }
         }
         append(lane, free);

@@ -19,10 +19,8 @@ import java.util.stream.IntStream;
  */
 public record CommitterSettings(
         String applicationId,
-
         Duration transactionTimeout,
         Duration openTimeout,
-
         long bufferBytes,
         Path overflowDirectory,
         ErrorRules errors) {
