@@ -4,9 +4,9 @@ import io.streamwright.store.committed.Checkpoint;
 import io.streamwright.store.committed.CommittedStorage;
 import io.streamwright.store.committed.StoreUpdate;
 import io.streamwright.store.committed.TimeMarks;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +24,7 @@ final class Checkpointer {
     private static final long RENEWAL_INTERVAL_MS = 60_000;
 
     private final TaskStore store;
+    private final String name;
     private final CommittedStorage storage;
     // Volatile: a snapshot reads it under the lock of the task's view, outside of which marks are added.
     private volatile @Nullable Checkpoint current;
@@ -34,8 +35,9 @@ final class Checkpointer {
 
     Checkpointer(TaskStore store, CommittedStorage storage) {
         this.store = store;
+        this.name = store.name();
         this.storage = storage;
-        this.current = storage.initialCheckpoint(store.name()).orElse(null);
+        this.current = storage.initialCheckpoint(name).orElse(null);
     }
 
     Optional<Checkpoint> current() {
@@ -100,7 +102,9 @@ final class Checkpointer {
      */
     List<StoreUpdate> carry(List<StoreUpdate> updates) {
         Checkpoint known = current;
-        return known == null ? updates : attach(updates, position -> known.withPartitionTime(sealedPartitionTime));
+        return known == null || updates.isEmpty()
+                ? updates
+                : attach(updates, known.withPartitionTime(sealedPartitionTime));
     }
 
     /**
@@ -115,23 +119,18 @@ final class Checkpointer {
                 || (updates.isEmpty() && timeMs - known.timeMs() < RENEWAL_INTERVAL_MS)) {
             return updates;
         }
-        long before = position();
+        List<StoreUpdate> renewed = updates.isEmpty() ? List.of(unchanged()) : updates;
+        long next = renewed.get(0).position();
         int commitMarker = store.writesChangelog() ? 1 : 0;
-        return attach(
-                updates.isEmpty() ? List.of(unchanged()) : updates,
-                position -> new Checkpoint(
-                        known.topicId(),
-                        timeMs,
-                        position > before ? position + commitMarker : known.endOffset(),
-                        sealedPartitionTime,
-                        known.marks()));
+        long endOffset = next > position() ? next + commitMarker : known.endOffset();
+        return attach(renewed, new Checkpoint(known.topicId(), timeMs, endOffset, sealedPartitionTime, known.marks()));
     }
 
-    private List<StoreUpdate> attach(List<StoreUpdate> updates, LongFunction<Checkpoint> atPosition) {
-        return updates.stream()
-                .map(update ->
-                        update.store().equals(store.name()) ? update.with(atPosition.apply(update.position())) : update)
-                .toList();
+    /** The store's own update is the first; any other is that of an index. */
+    private static List<StoreUpdate> attach(List<StoreUpdate> updates, Checkpoint checkpoint) {
+        List<StoreUpdate> attached = new ArrayList<>(updates);
+        attached.set(0, updates.get(0).with(checkpoint));
+        return attached;
     }
 
     /**
@@ -141,7 +140,7 @@ final class Checkpointer {
     void written(List<StoreUpdate> updates) {
         for (StoreUpdate update : updates) {
             Checkpoint next = update.checkpoint();
-            if (next != null && update.store().equals(store.name())) {
+            if (next != null && update.store().equals(name)) {
                 current = next;
             }
         }
@@ -153,12 +152,12 @@ final class Checkpointer {
     }
 
     private StoreUpdate unchanged() {
-        return new StoreUpdate(store.name(), position(), receiver -> {});
+        return new StoreUpdate(name, position(), receiver -> {});
     }
 
     private long position() {
         return store.changelog().isEmpty()
                 ? StoreUpdate.NO_POSITION
-                : storage.position(store.name()).orElse(0);
+                : storage.position(name).orElse(0);
     }
 }

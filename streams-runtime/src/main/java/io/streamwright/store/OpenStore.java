@@ -1,6 +1,7 @@
 package io.streamwright.store;
 
 import io.streamwright.log.LogRecord;
+import io.streamwright.processor.TaskId;
 import io.streamwright.store.committed.CommittedStorage;
 import io.streamwright.store.committed.StoreInvariantException;
 import io.streamwright.store.committed.StoreLayout;
@@ -31,7 +32,7 @@ record OpenStore(
         Checkpointer checkpoints) {
 
     String name() {
-        return definition.name();
+        return layout.name();
     }
 
     /** Returns the next changelog offset that is not in the committed store. */
@@ -78,19 +79,20 @@ record OpenStore(
         if (changes == null) {
             return List.of();
         }
+        long position = position();
         long next = StoreUpdate.NO_POSITION;
         if (definition.changelog().isPresent()) {
             Long reached = nextOffsets.get(definition.changelog().get());
             if (reached == null && definition.writesChangelog() && isLogged(changes)) {
                 throw new StoreInvariantException("store " + name() + " of task " + options.taskId() + " has "
                         + changes.size() + " changed keys, but the commit wrote nothing to its changelog "
-                        + definition.changelog().get() + "; the store stays at offset " + position()
+                        + definition.changelog().get() + "; the store stays at offset " + position
                         + ", restart the task to restore it");
             }
-            next = reached == null ? position() : reached;
+            next = reached == null ? position : reached;
             checkAdvance(next, options);
         }
-        boolean moves = next != StoreUpdate.NO_POSITION && next != position();
+        boolean moves = next != StoreUpdate.NO_POSITION && next != position;
         return changes.isEmpty() && !moves
                 ? List.of()
                 : bytes.committing(new StoreUpdate(name(), next, keys.expiredRange(bytes), changes));
@@ -106,12 +108,13 @@ record OpenStore(
     }
 
     /** Ends a commit whose changes were written to the storage in the given time. */
-    void committed(long elapsedNanos) {
+    void committed(long elapsedNanos, TaskId task) {
         Overlay changes = bytes.committing();
         if (changes != null && !changes.isEmpty()) {
             bytes.meter().committed(elapsedNanos);
         }
         bytes.afterCommit();
+        bytes.iterators().checkForLeaks(task);
     }
 
     /** Notes how far the windows of the committed store reach at its position. Other stores note nothing. */

@@ -2,14 +2,11 @@ package io.streamwright.store;
 
 import io.streamwright.kstream.Window;
 import io.streamwright.kstream.Windowed;
-import io.streamwright.log.LogRecord;
 import io.streamwright.state.ValueAndTimestamp;
 import io.streamwright.store.committed.KeyBytes;
-import io.streamwright.store.view.StoreBytes;
 import io.streamwright.topology.Prefetch;
 import io.streamwright.topology.StoredRow;
 import org.apache.kafka.common.header.Header;
-import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
@@ -26,44 +23,6 @@ import org.jspecify.annotations.Nullable;
  */
 record Row<K, V>(StoreSerdes<K, V> serdes, Bytes keyBytes, byte @Nullable [] stored, Header[] headersOfDeletion)
         implements StoredRow<K, V> {
-
-    /** Serializes a key to look up or delete. In a store with headers, its serializer gets those of the current record. */
-    static <K, V> Row<K, V> ofKey(StoreSerdes<K, V> serdes, StoreBytes store, K key) {
-        Headers headers = serdes.layout().hasHeaders() ? store.currentHeaders() : null;
-        Bytes keyBytes = serdes.key(key, headers);
-        return new Row<>(serdes, keyBytes, null, toArray(headers));
-    }
-
-    /**
-     * Serializes a key and value to write to a store. Headers that the serializers add are stored with them.
-     *
-     * @param wrapped the value as the caller put it, such as a {@code ValueAndTimestamp}; null, or a value that
-     *     serializes to null, makes a deletion
-     * @param shape extracts the value, timestamp and headers from {@code wrapped}
-     * @param previous an earlier entry of the same key, whose serialized key may be reused; may be null
-     */
-    static <K, V, S> Row<K, V> of(
-            StoreSerdes<K, V> serdes,
-            StoreBytes store,
-            K key,
-            @Nullable S wrapped,
-            ValueShape<V, S> shape,
-            @Nullable StoredRow<K, V> previous) {
-        if (wrapped == null) {
-            return ofKey(serdes, store, key);
-        }
-        Headers headers = serdes.layout().hasHeaders() ? shape.headers(wrapped) : null;
-        Bytes keyBytes =
-                headers == null && previous instanceof Row<K, V> known ? known.keyBytes : serdes.key(key, headers);
-        V value = shape.value(wrapped);
-        byte[] stored = value == null ? null : serdes.stored(value, shape.timestamp(wrapped), headers);
-        return new Row<>(
-                serdes, keyBytes, stored, toArray(stored == null && headers != null ? store.currentHeaders() : null));
-    }
-
-    private static Header[] toArray(@Nullable Headers headers) {
-        return headers == null ? LogRecord.NO_HEADERS : headers.toArray();
-    }
 
     /**
      * Returns a copy of this entry with {@code found}, the bytes read from the store, as its value; null means that the
@@ -128,7 +87,12 @@ record Row<K, V>(StoreSerdes<K, V> serdes, Bytes keyBytes, byte @Nullable [] sto
 
     @Override
     public @Nullable ValueAndTimestamp<V> read() {
-        return serdes.read(stored, new ValueShape.Timestamped<V>());
+        return ValueAndTimestamp.make(value(), timestamp());
+    }
+
+    @Override
+    public @Nullable V value() {
+        return stored == null ? null : serdes.valueIn(stored);
     }
 
     /**

@@ -239,6 +239,12 @@ public final class StoreSerdes<K, V> {
         return shape.wrap(valueIn(stored, headers), layout.timeOf(stored), headers);
     }
 
+    /** Deserializes the value alone. Returns null if the deserializer does. */
+    @Nullable
+    V valueIn(byte[] stored) {
+        return valueIn(stored, headers(stored, LogRecord.NO_HEADERS));
+    }
+
     @SuppressWarnings("unchecked") // V is the type of the serde
     private @Nullable V valueIn(byte[] stored, @Nullable Headers headers) {
         return holdsLongs && layout.hasLongValue(stored)

@@ -1,5 +1,7 @@
 package io.streamwright.store;
 
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Lists;
 import io.streamwright.WaitingWindows;
 import io.streamwright.errors.InvalidStateStoreException;
@@ -32,7 +34,6 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.slf4j.Logger;
@@ -63,6 +64,10 @@ public final class TaskStores implements AutoCloseable {
     private final List<CommittedStorage> storages = new ArrayList<>();
     private final List<SuppressionBuffer<?, ?>> buffers = new ArrayList<>();
     private final Map<String, RestoreThrough> restoredThrough = new HashMap<>();
+
+    /** The stores that are restored by reprocessing an input partition. */
+    private final ListMultimap<TopicPartition, Checkpointer> reprocessed = ArrayListMultimap.create();
+
     private final Map<TopicPartition, OffsetAndMetadata> sourceOffsets = new HashMap<>();
     private final Map<String, Runnable> feedClosers = new HashMap<>();
     private final Map<String, StoreSnapshots> snapshots = new LinkedHashMap<>();
@@ -287,7 +292,10 @@ public final class TaskStores implements AutoCloseable {
     /** Registers a callback that restores a store by processing its changelog records instead of copying them. */
     public void restoreThrough(String store, RestoreThrough through) {
         owner.check();
-        restoredThrough.put(named(store).name(), through);
+        OpenStore restored = named(store);
+        if (restoredThrough.put(store, through) == null) {
+            restored.definition().changelog().ifPresent(input -> reprocessed.put(input, restored.checkpoints()));
+        }
     }
 
     /**
@@ -387,7 +395,9 @@ public final class TaskStores implements AutoCloseable {
      * commit saves it with each store that is restored by reprocessing that partition.
      */
     public void notePartitionTime(TopicPartition input, long time) {
-        checkpointsOf(input).forEach(checkpoints -> checkpoints.notePartitionTime(time));
+        for (Checkpointer checkpoints : reprocessed.get(input)) {
+            checkpoints.notePartitionTime(time);
+        }
     }
 
     /**
@@ -395,17 +405,8 @@ public final class TaskStores implements AutoCloseable {
      * {@code input}, as of that store's offset; negative if unknown.
      */
     public long partitionTime(TopicPartition input) {
-        return checkpointsOf(input)
-                .mapToLong(Checkpointer::partitionTime)
-                .findAny()
-                .orElse(Checkpoint.NO_PARTITION_TIME);
-    }
-
-    private Stream<Checkpointer> checkpointsOf(TopicPartition input) {
-        return restoredThrough.keySet().stream()
-                .map(this::named)
-                .filter(store -> store.definition().changelog().equals(Optional.of(input)))
-                .map(OpenStore::checkpoints);
+        List<Checkpointer> found = reprocessed.get(input);
+        return found.isEmpty() ? Checkpoint.NO_PARTITION_TIME : found.get(0).partitionTime();
     }
 
     /** Returns whether {@link #prefetch} is worth calling: a store that is being read is large, or partly on disk. */
@@ -512,8 +513,10 @@ public final class TaskStores implements AutoCloseable {
                     + " began to commit a transaction before the one ahead of it was decided");
         }
         stores.values().forEach(OpenStore::checkWritten);
-        stores.values().forEach(store -> store.bytes().seal());
-        stores.values().forEach(store -> store.checkpoints().seal());
+        for (OpenStore store : stores.values()) {
+            store.bytes().seal();
+            store.checkpoints().seal();
+        }
         view.pending().ifPresent(PendingWrites::sealed);
         sealedAtMs = options.clock().nowMs();
         sealed = true;
@@ -561,16 +564,18 @@ public final class TaskStores implements AutoCloseable {
                 updates.computeIfAbsent(store.storage(), any -> new ArrayList<>())
                         .addAll(changed);
             }
+            store.bytes().beforeWrite();
         }
-        stores.values().forEach(store -> store.bytes().beforeWrite());
         view.commit(consumed, () -> {
             updates.forEach(CommittedStorage::write);
-            stores.values()
-                    .forEach(store -> store.checkpoints().written(updates.getOrDefault(store.storage(), List.of())));
+            for (OpenStore store : stores.values()) {
+                store.checkpoints().written(updates.getOrDefault(store.storage(), List.of()));
+            }
         });
         long elapsedNanos = Clock.system().nanoTime() - startNanos;
-        stores.values().forEach(store -> store.committed(elapsedNanos));
-        stores.values().forEach(store -> store.bytes().iterators().checkForLeaks(options.taskId()));
+        for (OpenStore store : stores.values()) {
+            store.committed(elapsedNanos, options.taskId());
+        }
         sealed = false;
 
         if (!updates.isEmpty()) {

@@ -312,12 +312,12 @@ public class TransactionalStore implements StoreBytes {
         return List.of(name);
     }
 
-    /** Returns the updates to write for a commit, including those of any index. */
+    /** Returns the updates to write for a commit: the store's own, and then that of any index. */
     List<StoreUpdate> committing(StoreUpdate update) {
         return List.of(update);
     }
 
-    /** Returns the updates to write for a restored batch, including those of any index. */
+    /** Returns the updates to write for a restored batch: the store's own, and then that of any index. */
     List<StoreUpdate> restoring(StoreUpdate update) {
         return List.of(update);
     }

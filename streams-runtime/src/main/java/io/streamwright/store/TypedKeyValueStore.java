@@ -75,8 +75,7 @@ abstract class TypedKeyValueStore<K, V, S> extends TypedStore<K, V> implements K
     public StoredRow<K, V> write(K key, @Nullable V value, long timestamp, @Nullable StoredRow<K, V> previous) {
         Binding<K, V> binding = binding();
         long start = binding.meter().put().start();
-        Row<K, V> row =
-                binding.row(key, ValueAndTimestamp.make(value, timestamp), new ValueShape.Timestamped<V>(), previous);
+        Row<K, V> row = binding.tableRow(key, value, timestamp, previous);
         put(row);
         binding.putDone(start);
         return row;
@@ -86,7 +85,7 @@ abstract class TypedKeyValueStore<K, V, S> extends TypedStore<K, V> implements K
     public void put(K key, @Nullable S value) {
         Binding<K, V> binding = binding();
         long start = binding.meter().put().start();
-        put(binding.row(key, value, shape, null));
+        put(binding.row(key, value, shape));
         binding.putDone(start);
     }
 
@@ -103,7 +102,7 @@ abstract class TypedKeyValueStore<K, V, S> extends TypedStore<K, V> implements K
         Binding<K, V> current = binding();
         current.bytes().requireWritable();
         long start = current.meter().putIfAbsent().start();
-        Row<K, V> row = current.row(key, value, shape, null);
+        Row<K, V> row = current.row(key, value, shape);
         byte[] present = current.bytes().get(row.keyBytes());
         if (present == null) {
             put(row);
@@ -117,7 +116,7 @@ abstract class TypedKeyValueStore<K, V, S> extends TypedStore<K, V> implements K
         Binding<K, V> current = binding();
         long start = current.meter().putAll().start();
         for (KeyValue<K, S> entry : entries) {
-            put(current.row(entry.key, entry.value, shape, null));
+            put(current.row(entry.key, entry.value, shape));
         }
         current.meter().putAll().stop(start);
     }

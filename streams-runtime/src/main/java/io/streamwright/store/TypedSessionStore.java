@@ -71,7 +71,7 @@ abstract class TypedSessionStore<K, V, S> extends TypedWindows<K, V> implements 
     private void set(Windowed<K> sessionKey, @Nullable S aggregate) {
         Window session =
                 Objects.requireNonNull(sessionKey, "session cannot be null").window();
-        Row<K, V> row = binding().row(sessionKey.key(), aggregate, shape, null);
+        Row<K, V> row = binding().row(sessionKey.key(), aggregate, shape);
         putRow(row, windowKey(row.id(), session));
     }
 

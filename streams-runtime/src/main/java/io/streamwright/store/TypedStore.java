@@ -1,6 +1,7 @@
 package io.streamwright.store;
 
 import io.streamwright.errors.InvalidStateStoreException;
+import io.streamwright.log.LogRecord;
 import io.streamwright.metrics.StoreMeter;
 import io.streamwright.processor.StateRestoreCallback;
 import io.streamwright.processor.StateStore;
@@ -21,6 +22,10 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.Headers;
+import org.apache.kafka.common.header.internals.RecordHeaders;
+import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -215,12 +220,46 @@ public abstract class TypedStore<K, V> implements StateStore {
             }
         }
 
+        /** Serializes a key to look up or delete. In a store with headers, its serializer gets those of the current record. */
         Row<K, V> keyRow(K key) {
-            return Row.ofKey(serdes, bytes, key);
+            if (!serdes.layout().hasHeaders()) {
+                return new Row<>(serdes, serdes.key(key, null), null, LogRecord.NO_HEADERS);
+            }
+            Headers headers = bytes.currentHeaders();
+            return new Row<>(serdes, serdes.key(key, headers), null, headers.toArray());
         }
 
-        <S> Row<K, V> row(K key, @Nullable S value, ValueShape<V, S> shape, @Nullable StoredRow<K, V> previous) {
-            return Row.of(serdes, bytes, key, value, shape, previous);
+        /** Serializes a key and a value as the user put it, such as a {@code ValueAndTimestamp}. Null makes a deletion. */
+        <S> Row<K, V> row(K key, @Nullable S wrapped, ValueShape<V, S> shape) {
+            if (wrapped == null) {
+                return keyRow(key);
+            }
+            Headers headers = serdes.layout().hasHeaders() ? shape.headers(wrapped) : null;
+            return row(serdes.key(key, headers), shape.value(wrapped), shape.timestamp(wrapped), headers);
+        }
+
+        /**
+         * Serializes an operator's row. A null value makes a deletion.
+         *
+         * @param previous an earlier row of the same key, whose serialized key may be reused
+         */
+        Row<K, V> tableRow(K key, @Nullable V value, long timestamp, @Nullable StoredRow<K, V> previous) {
+            if (value == null) {
+                return keyRow(key);
+            }
+            Headers headers = serdes.layout().hasHeaders() ? new RecordHeaders() : null;
+            Bytes keyBytes = headers == null && previous instanceof Row<K, V> known
+                    ? known.keyBytes()
+                    : serdes.key(key, headers);
+            return row(keyBytes, value, timestamp, headers);
+        }
+
+        /** A value that serializes to null makes a deletion. Headers that the serializers add are stored. */
+        private Row<K, V> row(Bytes key, @Nullable V value, long timestamp, @Nullable Headers headers) {
+            byte[] stored = value == null ? null : serdes.stored(value, timestamp, headers);
+            Header[] ofDeletion =
+                    stored == null && headers != null ? bytes.currentHeaders().toArray() : LogRecord.NO_HEADERS;
+            return new Row<>(serdes, key, stored, ofDeletion);
         }
     }
 

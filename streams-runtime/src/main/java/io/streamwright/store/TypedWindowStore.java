@@ -72,7 +72,7 @@ abstract class TypedWindowStore<K, V, S> extends TypedWindows<K, V> implements W
         Binding<K, V> binding = binding();
         binding.bytes().requireWritable();
         long start = binding.meter().put().start();
-        putRow(binding.row(key, value, shape, null), windowStartTimestamp);
+        putRow(binding.row(key, value, shape), windowStartTimestamp);
         binding.putDone(start);
     }
 

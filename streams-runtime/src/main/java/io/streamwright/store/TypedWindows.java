@@ -7,7 +7,6 @@ import io.streamwright.kstream.Windowed;
 import io.streamwright.log.LogRecord;
 import io.streamwright.state.KeyValueIterator;
 import io.streamwright.state.StoreSpec;
-import io.streamwright.state.ValueAndTimestamp;
 import io.streamwright.store.committed.KeyRange;
 import io.streamwright.store.committed.ValueLayout;
 import io.streamwright.store.view.StoreBytes;
@@ -102,11 +101,7 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V>
         Row.InWindow<K, V> earlier = previous instanceof Row.InWindow<K, V> known ? known : null;
         Binding<K, V> binding = binding();
         long start = binding.meter().put().start();
-        Row<K, V> row = binding.row(
-                key.key(),
-                ValueAndTimestamp.make(value, timestamp),
-                new ValueShape.Timestamped<V>(),
-                earlier == null ? null : earlier.row());
+        Row<K, V> row = binding.tableRow(key.key(), value, timestamp, earlier == null ? null : earlier.row());
         byte[] windowKey = earlier != null && earlier.row().id() == row.id()
                 ? earlier.windowKey()
                 : windowKey(row.id(), key.window());

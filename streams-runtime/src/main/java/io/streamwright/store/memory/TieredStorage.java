@@ -12,6 +12,7 @@ import io.streamwright.store.committed.FlushLimits;
 import io.streamwright.store.committed.StoreUpdate;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -113,11 +114,16 @@ public final class TieredStorage implements CommittedStorage {
 
     @Override
     public void write(List<StoreUpdate> updates) {
-        List<TieredStore> changed =
-                updates.stream().map(update -> named(update.store())).toList();
-        List<CommitChanges> changes = updates.stream().map(CommitChanges::of).toList();
+        List<TieredStore> changed = new ArrayList<>();
+        List<CommitChanges> changes = new ArrayList<>();
+        for (StoreUpdate update : updates) {
+            changed.add(named(update.store()));
+            changes.add(CommitChanges.of(update));
+        }
         lock.exclusively(() -> {
-            updates.forEach(update -> named(update.store()).prepareChange(update.dropped()));
+            for (StoreUpdate update : updates) {
+                named(update.store()).prepareChange(update.dropped());
+            }
             writeBehind.applyWhole(() -> changes.forEach(this::apply));
             if (!changed.stream().allMatch(TieredStore::writesBehind)) {
                 writeBehind.writeNow();

@@ -51,6 +51,7 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
 
     private final ResidentEntries resident;
     private final CommittedStore disk;
+    private final boolean hasSnapshots;
     private final WriteBehind writeBehind;
     private final StateMemory memory;
     private final StorageLock lock;
@@ -81,6 +82,7 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
             StorageLock lock) {
         this.resident = resident;
         this.disk = disk;
+        this.hasSnapshots = disk.hasSnapshotIterators();
         this.writeBehind = writeBehind;
         this.memory = memory;
         this.lock = lock;
@@ -252,7 +254,7 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
 
     @Override
     public boolean hasSnapshotIterators() {
-        return disk.hasSnapshotIterators();
+        return hasSnapshots;
     }
 
     /**
@@ -260,7 +262,7 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
      * user-supplied store: it has no snapshots, so it gets each commit at once and serves all scans.
      */
     boolean writesBehind() {
-        return disk.hasSnapshotIterators();
+        return hasSnapshots;
     }
 
     @Override
