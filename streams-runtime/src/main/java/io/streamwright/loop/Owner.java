@@ -80,6 +80,11 @@ public final class Owner {
      */
     public void release() {
         check();
+        reset();
+    }
+
+    /** Ends the confinement from any thread. The caller must know that the owner has finished with the object. */
+    public void reset() {
         thread.set(null);
     }
 

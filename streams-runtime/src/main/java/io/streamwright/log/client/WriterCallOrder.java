@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class WriterCallOrder<T> {
     private final String transactionalId;
 
-    private Owner owner;
+    private final Owner owner;
 
     /**
      * The writer's state for the open transaction; null if there is none. Kept until a commit or abort is known to have
@@ -24,8 +24,10 @@ public final class WriterCallOrder<T> {
      */
     private @Nullable T transaction;
 
-    /** The last commit or abort request with its future; null once a later call has processed its result. */
-    private @Nullable Ending ending;
+    /** The reply to the last commit or abort request; null once a later call has processed it. */
+    private @Nullable CompletableFuture<?> ending;
+
+    private boolean endsByCommit;
 
     private boolean endRequested;
     private boolean committed;
@@ -35,11 +37,7 @@ public final class WriterCallOrder<T> {
 
     public WriterCallOrder(String transactionalId) {
         this.transactionalId = transactionalId;
-        this.owner = unowned();
-    }
-
-    private Owner unowned() {
-        return new Owner("transaction of writer " + transactionalId);
+        this.owner = new Owner("transaction of writer " + transactionalId);
     }
 
     /**
@@ -70,10 +68,10 @@ public final class WriterCallOrder<T> {
      * writer is closed, or the transaction belongs to another thread.
      */
     private void settle() {
-        Ending last = ending;
-        boolean hasEnded = last != null && last.reply().isDone();
+        CompletableFuture<?> last = ending;
+        boolean hasEnded = last != null && last.isDone();
         if (transaction == null || hasEnded) {
-            owner = unowned();
+            owner.reset();
         }
         owner.check();
         if (closed) {
@@ -86,8 +84,8 @@ public final class WriterCallOrder<T> {
             throw endInFlight(transactionalId);
         }
         ending = null;
-        if (!last.reply().isCompletedExceptionally()) {
-            committed = last.isCommit();
+        if (!last.isCompletedExceptionally()) {
+            committed = endsByCommit;
             transaction = null;
         }
     }
@@ -141,7 +139,8 @@ public final class WriterCallOrder<T> {
     public <V extends @Nullable Object, R extends @Nullable Object> CompletableFuture<R> end(
             boolean isCommit, CompletableFuture<V> reply, Function<V, R> toResult) {
         endRequested = true;
-        ending = new Ending(isCommit, reply);
+        ending = reply;
+        endsByCommit = isCommit;
         CompletableFuture<R> result = new CompletableFuture<>();
         // Not thenApply: it would wrap the failure, and callers expect the log's own exception.
         var unused = reply.whenComplete((value, failure) -> {
@@ -174,6 +173,4 @@ public final class WriterCallOrder<T> {
         return new IllegalStateException(
                 "the end of the transaction of " + id + " was tried: commit again, or abort it");
     }
-
-    private record Ending(boolean isCommit, CompletableFuture<?> reply) {}
 }

@@ -220,12 +220,15 @@ final class KafkaLogClient implements LogClient {
                     explainOpening(KafkaFailures.of(failure), options), options.transactionalId());
         }
         ends.missingMarkers().opened(options.transactionalId());
+        long windowBytes = settings.sendWindowBytes(sizing);
         KafkaWriter writer = new KafkaWriter(
                 producer,
                 acls,
                 options,
                 checks,
-                new SendWindow(settings.sendWindowBytes(sizing), KafkaLogSettings.maxBlockMs(config)),
+                windowBytes == SendWindow.UNLIMITED
+                        ? null
+                        : new SendWindow(windowBytes, KafkaLogSettings.maxBlockMs(config)),
                 new OffsetLimits(topics.settings()),
                 blockingCalls,
                 ends,

@@ -67,8 +67,7 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
     private final Producer<byte[], byte[]> producer;
     private final AclFailures acls;
     private final RecordChecks checks;
-    private final RecordValidation validation;
-    private final SendWindow window;
+    private final @Nullable SendWindow window;
     private final OffsetLimits offsetLimits;
     private final Executor blockingCalls;
     private final Executor inOrder;
@@ -91,7 +90,7 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
      * Creates a writer that runs its transactions on {@code producer}.
      *
      * @param producer has completed {@code initTransactions()}; closed with the writer
-     * @param window limits the bytes of unacknowledged records
+     * @param window limits the bytes of unacknowledged records; null if {@code buffer.memory} does
      * @param blockingCalls runs each blocking producer call on a separate thread
      * @param ends waits until brokers have written a transaction's end markers
      */
@@ -100,7 +99,7 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
             AclFailures acls,
             WriterOptions options,
             RecordChecks checks,
-            SendWindow window,
+            @Nullable SendWindow window,
             OffsetLimits offsetLimits,
             Executor blockingCalls,
             TransactionEnds ends,
@@ -109,7 +108,6 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
         this.acls = acls;
         this.transactionalId = options.transactionalId();
         this.checks = checks;
-        this.validation = new RecordValidation(checks);
         this.window = window;
         this.offsetLimits = offsetLimits;
         this.blockingCalls = blockingCalls;
@@ -143,8 +141,9 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
     public void begin() {
         order.begin(OpenTransaction::new);
         latest = order.current();
-        window.reset();
-        validation.transactionBegun();
+        if (window != null) {
+            window.reset();
+        }
     }
 
     @Override
@@ -179,11 +178,12 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
             Callback callback = DeadLetterHeaders.areIn(headers)
                     ? learningLimit(open, partition.topic(), bytes, destination)
                     : destination;
-            window.sent(
-                    bytes,
-                    destination.check().fingerprints()
-                            ? validation.send(producer, record, callback)
-                            : producer.send(record, callback));
+            var sent = destination.check().fingerprints()
+                    ? open.validation(checks).send(producer, record, callback)
+                    : producer.send(record, callback);
+            if (window != null) {
+                window.sent(bytes, sent);
+            }
         } catch (RuntimeException failure) {
             refused(open, partition, failure);
         }
@@ -218,7 +218,7 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
         }
 
         if (RecordValidation.isRejectedBatch(cause)) {
-            validation.batchRejected(partition.topic());
+            open.validation(checks).batchRejected(partition.topic());
             open.fail(new BatchRejectedException(
                     "the broker rejected a batch for partition " + partition + ": " + cause.getMessage(), cause));
             return;

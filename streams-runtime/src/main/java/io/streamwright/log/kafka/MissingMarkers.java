@@ -221,11 +221,24 @@ final class MissingMarkers {
 
     /** See {@link GroupCommitSupport#settle}. */
     Map<String, Set<TopicPartition>> settle(Set<String> ids, WriterOptions like, Optional<String> group) {
+        Set<String> unproven = new HashSet<>();
+        for (String id : ids) {
+            TransactionTargets last = written.get(id);
+            if (last != null && !last.isAbandoned() && last.isStable()) {
+                written.remove(id, last);
+            } else {
+                unproven.add(id);
+            }
+        }
+        return unproven.isEmpty() ? Map.of() : settleByCoordinators(unproven, like, group);
+    }
+
+    /** Seeks the second proof. Every id needs it before it is opened, so this sees the topics of all writers. */
+    private Map<String, Set<TopicPartition>> settleByCoordinators(
+            Set<String> ids, WriterOptions like, Optional<String> group) {
         Map<String, TransactionTargets> own = Map.copyOf(Maps.filterKeys(written, ids::contains));
         blocked.writtenBy(like);
-        Set<String> proven = Set.copyOf(Maps.filterValues(own, last -> !last.isAbandoned() && last.isStable())
-                .keySet());
-        Ends ends = awaitEnds(Sets.difference(ids, proven), like.openTimeout(), own);
+        Ends ends = awaitEnds(ids, like.openTimeout(), own);
         Map<String, Set<TopicPartition>> unsettled = new HashMap<>(ends.waiting());
         Supplier<Set<TopicPartition>> anywhere = Suppliers.memoize(() -> partitions.of(like.load(), group));
         Map<String, Set<TopicPartition>> candidates = new HashMap<>();

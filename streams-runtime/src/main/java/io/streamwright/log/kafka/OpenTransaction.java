@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The writer-side state of one transaction.
  *
- * <p>Confined to the writer, except that {@link Destination#onCompletion}, {@link #fail} and {@link #outcomeIsUnknown}
- * use only concurrent fields and may be called from producer and blocking-call threads.
+ * <p>Confined to the writer, except that {@link Destination#onCompletion}, {@link #fail}, {@link #validation} and {@link
+ * #outcomeIsUnknown} may be called from producer and blocking-call threads.
  */
 final class OpenTransaction {
     private final TransactionTargets targets = new TransactionTargets();
@@ -29,6 +29,7 @@ final class OpenTransaction {
     private volatile boolean outcomeUnknown;
 
     private @Nullable Long startNanos;
+    private @Nullable RecordValidation validation;
 
     boolean isBegun() {
         return startNanos != null;
@@ -50,6 +51,14 @@ final class OpenTransaction {
 
     TransactionTargets targets() {
         return targets;
+    }
+
+    /** Returns the search for invalid records, which starts when a broker has rejected a batch. */
+    synchronized RecordValidation validation(RecordChecks checks) {
+        if (validation == null) {
+            validation = new RecordValidation(checks);
+        }
+        return validation;
     }
 
     Destination addDestination(TopicPartition partition, PartitionCheck check, Consumer<Exception> onFailure) {

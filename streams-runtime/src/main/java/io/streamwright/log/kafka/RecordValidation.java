@@ -18,7 +18,7 @@ import org.apache.kafka.common.errors.InvalidTimestampException;
  * transaction is retried, each is sent in its own batch. If the broker rejects it again, {@link RecordChecks} rejects it
  * in the next attempt without sending it.
  *
- * <p>Confined to the writing thread. The producer's I/O thread reports rejections, and touches only concurrent fields.
+ * <p>One instance serves one transaction. Thread-safe: the producer's I/O thread reports the rejections.
  */
 final class RecordValidation {
     /**
@@ -49,11 +49,6 @@ final class RecordValidation {
 
     private static boolean isInvalidRecord(Exception failure) {
         return failure instanceof InvalidRecordException || failure instanceof InvalidTimestampException;
-    }
-
-    void transactionBegun() {
-        rejectedInTransaction = false;
-        suspects.set(0);
     }
 
     void batchRejected(String topic) {

@@ -4,7 +4,7 @@ import io.streamwright.log.GroupCommitSupport;
 import io.streamwright.log.GroupCommitSupport.RecordCheck;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogTopics;
-import io.streamwright.log.WriterLoad;
+import io.streamwright.log.WriterOptions;
 import io.streamwright.loop.Clock;
 import io.streamwright.processor.TaskId;
 import io.streamwright.transaction.ErrorRules;
@@ -30,8 +30,8 @@ public record CommitterResources(
     }
 
     /** Returns those of the ids whose last transaction cannot be closed yet; see {@link GroupCommitSupport#settle}. */
-    Map<String, Set<TopicPartition>> settle(Set<String> transactionalIds, WriterLoad load) {
-        return support.settle(transactionalIds, settings.writer(settings.applicationId(), load), membership.groupId());
+    Map<String, Set<TopicPartition>> settle(Set<String> transactionalIds, WriterOptions like) {
+        return support.settle(transactionalIds, like, membership.groupId());
     }
 
     /** Returns the checks of a task that commits under this transactional id, or pattern of ids. */

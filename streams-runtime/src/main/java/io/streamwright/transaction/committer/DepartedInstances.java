@@ -2,6 +2,7 @@ package io.streamwright.transaction.committer;
 
 import com.google.common.collect.Sets;
 import io.streamwright.log.WriterLoad;
+import io.streamwright.log.WriterOptions;
 import io.streamwright.loop.Signal;
 import java.util.HashSet;
 import java.util.List;
@@ -25,7 +26,7 @@ final class DepartedInstances implements SteppedLoop {
 
     private final CommitterResources shared;
     private final String self;
-    private final WriterLoad load;
+    private final WriterOptions like;
     private final Set<String> unsettled = new HashSet<>();
 
     /** The instances whose ids of an earlier release are yet to be looked for. */
@@ -39,7 +40,7 @@ final class DepartedInstances implements SteppedLoop {
     DepartedInstances(CommitterResources shared, String self, WriterLoad load) {
         this.shared = shared;
         this.self = self;
-        this.load = load;
+        this.like = shared.settings().writer(shared.settings().applicationId(), load);
         maybeOlder.add(self);
     }
 
@@ -83,7 +84,7 @@ final class DepartedInstances implements SteppedLoop {
 
     private void settle() {
         if (!unsettled.isEmpty()) {
-            unsettled.retainAll(shared.settle(Set.copyOf(unsettled), load).keySet());
+            unsettled.retainAll(shared.settle(Set.copyOf(unsettled), like).keySet());
         }
     }
 

@@ -157,8 +157,7 @@ final class OwnCommitter implements CommitRoute, SteppedLoop {
 
         private Map<String, Set<TopicPartition>> settle() {
             isUnsettled = true; // also if the call fails
-            Map<String, Set<TopicPartition>> unsettled =
-                    shared.settle(Set.of(options.transactionalId()), options.load());
+            Map<String, Set<TopicPartition>> unsettled = shared.settle(Set.of(options.transactionalId()), options);
             isUnsettled = unsettled.values().stream()
                     .anyMatch(open -> open.isEmpty() || !open.stream().allMatch(this::isChangelogOfAnotherTask));
             return isUnsettled ? unsettled : Map.of();

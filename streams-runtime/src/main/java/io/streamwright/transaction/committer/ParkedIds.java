@@ -3,6 +3,7 @@ package io.streamwright.transaction.committer;
 import com.google.common.collect.Sets;
 import io.streamwright.log.GroupCommitSupport;
 import io.streamwright.log.WriterLoad;
+import io.streamwright.log.WriterOptions;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -31,7 +32,7 @@ final class ParkedIds implements SteppedLoop {
     private static final long CHECK_INTERVAL_MS = 500;
 
     private final CommitterResources shared;
-    private final WriterLoad load;
+    private final WriterOptions like;
     private final CommitQueue queue;
     private final Runnable wake;
     private final Map<String, Set<TopicPartition>> parked = new TreeMap<>();
@@ -39,7 +40,7 @@ final class ParkedIds implements SteppedLoop {
 
     ParkedIds(CommitterResources shared, WriterLoad load, CommitQueue queue, Runnable wake) {
         this.shared = shared;
-        this.load = load;
+        this.like = shared.settings().writer(shared.settings().applicationId(), load);
         this.queue = queue;
         this.wake = wake;
     }
@@ -57,7 +58,7 @@ final class ParkedIds implements SteppedLoop {
             return NEVER;
         }
         try {
-            update(ids, shared.settle(ids, load));
+            update(ids, shared.settle(ids, like));
         } catch (RuntimeException e) {
             LOG.warn("transactional ids {} stay parked, because they cannot be checked: {}", ids, e.toString());
         }
@@ -148,7 +149,7 @@ final class ParkedIds implements SteppedLoop {
                             snapshot().keySet())
                     .immutableCopy();
             if (!checked.isEmpty()) {
-                update(checked, shared.settle(checked, load));
+                update(checked, shared.settle(checked, like));
             }
             if (!hasCheckedAll && !isNeeded() && !snapshot().containsKey(current)) {
                 // In place of opening the id: settling ends nothing on a log that describes no transactions.
@@ -164,12 +165,12 @@ final class ParkedIds implements SteppedLoop {
                     .filter(id -> !unusable.containsKey(id))
                     .findFirst()
                     .orElseThrow(() -> notSettled(unusable));
-            return shared.support().openSharedWriter(shared.settings().writer(current, load));
+            return shared.support().openSharedWriter(shared.settings().writer(current, like.load()));
         }
 
         @Override
         public boolean isSettled() {
-            return shared.settle(Set.of(current), load).isEmpty();
+            return shared.settle(Set.of(current), like).isEmpty();
         }
 
         @Override

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Sets;
 import io.streamwright.log.WriterLoad;
+import io.streamwright.log.WriterOptions;
 import io.streamwright.processor.TaskId;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -37,7 +38,7 @@ final class TaskOpenings implements SteppedLoop {
     private static final long FIRST_BACKOFF_MS = 20;
 
     private final CommitterResources shared;
-    private final WriterLoad load;
+    private final WriterOptions like;
     private final Runnable wake;
     private final Queue<Request> arrived = new ConcurrentLinkedQueue<>();
     private final AtomicInteger producers = new AtomicInteger();
@@ -49,7 +50,7 @@ final class TaskOpenings implements SteppedLoop {
 
     TaskOpenings(CommitterResources shared, WriterLoad load, Runnable wake) {
         this.shared = shared;
-        this.load = load;
+        this.like = shared.settings().writer(shared.settings().applicationId(), load);
         this.wake = wake;
     }
 
@@ -164,7 +165,7 @@ final class TaskOpenings implements SteppedLoop {
     private Map<String, Set<TopicPartition>> settle(Set<String> ids) {
         unsettled.addAll(shared.support().withOutcome(ids));
         Set<String> checked = Sets.intersection(ids, unsettled).immutableCopy();
-        Map<String, Set<TopicPartition>> waiting = checked.isEmpty() ? Map.of() : shared.settle(checked, load);
+        Map<String, Set<TopicPartition>> waiting = checked.isEmpty() ? Map.of() : shared.settle(checked, like);
         unsettled.removeAll(Sets.difference(checked, waiting.keySet()));
         return waiting;
     }
