@@ -2,6 +2,7 @@ package io.streamwright.dsl.operator;
 
 import io.streamwright.kstream.Window;
 import io.streamwright.kstream.Windowed;
+import io.streamwright.processor.StateStore;
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.Record;
 import io.streamwright.processor.api.RecordMetadata;
@@ -31,11 +32,11 @@ import org.jspecify.annotations.Nullable;
  * @param <K> the keys
  * @param <V> the values
  */
-final class PendingUpdates<K, V> {
+final class PendingUpdates<K, V> extends TableUpdates<K, V> {
     private final OperatorNotes context;
     private final boolean sendsOldValues;
 
-    /** During {@link #emit}, also holds the updates already forwarded. */
+    /** During {@link #emitPending}, also holds the updates already forwarded. */
     private WriteOrderTable<Pending<K, V>> byKey = new WriteOrderTable<>(0);
 
     private int unforwarded;
@@ -47,13 +48,24 @@ final class PendingUpdates<K, V> {
         this.context.prefetchWith(hashes -> byKey.prefetch(hashes));
     }
 
+    @Override
+    public void enter(UnforwardedUpdates registry, StateStore store) {
+        registry.enter(store, this);
+    }
+
+    @Override
+    boolean usesOldValue() {
+        return true;
+    }
+
     /**
      * Caches an update until the commit, merging it with any cached update of the same key.
      *
      * @param cause the record that caused the update, whose headers are forwarded with it
      * @param update must include the replaced row ({@code before})
      */
-    void add(Record<K, ?> cause, RowUpdate<K, V> update) {
+    @Override
+    public void send(Record<K, ?> cause, RowUpdate<K, V> update) {
         byte[] id = update.after().id();
         int hash = update.after().idHash();
         Pending<K, V> pending = byKey.find(id, hash);
@@ -86,7 +98,7 @@ final class PendingUpdates<K, V> {
         context.countCachedUpdate();
     }
 
-    /** Makes {@link #emit} pass all rows through a function that writes them, before it forwards any. */
+    /** Makes {@link #emitPending} pass all rows through a function that writes them, before it forwards any. */
     void writeBeforeEmitting(UnaryOperator<StoredRow<K, V>> write) {
         deferredWrite = write;
     }
@@ -107,7 +119,8 @@ final class PendingUpdates<K, V> {
     /**
      * Forwards all cached updates downstream. Updates that are added during this call stay cached until the next one.
      */
-    void emit() {
+    @Override
+    public void emitPending() {
         if (unforwarded == 0) {
             return;
         }

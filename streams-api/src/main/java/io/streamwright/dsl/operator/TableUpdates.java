@@ -16,10 +16,10 @@ import java.util.Objects;
  *
  * <p>Confined to the task's thread.
  */
-public abstract sealed class TableUpdates<K, V> {
+public abstract class TableUpdates<K, V> {
     private static final long CACHE_DEFAULT_BYTES = 10 * 1024 * 1024;
 
-    private TableUpdates() {}
+    TableUpdates() {}
 
     /**
      * Returns a forwarder that sends updates immediately, at commit or to a cogroup's merge node, as {@code role} says.
@@ -31,7 +31,7 @@ public abstract sealed class TableUpdates<K, V> {
             case EACH -> new Each<>(context, role.sendsOldValues());
             case WITH_COMMIT ->
                 cacheBytes(context.appConfigs()) > 0
-                        ? new WithCommit<>(new PendingUpdates<>(context, role.sendsOldValues()))
+                        ? new PendingUpdates<>(context, role.sendsOldValues())
                         : new Each<>(context, role.sendsOldValues());
             case HANDED_OVER ->
                 new ToOther<>(
@@ -58,21 +58,21 @@ public abstract sealed class TableUpdates<K, V> {
 
     /** Returns the rows for an aggregation that reads and writes its store through them alone. */
     public final TableStore<K, V> aggregatesIn(StateStore store, ProcessorContext<?, ?> context, TableRole role) {
-        if (!(this instanceof WithCommit<K, V> cache)
+        if (!(this instanceof PendingUpdates<K, V> cache)
                 || OperatorNotes.of(context).sharesStore(store.name())) {
             return TableStores.serialized(store);
         }
         Object requested = context.appConfigs().get(StreamsConfig.DSL_AGGREGATES_AS_OBJECTS_CONFIG);
         return new LiveAggregates<>(
                 store,
-                cache.pending,
+                cache,
                 role.unforwarded().isEmpty()
                         && Boolean.parseBoolean(String.valueOf(requested).trim()));
     }
 
     /** Returns whether only the last update of each key in a transaction is forwarded. */
     public final boolean isCached() {
-        return this instanceof WithCommit;
+        return this instanceof PendingUpdates;
     }
 
     /** Returns whether {@link #send} makes use of the old value. */
@@ -109,34 +109,6 @@ public abstract sealed class TableUpdates<K, V> {
             boolean latest = update.after().validToMs() == VersionedKeyValueStore.PUT_RETURN_CODE_VALID_TO_UNDEFINED;
             context.forward(cause.withValue(new Change<>(update.value(), oldValue, latest))
                     .withTimestamp(update.timestamp()));
-        }
-    }
-
-    private static final class WithCommit<K, V> extends TableUpdates<K, V> {
-        private final PendingUpdates<K, V> pending;
-
-        WithCommit(PendingUpdates<K, V> pending) {
-            this.pending = pending;
-        }
-
-        @Override
-        public void enter(UnforwardedUpdates unforwarded, StateStore store) {
-            unforwarded.enter(store, pending);
-        }
-
-        @Override
-        boolean usesOldValue() {
-            return true;
-        }
-
-        @Override
-        public void send(Record<K, ?> cause, RowUpdate<K, V> update) {
-            pending.add(cause, update);
-        }
-
-        @Override
-        public void emitPending() {
-            pending.emit();
         }
     }
 

@@ -44,7 +44,8 @@ final class PendingUpdatesTest {
     private static <K> void add(
             PendingUpdates<K, String> pending, TableStore<K, String> rows, Record<K, Change<String>> update) {
         StoredRow<K, String> before = rows.write(update.key(), update.value().oldValue(), 1, null);
-        pending.add(update, RowUpdate.write(rows, update.key(), update.value().newValue(), update.timestamp(), before));
+        pending.send(
+                update, RowUpdate.write(rows, update.key(), update.value().newValue(), update.timestamp(), before));
     }
 
     private static Record<String, Change<String>> update(String key, String newValue, String oldValue, long timestamp) {
@@ -58,7 +59,7 @@ final class PendingUpdatesTest {
         add(updates, update("k", "c", "b", 5));
         add(updates, update("k", "d", "c", 3));
         // when
-        updates.emit();
+        updates.emitPending();
         // then
         assertThat(task.takeForwarded()).isEqualTo(List.of(update("k", "d", "a", 3)));
     }
@@ -70,7 +71,7 @@ final class PendingUpdatesTest {
         add(updates, update("second", "2", null, 2));
         add(updates, update("first", "3", "1", 3));
         // when
-        updates.emit();
+        updates.emitPending();
         // then
         assertThat(task.takeForwarded())
                 .isEqualTo(List.of(update("second", "2", null, 2), update("first", "3", null, 3)));
@@ -82,7 +83,7 @@ final class PendingUpdatesTest {
         add(updates, update("k", "a", null, 1));
         add(updates, update("k", null, "a", 2));
         // when
-        updates.emit();
+        updates.emitPending();
         // then
         assertThat(task.takeForwarded()).isEmpty();
     }
@@ -98,7 +99,7 @@ final class PendingUpdatesTest {
         // when
         List<String> known = new ArrayList<>();
         task.onForward(record -> known.add(known("first") + "," + known("second")));
-        updates.emit();
+        updates.emitPending();
         // then
         assertThat(known).containsExactly("c,null", "c,1");
     }
@@ -113,7 +114,7 @@ final class PendingUpdatesTest {
         add(updates, update("k", "b", "a", 1));
         add(updates, update("k", "a", "b", 2));
         // when
-        updates.emit();
+        updates.emitPending();
         // then
         assertThat(task.takeForwarded()).isEqualTo(List.of(update("k", "a", "a", 2)));
     }
@@ -122,11 +123,11 @@ final class PendingUpdatesTest {
     void emittedUpdates_doNotComeAgain() {
         // given
         add(updates, update("k", "a", null, 1));
-        updates.emit();
+        updates.emitPending();
         task.takeForwarded();
         // when
         add(updates, update("k", "b", "a", 2));
-        updates.emit();
+        updates.emitPending();
         // then
         assertThat(task.takeForwarded()).isEqualTo(List.of(update("k", "b", "a", 2)));
     }
@@ -143,10 +144,10 @@ final class PendingUpdatesTest {
             }
         });
         // when
-        updates.emit();
+        updates.emitPending();
         // then
         assertThat(task.takeForwarded()).isEqualTo(List.of(update("k", "a", null, 1)));
-        updates.emit();
+        updates.emitPending();
         assertThat(task.takeForwarded()).isEqualTo(List.of(update("late", "x", null, 2)));
     }
 
@@ -159,11 +160,11 @@ final class PendingUpdatesTest {
             }
         });
 
-        updates.emit();
+        updates.emitPending();
         assertThat(task.takeForwarded()).containsExactly(update("k", "b", "a", 1));
         assertThat(known("k")).isEqualTo("b");
         add(updates, update("k", "d", "c", 3));
-        updates.emit();
+        updates.emitPending();
 
         assertThat(task.takeForwarded()).containsExactly(update("k", "d", "b", 3));
     }
@@ -174,9 +175,9 @@ final class PendingUpdatesTest {
         add(updates, update("failing", "a", null, 1));
         add(updates, update("other", "b", null, 2));
 
-        assertThatThrownBy(updates::emit).hasMessage("downstream");
+        assertThatThrownBy(updates::emitPending).hasMessage("downstream");
         task.takeForwarded();
-        updates.emit();
+        updates.emitPending();
 
         assertThat(task.takeForwarded()).containsExactly(update("other", "b", null, 2));
     }
@@ -203,7 +204,7 @@ final class PendingUpdatesTest {
         PendingUpdates<String, String> withoutOldValues = new PendingUpdates<>(task.context(), false);
         add(withoutOldValues, update("k", null, "a", 1));
         // when
-        withoutOldValues.emit();
+        withoutOldValues.emitPending();
         // then
         assertThat(task.takeForwarded()).isEqualTo(List.of(update("k", null, null, 1)));
     }
@@ -216,7 +217,7 @@ final class PendingUpdatesTest {
         add(updates, update("k", "a", null, 1));
         add(updates, new Record<>("k", new Change<>("b", "a"), 2, headers));
         // when
-        updates.emit();
+        updates.emitPending();
         // then
         assertThat(task.takeForwarded().get(0).headers().lastHeader("trace").value())
                 .containsExactly(7);
@@ -231,7 +232,7 @@ final class PendingUpdatesTest {
         add(byArray, arrayStore, new Record<>(bytes("other"), new Change<>("x", null), 2));
         add(byArray, arrayStore, new Record<>(bytes("k"), new Change<>("b", "a"), 3));
         // when
-        byArray.emit();
+        byArray.emitPending();
         // then
         assertThat(task.takeForwarded())
                 .extracting(record -> new String((byte[]) record.key(), StandardCharsets.UTF_8) + "="
