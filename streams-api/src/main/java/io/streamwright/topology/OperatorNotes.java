@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongUnaryOperator;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -123,14 +124,15 @@ public interface OperatorNotes extends ProcessingContext, OriginContext, CacheAc
     <K> FormerProgress<K> formerProgress(String store, String name);
 
     /**
-     * Defers a record: it is delivered to this processor once an upstream node's current {@code forward} call has
-     * reached all of that node's children. Processors that wait for the same node get their records upstream first.
+     * Returns a function that defers a record: it is delivered to this processor once an upstream node's current {@code
+     * forward} call has reached all of that node's children. Processors that wait for the same node get their records
+     * upstream first. The function returns false, and the record is not delivered, if none of the nodes is forwarding.
+     * Call this in {@code init}.
      *
      * @param ancestors the names of the nodes to wait for, upstream first; the first one that is inside a {@code
      *     forward} call is used
-     * @return false if none of them is forwarding; the record is not delivered then
      */
-    boolean afterForward(List<String> ancestors, Record<?, ?> record);
+    Predicate<Record<?, ?>> afterForward(List<String> ancestors);
 
     /** Returns the services for work that this processor does between input records. */
     OperatorWork.Host host();

@@ -82,9 +82,10 @@ public final class TaskReporter {
                 pace.slowRecordMs());
     }
 
+    @SuppressWarnings("ReferenceEquality") // the counters are replaced whenever they change
     private void refreshTime() {
         TransactionCounters counters = transaction.counters();
-        if (task.lastStepMs >= timeDueMs || !counters.equals(countersAtTime)) {
+        if (task.lastStepMs >= timeDueMs || counters != countersAtTime) {
             time = pipeline.time.status(labels);
             operatorWait = context.work().waiting(labels);
             countersAtTime = counters;

@@ -52,8 +52,8 @@ public final class Cursor implements CurrentRecord {
         trace = newTrace;
     }
 
-    /** Moves to a record that is about to be deserialized. */
-    public void enterRecord(@Nullable TopicPartition partition, LogRecord raw) {
+    /** Moves to an input record. The timestamp is the extracted one, once that is known. */
+    public void enterRecord(@Nullable TopicPartition partition, LogRecord raw, long timestamp) {
         if (++frame.records > RECORDS_PER_FRAME) {
             GraphNode node = frame.node;
             frame = new Frame();
@@ -61,19 +61,12 @@ public final class Cursor implements CurrentRecord {
         }
         frame.partition = partition;
         frame.raw = raw;
-        frame.inputTimestamp = raw.timestamp();
-        frame.timestamp = raw.timestamp();
+        frame.inputTimestamp = timestamp;
+        frame.timestamp = timestamp;
         frame.record = null;
         frame.elsewhere = null;
         frame.held = null;
         frame.derivation = null;
-    }
-
-    /** Moves to a record that is about to be processed, with its extracted timestamp. */
-    public void enterRecord(@Nullable TopicPartition partition, LogRecord raw, long timestamp) {
-        enterRecord(partition, raw);
-        frame.inputTimestamp = timestamp;
-        frame.timestamp = timestamp;
     }
 
     /** Starts work without an input record, such as a punctuation or a flush before a commit. */

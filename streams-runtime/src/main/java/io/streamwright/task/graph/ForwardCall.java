@@ -13,8 +13,21 @@ final class ForwardCall {
     private final NavigableMap<Integer, Runnable> deferred = new TreeMap<>();
     private boolean active;
 
-    void begin() {
+    /**
+     * Delivers a record, and then runs the postponed work, upstream nodes first. That work may postpone more for nodes
+     * further downstream. A failure discards the rest.
+     */
+    void run(Runnable delivery) {
         active = true;
+        try {
+            delivery.run();
+            while (!deferred.isEmpty()) {
+                deferred.pollFirstEntry().getValue().run();
+            }
+        } finally {
+            active = false;
+            deferred.clear();
+        }
     }
 
     /**
@@ -28,26 +41,5 @@ final class ForwardCall {
             deferred.put(position, work);
         }
         return active;
-    }
-
-    /**
-     * Runs the work that nodes postponed to the end of this {@code forward} call, upstream nodes first. That work may
-     * postpone more for nodes further downstream.
-     */
-    void runDeferred() {
-        while (!deferred.isEmpty()) {
-            deferred.pollFirstEntry().getValue().run();
-        }
-    }
-
-    /**
-     * Marks the {@code forward} call as finished, and discards postponed work that has not run. There is such work only
-     * after a failure, which rolls the task back.
-     */
-    void end() {
-        active = false;
-        if (!deferred.isEmpty()) {
-            deferred.clear();
-        }
     }
 }

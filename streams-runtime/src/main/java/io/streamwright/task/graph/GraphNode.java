@@ -23,7 +23,7 @@ public abstract class GraphNode {
     private final String name;
     private final NodeTime time;
     private final Clock clock;
-    private final ForwardCall forwardCall = new ForwardCall();
+
     private final Sampler received = new Sampler();
     private final Samples ageMs = new Samples();
     private GraphNode[] children = new GraphNode[0];
@@ -32,6 +32,10 @@ public abstract class GraphNode {
     /** Null unless the node's details are published. */
     @Nullable
     BusyTimer busy;
+
+    /** Null unless a descendant waits for the end of this node's calls of {@code forward}. */
+    @Nullable
+    ForwardCall forwardCall;
 
     GraphNode(String name, NodeTime time, Clock clock) {
         this.clock = clock;
@@ -52,7 +56,11 @@ public abstract class GraphNode {
         return children;
     }
 
-    final ForwardCall forwardCall() {
+    /** Tracks this node's calls of {@code forward} from now on. */
+    final ForwardCall followForwards() {
+        if (forwardCall == null) {
+            forwardCall = new ForwardCall();
+        }
         return forwardCall;
     }
 

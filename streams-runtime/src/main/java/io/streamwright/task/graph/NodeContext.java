@@ -43,6 +43,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.utils.Bytes;
@@ -237,15 +238,17 @@ public final class NodeContext extends TaskWideContext
         node.time().forwarded(record.timestamp(), timestamp);
         cursor.timestamp(record.timestamp());
         cursor.record(record);
-        ForwardCall call = node.forwardCall();
-        call.begin();
+        var untyped = (Record<@Nullable Object, @Nullable Object>) record;
         BusyTimer busy = node.busy;
         if (busy != null) {
             busy.pause();
         }
         try {
-            GraphNode.deliver((Record<@Nullable Object, @Nullable Object>) record, children, cursor);
-            call.runDeferred();
+            if (node.forwardCall == null) {
+                GraphNode.deliver(untyped, children, cursor);
+            } else {
+                node.forwardCall.run(() -> GraphNode.deliver(untyped, children, cursor));
+            }
         } catch (RecordFault fault) {
             if (mayCatch(fault)) {
                 cursor.moveTo(node);
@@ -257,7 +260,6 @@ public final class NodeContext extends TaskWideContext
             if (busy != null) {
                 busy.resume();
             }
-            call.end();
         }
         cursor.moveTo(node);
         cursor.timestamp(timestamp);
@@ -455,19 +457,22 @@ public final class NodeContext extends TaskWideContext
 
     @Override
     @SuppressWarnings("unchecked") // the record comes from the processor that receives it
-    public boolean afterForward(List<String> ancestors, Record<?, ?> record) {
-        Runnable delivery = () -> {
-            task.cursor().moveTo(node);
-            node.process((Record<@Nullable Object, @Nullable Object>) record);
-        };
-        for (String ancestor : ancestors) {
-            if (Objects.requireNonNull(nodes.get(ancestor), ancestor)
-                    .forwardCall()
-                    .defer(position, delivery)) {
-                return true;
+    public Predicate<Record<?, ?>> afterForward(List<String> ancestors) {
+        List<ForwardCall> calls = ancestors.stream()
+                .map(name -> Objects.requireNonNull(nodes.get(name), name).followForwards())
+                .toList();
+        return record -> {
+            Runnable delivery = () -> {
+                task.cursor().moveTo(node);
+                node.process((Record<@Nullable Object, @Nullable Object>) record);
+            };
+            for (ForwardCall call : calls) {
+                if (call.defer(position, delivery)) {
+                    return true;
+                }
             }
-        }
-        return false;
+            return false;
+        };
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.streamwright.processor.api.EmitOnCommit;
 import io.streamwright.processor.api.FixedKeyProcessor;
 import io.streamwright.processor.api.InternalFixedKeyRecordFactory;
 import io.streamwright.processor.api.Processor;
+import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.Record;
 import io.streamwright.task.fault.RecordFault;
 import io.streamwright.task.fault.RecordFaults;
@@ -32,13 +33,17 @@ final class ProcessorStep extends GraphNode {
     private final NodeContext context;
     private final RecordFaults faults;
     private final boolean followsSource;
-    private @Nullable Running running;
+    private @Nullable Processor<@Nullable Object, @Nullable Object, Object, Object> running;
 
     /** Whether the processor may keep a record elsewhere than in a store, as caches and calls do. */
     private boolean holdsRecords;
 
     /** Whether that is user code, which may have kept the record although it fails. */
     private boolean hasUnseenWrites;
+
+    /** The running processor, if it emits at commits. */
+    private @Nullable EmitOnCommit holder;
+
     /** The {@link EmitOnCommit} processors that the wrapped supplier has created. The running one may be among them. */
     private final List<EmitOnCommit> decorated = new ArrayList<>();
 
@@ -85,13 +90,19 @@ final class ProcessorStep extends GraphNode {
     }
 
     @Override
+    @SuppressWarnings("unchecked") // types are checked when the topology is built
     void init() {
         context.bindToThread();
         context.task().cursor().moveTo(this);
-        Running created = definition.work() instanceof ProcessorNode.FixedKey fixed
-                ? new FixedKeyRun(this.<FixedKeyProcessor<?, ?, ?>>newInstance(fixed.supplier()))
-                : new FreeKeyRun(this.<Processor<?, ?, ?, ?>>newInstance(
-                        ((ProcessorNode.FreeKey) definition.work()).supplier()));
+        Object instance;
+        Processor<@Nullable Object, @Nullable Object, Object, Object> created;
+        if (definition.work() instanceof ProcessorNode.FixedKey fixed) {
+            instance = newInstance(fixed.supplier());
+            created = new FixedKeyRun((FixedKeyProcessor<@Nullable Object, @Nullable Object, Object>) instance);
+        } else {
+            instance = newInstance(((ProcessorNode.FreeKey) definition.work()).supplier());
+            created = (Processor<@Nullable Object, @Nullable Object, Object, Object>) instance;
+        }
         running = created;
         try {
             created.init(context);
@@ -105,15 +116,16 @@ final class ProcessorStep extends GraphNode {
             }
             throw e;
         }
-        boolean emitsOnCommit = created.processor() instanceof EmitOnCommit || !decorated.isEmpty();
+        holder = instance instanceof EmitOnCommit emitter ? emitter : null;
+        boolean emitsOnCommit = holder != null || !decorated.isEmpty();
         holdsRecords = emitsOnCommit || (time().isBuiltIn() && !stores().isEmpty());
         hasUnseenWrites = (emitsOnCommit && !time().isBuiltIn())
                 || stores().stream().anyMatch(context.task().stores()::isCustom);
         context.task().cursor().moveTo(null);
     }
 
-    private <P> P newInstance(Supplier<? extends P> supplier) {
-        P processor = supplier.get();
+    private Object newInstance(Supplier<?> supplier) {
+        Object processor = supplier.get();
         if (processor == null) {
             throw new IllegalStateException("the supplier of processor " + name() + " returned null");
         }
@@ -123,7 +135,7 @@ final class ProcessorStep extends GraphNode {
     @Override
     void process(Record<@Nullable Object, @Nullable Object> record) {
         receive(record);
-        Running current = run();
+        var current = run();
         if (hasUnseenWrites) {
             context.noteEffect();
         }
@@ -151,12 +163,11 @@ final class ProcessorStep extends GraphNode {
     @SuppressWarnings("ReferenceEquality") // a wrapper that does not decorate returns the same object
     void emitPending() {
         emit(super::emitPending);
-        Object outer = running == null ? null : running.processor();
-        if (outer instanceof EmitOnCommit holder) {
+        if (holder != null) {
             emit(holder::emitPending);
         }
         for (int index = 0; index < decorated.size(); index++) { // the list may grow meanwhile
-            if (decorated.get(index) != outer) {
+            if (decorated.get(index) != holder) {
                 emit(decorated.get(index)::emitPending);
             }
         }
@@ -189,78 +200,28 @@ final class ProcessorStep extends GraphNode {
 
     @Override
     void close() {
-        Running closing = running;
+        var closing = running;
         running = null;
+        holder = null;
         decorated.clear();
         if (closing != null) {
             context.close(closing::close);
         }
     }
 
-    private Running run() {
-        Running current = running;
-        if (current == null) {
+    private Processor<@Nullable Object, @Nullable Object, Object, Object> run() {
+        if (running == null) {
             throw new IllegalStateException("processor " + name() + " is not initialized");
         }
-        return current;
+        return running;
     }
 
-    /** Common interface for {@code Processor} and {@code FixedKeyProcessor}. */
-    private interface Running {
-        Object processor();
-
-        void init(NodeContext context);
-
-        void process(Record<@Nullable Object, @Nullable Object> record);
-
-        void close();
-    }
-
-    private static final class FreeKeyRun implements Running {
-        private final Processor<@Nullable Object, @Nullable Object, Object, Object> processor;
-
-        @SuppressWarnings("unchecked") // types are checked when the topology is built
-        FreeKeyRun(Processor<?, ?, ?, ?> processor) {
-            this.processor = (Processor<@Nullable Object, @Nullable Object, Object, Object>) processor;
-        }
-
+    /** Runs a {@code FixedKeyProcessor} as a {@code Processor}. */
+    private record FixedKeyRun(FixedKeyProcessor<@Nullable Object, @Nullable Object, Object> processor)
+            implements Processor<@Nullable Object, @Nullable Object, Object, Object> {
         @Override
-        public Object processor() {
-            return processor;
-        }
-
-        @Override
-        public void init(NodeContext context) {
-            processor.init(context);
-        }
-
-        @Override
-        public void process(Record<@Nullable Object, @Nullable Object> record) {
-            processor.process(record);
-        }
-
-        @Override
-        public void close() {
-            processor.close();
-        }
-    }
-
-    private static final class FixedKeyRun implements Running {
-        private final FixedKeyProcessor<@Nullable Object, @Nullable Object, Object> processor;
-
-        @SuppressWarnings("unchecked") // as above
-        FixedKeyRun(FixedKeyProcessor<?, ?, ?> processor) {
-            this.processor = (FixedKeyProcessor<@Nullable Object, @Nullable Object, Object>) processor;
-        }
-
-        @Override
-        public Object processor() {
-            return processor;
-        }
-
-        @Override
-        public void init(NodeContext context) {
-            processor.init(context);
+        public void init(ProcessorContext<Object, Object> context) {
+            processor.init((NodeContext) context);
         }
 
         @Override

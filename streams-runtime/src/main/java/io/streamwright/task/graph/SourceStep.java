@@ -90,7 +90,7 @@ final class SourceStep extends GraphNode implements InputSource {
 
     /** Leaves a record out before its timestamp can advance any time. */
     private void leaveOut(Verdict verdict, TopicPartition partition, LogRecord record) {
-        task.cursor().enterRecord(partition, record);
+        task.cursor().enterRecord(partition, record, record.timestamp());
         task.setbacks().search().taken(partition, record.offset());
         Record<?, ?> shown = verdict.skips().isEmpty() ? forHandler(partition.topic(), record, verdict.error()) : null;
         new WorkUnits(task, faults).leaveOut(verdict, this, shown, verdict.hasEffects());
@@ -114,7 +114,7 @@ final class SourceStep extends GraphNode implements InputSource {
     }
 
     private @Nullable InputRecord read(TopicPartition partition, LogRecord record, long partitionTime) {
-        task.cursor().enterRecord(partition, record);
+        task.cursor().enterRecord(partition, record, record.timestamp());
         task.cursor().moveTo(this);
         boolean extracts = !takesRecordTimestamp || record.timestamp() < 0;
         Headers headers = record.headers().length > 0 || extracts || keys.usesHeaders() || values.usesHeaders()

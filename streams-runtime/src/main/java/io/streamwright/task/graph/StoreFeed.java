@@ -305,7 +305,7 @@ public final class StoreFeed {
     }
 
     private LogCallFailedException waiting(TopicPartition partition, LogRecord raw, String reason, Exception error) {
-        context.cursor().enterRecord(partition, raw); // a control may have moved it
+        context.cursor().enterRecord(partition, raw, raw.timestamp()); // a control may have moved it
         return LogCallFailedException.fromUserCode(new ProducerRetriableTransactionException(
                 "store " + store + " waits at offset " + raw.offset() + " of " + partition + " (" + error
                         + "), and does not skip the record, because " + reason,

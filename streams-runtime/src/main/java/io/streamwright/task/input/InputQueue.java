@@ -172,14 +172,15 @@ public final class InputQueue {
     private int append(List<LogRecord> all, long maxBytes) {
         int count = 0;
         long added = 0;
-        long overhead = 0;
+
         while (count < all.size() && (count == 0 || added < maxBytes)) {
             LogRecord record = all.get(count++);
-            added += RecordBytes.of(record);
-            overhead += RecordBytes.overhead(record.headers());
+            long payload = RecordBytes.payload(record.key(), record.value(), record.headers());
+            addedPayloadBytes += payload;
+            added += payload + RecordBytes.overhead(record.headers());
         }
         addedRecords += count;
-        addedPayloadBytes += added - overhead;
+
         boolean whole = count == all.size();
         if (count > 0) {
             fetched.add(new Batch(whole ? all : new ArrayList<>(all.subList(0, count)), added));

@@ -43,7 +43,7 @@ final class KeptInput {
     }
 
     void add(LogRecord record) {
-        bytes += RecordBytes.of(record);
+        bytes += RecordBytes.of(record.key(), record.value(), record.headers());
         if (bytes > maxBytes) {
             records = null;
         } else if (records != null) {

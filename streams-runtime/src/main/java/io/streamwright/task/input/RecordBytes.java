@@ -1,6 +1,5 @@
 package io.streamwright.task.input;
 
-import io.streamwright.log.LogRecord;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
@@ -13,10 +12,6 @@ public final class RecordBytes {
     private static final int OVERHEAD_BYTES = 80;
 
     private RecordBytes() {}
-
-    public static long of(@Nullable LogRecord record) {
-        return record == null ? 0 : of(record.key(), record.value(), record.headers());
-    }
 
     public static long of(byte @Nullable [] key, byte @Nullable [] value, Header[] headers) {
         return overhead(headers) + payload(key, value, headers);

@@ -320,7 +320,9 @@ public final class EventTime implements TableGate.Upstream {
      * @param punctuateNode runs the named processor's punctuations that are due at a stream time
      */
     public void advance(Runnable visitNodes, ObjLongConsumer<String> punctuateNode) {
-        applyReadings();
+        if (needsReadings) {
+            applyReadings();
+        }
         if (passes || clocks.isPaused()) {
             long nextMs = Math.max(taskTime.streamTime(), nextStreamTimeMs());
             clocks.pass(visitNodes, node -> node.takeStreamTime(nextMs, punctuateNode));
@@ -475,7 +477,11 @@ public final class EventTime implements TableGate.Upstream {
     }
 
     private long partitionTimeMs() {
-        return highest(input -> input.queue.partitionTime());
+        long highestMs = UNKNOWN;
+        for (InputQueue queue : queues) { // no stream: every commit calls this for each input
+            highestMs = Math.max(highestMs, queue.partitionTime());
+        }
+        return highestMs;
     }
 
     private long highest(ToLongFunction<InputTime> time) {

@@ -30,7 +30,7 @@ class InputQueuesTest {
         long next = left.add(new FetchedRecords(LEFT, List.of(first, record(4, 2)), 6), 1);
 
         assertThat(next).isEqualTo(4);
-        assertThat(left.bytes()).isEqualTo(RecordBytes.of(first));
+        assertThat(left.bytes()).isEqualTo(RecordBytes.of(first.key(), first.value(), first.headers()));
         left.peek();
         left.take();
         assertThat(left.consumedOffset()).isEqualTo(4);

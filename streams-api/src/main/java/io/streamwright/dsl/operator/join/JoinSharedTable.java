@@ -15,6 +15,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Predicate;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +42,9 @@ public final class JoinSharedTable extends ContextualProcessor<Object, Object, O
      */
     private final Map<Bytes, Sides> collected = new LinkedHashMap<>();
 
+    /** Asks for a record once the shared table's update has reached both sides; false if it is forwarding none. */
+    private Predicate<Record<?, ?>> afterSharedTable = record -> false;
+
     private JoinSharedTable(JoinTables.Rule rule, String keyStore, TableRole role) {
         this.rule = rule;
         this.keyStore = keyStore;
@@ -66,6 +70,7 @@ public final class JoinSharedTable extends ContextualProcessor<Object, Object, O
     public void init(ProcessorContext<Object, Change<Object>> context) {
         super.init(context);
         results.init(context);
+        afterSharedTable = OperatorNotes.of(context).afterForward(rule.sharedTables());
     }
 
     @Override
@@ -83,7 +88,7 @@ public final class JoinSharedTable extends ContextualProcessor<Object, Object, O
     }
 
     private boolean awaitSharedTable(Record<Object, Object> record) {
-        return OperatorNotes.of(context()).afterForward(rule.sharedTables(), record.withValue(ALL_DELIVERED));
+        return afterSharedTable.test(record.withValue(ALL_DELIVERED));
     }
 
     /**
