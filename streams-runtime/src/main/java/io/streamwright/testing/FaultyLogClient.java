@@ -24,18 +24,10 @@ import org.apache.kafka.common.MetricName;
 import org.apache.kafka.common.TopicPartition;
 
 /** Injects faults into a client and into the readers, writers and memberships that it opens. */
-final class FaultyLogClient implements LogClient {
-    private final LogClient log;
-    private final Faults faults;
-
-    FaultyLogClient(LogClient log, Faults faults) {
-        this.log = log;
-        this.faults = faults;
-    }
-
+record FaultyLogClient(LogClient log, Faults faults) implements LogClient {
     @Override
     public LogTopics topics() {
-        return new FaultyTopics(log.topics(), faults);
+        return FaultyTopics.over(log.topics(), faults);
     }
 
     @Override
