@@ -60,11 +60,11 @@ final class DriverApp implements AutoCloseable {
     /** Whether the last run ended with a failure of user code, rather than of the log. */
     private boolean userCodeFailed;
 
-    private DriverApp(
+    /** Creates an application with its own state directory, and starts it if its source topics exist. */
+    DriverApp(
             Topology topology,
             DriverTopology adaptation,
             StreamsConfig settings,
-            Path stateDirectory,
             DriverTopics topics,
             DriverLog log,
             DriverClock clock,
@@ -75,33 +75,19 @@ final class DriverApp implements AutoCloseable {
         this.topics = topics;
         this.log = log;
         this.clock = clock;
-        this.app = new SteppedApp(topology, settings, faults.wrap(log.newClient()), stateDirectory, clock, adaptation);
-    }
-
-    /** Creates an application with its own state directory, and starts it if its source topics exist. */
-    static DriverApp open(
-            Topology topology,
-            DriverTopology adaptation,
-            StreamsConfig settings,
-            DriverTopics topics,
-            DriverLog log,
-            DriverClock clock,
-            boolean asInProduction) {
         Path directory = newDirectory(settings);
-        DriverApp opened;
         try {
-            opened = new DriverApp(topology, adaptation, settings, directory, topics, log, clock, asInProduction);
+            this.app = new SteppedApp(topology, settings, faults.wrap(log.newClient()), directory, clock, adaptation);
         } catch (RuntimeException e) {
             deleteEmpty(directory, e);
             throw e;
         }
         try {
-            Interrupts.runDespite(opened::startIfComplete);
+            Interrupts.runDespite(this::startIfComplete);
         } catch (RuntimeException | Error e) {
-            opened.closeAfter(e);
+            closeAfter(e);
             throw e;
         }
-        return opened;
     }
 
     private static Path newDirectory(StreamsConfig settings) {

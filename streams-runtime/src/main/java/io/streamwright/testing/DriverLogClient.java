@@ -28,26 +28,13 @@ import org.apache.kafka.common.Uuid;
 /**
  * Wraps the test driver's log so that the application reads and commits consecutive input offsets, without gaps for
  * commit markers; see {@link InputOffsets}.
+ *
+ * @param offsets returns the up-to-date mapping between the log's offsets and the gap-free offsets that the
+ *     application sees
+ * @param createTopic creates the topics that the application asks for
  */
-final class DriverLogClient implements LogClient {
-
-    private final LogClient log;
-    private final Supplier<InputOffsets> offsets;
-    private final Consumer<TopicSpec> createTopic;
-
-    /**
-     * Wraps a client of the test driver's log.
-     *
-     * @param offsets returns the up-to-date mapping between the log's offsets and the gap-free offsets that the
-     *     application sees
-     * @param createTopic creates the topics that the application asks for
-     */
-    DriverLogClient(LogClient log, Supplier<InputOffsets> offsets, Consumer<TopicSpec> createTopic) {
-        this.createTopic = createTopic;
-        this.log = log;
-        this.offsets = offsets;
-    }
-
+record DriverLogClient(LogClient log, Supplier<InputOffsets> offsets, Consumer<TopicSpec> createTopic)
+        implements LogClient {
     @Override
     public LogTopics topics() {
         return new Topics();

@@ -6,7 +6,6 @@ import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.ReadOnlyKeyValueStore;
 import io.streamwright.state.ReadOnlySessionStore;
 import io.streamwright.state.ReadOnlyWindowStore;
-import io.streamwright.state.SessionStore;
 import io.streamwright.state.SessionStoreWithHeaders;
 import io.streamwright.state.TimestampedKeyValueStore;
 import io.streamwright.state.TimestampedKeyValueStoreWithHeaders;
@@ -17,20 +16,25 @@ import io.streamwright.state.WindowStore;
 import io.streamwright.task.Task;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Looks up state stores for the test driver. Confined to the driver's thread. */
-final class DriverStores {
-    private final Supplier<Collection<Task>> tasks;
-    private final Supplier<Map<String, StateStore>> globals;
-
-    DriverStores(Supplier<Collection<Task>> tasks, Supplier<Map<String, StateStore>> globals) {
-        this.tasks = tasks;
-        this.globals = globals;
-    }
+record DriverStores(Supplier<Collection<Task>> tasks, Supplier<Map<String, StateStore>> globals) {
+    /** The kinds of store that have a getter of their own, the most specific first. */
+    private static final List<BuiltIn> BUILT_IN = List.of(
+            new BuiltIn(TimestampedKeyValueStore.class, "timestamped key-value store"),
+            new BuiltIn(TimestampedWindowStore.class, "timestamped window store"),
+            new BuiltIn(TimestampedKeyValueStoreWithHeaders.class, "key-value store with headers"),
+            new BuiltIn(TimestampedWindowStoreWithHeaders.class, "window store with headers"),
+            new BuiltIn(SessionStoreWithHeaders.class, "session store with headers"),
+            new BuiltIn(VersionedKeyValueStore.class, "versioned key-value store"),
+            new BuiltIn(ReadOnlyWindowStore.class, "window store"),
+            new BuiltIn(ReadOnlySessionStore.class, "session store"),
+            new BuiltIn(ReadOnlyKeyValueStore.class, "key-value store"));
 
     /** Returns the stores of one partition, by name. */
     Map<String, StateStore> all(int partition) {
@@ -88,108 +92,46 @@ final class DriverStores {
 
     /** Rejects a store whose type has a dedicated getter on the driver. */
     static @Nullable StateStore requireCustom(@Nullable StateStore store) {
-        if (store instanceof TimestampedKeyValueStore) {
-            throw new IllegalArgumentException("Store " + store.name()
-                    + " is a timestamped key-value store and should be accessed via `getTimestampedKeyValueStore()`");
-        }
-        if (store instanceof TimestampedWindowStore) {
-            throw new IllegalArgumentException("Store " + store.name()
-                    + " is a timestamped window store and should be accessed via `getTimestampedWindowStore()`");
-        }
-        if (store instanceof TimestampedKeyValueStoreWithHeaders) {
-            throw new IllegalArgumentException("Store " + store.name()
-                    + " is a key-value store with headers and should be accessed via"
-                    + " `getTimestampedKeyValueStoreWithHeaders()`");
-        }
-        if (store instanceof TimestampedWindowStoreWithHeaders) {
-            throw new IllegalArgumentException("Store " + store.name()
-                    + " is a window store with headers and should be accessed via"
-                    + " `getTimestampedWindowStoreWithHeaders()`");
-        }
-        if (store instanceof SessionStoreWithHeaders) {
-            throw new IllegalArgumentException("Store " + store.name()
-                    + " is a session store with headers and should be accessed via `getSessionStoreWithHeaders()`");
-        }
-        if (store instanceof VersionedKeyValueStore) {
-            throw new IllegalArgumentException("Store " + store.name()
-                    + " is a versioned key-value store and should be accessed via `getVersionedKeyValueStore()`");
-        }
-        if (store instanceof ReadOnlyWindowStore) {
-            throw new IllegalArgumentException(
-                    "Store " + store.name() + " is a window store and should be accessed via `getWindowStore()`");
-        }
-        if (store instanceof ReadOnlySessionStore) {
-            throw new IllegalArgumentException(
-                    "Store " + store.name() + " is a session store and should be accessed via `getSessionStore()`");
-        }
-        if (store instanceof ReadOnlyKeyValueStore) {
-            throw new IllegalArgumentException(
-                    "Store " + store.name() + " is a key-value store and should be accessed via `getKeyValueStore()`");
+        for (BuiltIn kind : BUILT_IN) {
+            if (store != null && kind.type().isInstance(store)) {
+                throw new IllegalArgumentException("Store " + store.name() + " is a " + kind.description()
+                        + " and should be accessed via `" + kind.getter() + "()`");
+            }
         }
         return store;
     }
 
-    @SuppressWarnings("unchecked") // the caller chooses the key and value types
     static <K, V> @Nullable KeyValueStore<K, V> keyValue(@Nullable StateStore store) {
-        TimestampedKeyValueStore<K, V> timestamped = timestamped(store);
+        TimestampedKeyValueStore<K, V> timestamped = withoutHeaders(TimestampedKeyValueStore.class, store);
         if (timestamped != null) {
             return new ValuesOfTimestamped<>(timestamped);
         }
-        return store instanceof KeyValueStore ? (KeyValueStore<K, V>) store : null;
+        return as(KeyValueStore.class, store);
     }
 
-    @SuppressWarnings("unchecked") // the caller chooses the key and value types
-    static <K, V> @Nullable VersionedKeyValueStore<K, V> versioned(@Nullable StateStore store) {
-        return store instanceof VersionedKeyValueStore ? (VersionedKeyValueStore<K, V>) store : null;
-    }
-
-    @SuppressWarnings("unchecked") // the caller chooses the key and value types
     static <K, V> @Nullable WindowStore<K, V> windows(@Nullable StateStore store) {
-        TimestampedWindowStore<K, V> timestamped = timestampedWindows(store);
+        TimestampedWindowStore<K, V> timestamped = withoutHeaders(TimestampedWindowStore.class, store);
         if (timestamped != null) {
             return new ValuesOfTimestampedWindows<>(timestamped);
         }
-        return store instanceof WindowStore ? (WindowStore<K, V>) store : null;
+        return as(WindowStore.class, store);
     }
 
-    @SuppressWarnings("unchecked") // the caller chooses the key and value types
-    static <K, V> @Nullable TimestampedWindowStore<K, V> timestampedWindows(@Nullable StateStore store) {
-        StateStore face = withoutHeaders(store);
-        return face instanceof TimestampedWindowStore ? (TimestampedWindowStore<K, V>) face : null;
+    /** Returns the store if it is of the given type, otherwise null. */
+    @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // the caller chooses the key and value types
+    static <S extends StateStore> @Nullable S as(Class<?> type, @Nullable StateStore store) {
+        return type.isInstance(store) ? (S) store : null;
     }
 
-    @SuppressWarnings("unchecked") // the caller chooses the key and value types
-    static <K, V> @Nullable SessionStore<K, V> sessions(@Nullable StateStore store) {
-        StateStore face = withoutHeaders(store);
-        return face instanceof SessionStore ? (SessionStore<K, V>) face : null;
+    /** Like {@link #as}, but shows a store that keeps headers without them. */
+    @SuppressWarnings("TypeParameterUnusedInFormals") // as above
+    static <S extends StateStore> @Nullable S withoutHeaders(Class<?> type, @Nullable StateStore store) {
+        return as(type, store instanceof KeepsHeaders keeping ? keeping.withoutHeaders() : store);
     }
 
-    @SuppressWarnings("unchecked") // the caller chooses the key and value types
-    static <K, V> @Nullable TimestampedKeyValueStore<K, V> timestamped(@Nullable StateStore store) {
-        StateStore face = withoutHeaders(store);
-        return face instanceof TimestampedKeyValueStore ? (TimestampedKeyValueStore<K, V>) face : null;
-    }
-
-    @SuppressWarnings("unchecked") // the caller chooses the key and value types
-    static <K, V> @Nullable TimestampedKeyValueStoreWithHeaders<K, V> withHeaders(@Nullable StateStore store) {
-        return store instanceof TimestampedKeyValueStoreWithHeaders
-                ? (TimestampedKeyValueStoreWithHeaders<K, V>) store
-                : null;
-    }
-
-    @SuppressWarnings("unchecked") // the caller chooses the key and value types
-    static <K, V> @Nullable TimestampedWindowStoreWithHeaders<K, V> windowsWithHeaders(@Nullable StateStore store) {
-        return store instanceof TimestampedWindowStoreWithHeaders
-                ? (TimestampedWindowStoreWithHeaders<K, V>) store
-                : null;
-    }
-
-    @SuppressWarnings("unchecked") // the caller chooses the key and value types
-    static <K, V> @Nullable SessionStoreWithHeaders<K, V> sessionsWithHeaders(@Nullable StateStore store) {
-        return store instanceof SessionStoreWithHeaders ? (SessionStoreWithHeaders<K, V>) store : null;
-    }
-
-    private static @Nullable StateStore withoutHeaders(@Nullable StateStore store) {
-        return store instanceof KeepsHeaders keeping ? keeping.withoutHeaders() : store;
+    private record BuiltIn(Class<?> type, String description) {
+        String getter() {
+            return "get" + type.getSimpleName().replace("ReadOnly", "");
+        }
     }
 }

@@ -1,16 +1,14 @@
 package io.streamwright.testing;
 
 import io.streamwright.log.LogErrors;
+import io.streamwright.loop.Clock;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
-import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.InterruptException;
 import org.jspecify.annotations.Nullable;
 
@@ -20,11 +18,10 @@ public final class Fault {
     private static final Duration LONGEST_HOLD = Duration.ofMinutes(5);
 
     private final FaultPoint point;
-    private final FaultAction action;
+    private final Runnable action;
+    private final @Nullable Supplier<? extends RuntimeException> failure;
     private final CompletableFuture<@Nullable Void> released = new CompletableFuture<>();
-    private final ReentrantLock lock = new ReentrantLock();
-    private final Condition changed = lock.newCondition();
-    // Guarded by the lock.
+    // Guarded by this.
     private int skipped;
     private int fired;
     private boolean disarmed;
@@ -32,22 +29,25 @@ public final class Fault {
     /** The next exception, if it had to be created early to find out its type. */
     private @Nullable RuntimeException upcoming;
 
-    Fault(FaultPoint point, FaultAction action) {
+    /**
+     * Creates a fault.
+     *
+     * @param holds whether a call first blocks until the fault is released
+     * @param action runs after any hold
+     * @param failure supplies the exception to throw; null if the call proceeds
+     */
+    Fault(FaultPoint point, boolean holds, Runnable action, @Nullable Supplier<? extends RuntimeException> failure) {
         this.point = point;
         this.action = action;
-        if (!action.holds()) {
+        this.failure = failure;
+        if (!holds) {
             released.complete(null);
         }
     }
 
     /** Returns the number of calls that have triggered this fault. */
-    public int fired() {
-        lock.lock();
-        try {
-            return fired;
-        } finally {
-            lock.unlock();
-        }
+    public synchronized int fired() {
+        return fired;
     }
 
     /**
@@ -64,19 +64,15 @@ public final class Fault {
      *
      * @throws AssertionError if the timeout elapses first
      */
-    public void awaitFired(int times, Duration timeout) throws InterruptedException {
-        lock.lock();
-        try {
-            long leftNanos = timeout.toNanos();
-            while (fired < times) {
-                if (leftNanos <= 0) {
-                    throw new AssertionError("fault at " + point + " fired " + fired + " times in " + timeout + ", not "
-                            + times + " times");
-                }
-                leftNanos = changed.awaitNanos(leftNanos);
+    public synchronized void awaitFired(int times, Duration timeout) throws InterruptedException {
+        long deadlineNanos = Clock.system().nanoTime() + timeout.toNanos();
+        while (fired < times) {
+            long leftNanos = deadlineNanos - Clock.system().nanoTime();
+            if (leftNanos <= 0) {
+                throw new AssertionError(
+                        "fault at " + point + " fired " + fired + " times in " + timeout + ", not " + times + " times");
             }
-        } finally {
-            lock.unlock();
+            TimeUnit.NANOSECONDS.timedWait(this, leftNanos);
         }
     }
 
@@ -86,67 +82,39 @@ public final class Fault {
     }
 
     /** Stops this fault from firing. Calls that are already held stay blocked until {@link #release}. */
-    public void disarm() {
-        lock.lock();
-        try {
-            disarmed = true;
-        } finally {
-            lock.unlock();
-        }
+    public synchronized void disarm() {
+        disarmed = true;
     }
 
-    boolean isAfterEffect() {
-        return point.afterEffect();
-    }
-
-    boolean hasRecordCondition() {
-        return point.record() != null;
-    }
-
-    boolean isAbout(String transactionalId, ProducerRecord<byte[], byte[]> record) {
-        return point.isAbout(transactionalId, record);
+    FaultPoint point() {
+        return point;
     }
 
     boolean fails() {
-        return action.failure() != null;
-    }
-
-    boolean isAt(Invocation call) {
-        return point.isAt(call, this);
+        return failure != null;
     }
 
     /** Returns whether the fault would next fail an append with an exception that concerns only its record. */
-    boolean rejectsOneRecord() {
-        Supplier<? extends RuntimeException> failure = action.failure();
-        lock.lock();
-        try {
-            if (point.call() != LogCall.APPEND || failure == null || disarmed || fired >= point.times()) {
-                return false;
-            }
-            upcoming = upcoming == null ? failure.get() : upcoming;
-            return LogErrors.rejectsOneRecord(upcoming);
-        } finally {
-            lock.unlock();
+    synchronized boolean rejectsOneRecord() {
+        if (point.call() != LogCall.APPEND || failure == null || disarmed || fired >= point.times()) {
+            return false;
         }
+        upcoming = upcoming == null ? failure.get() : upcoming;
+        return LogErrors.rejectsOneRecord(upcoming);
     }
 
     /** Counts a matching call and returns whether it triggers the fault. */
-    boolean strikes() {
-        lock.lock();
-        try {
-            if (disarmed || fired >= point.times()) {
-                return false;
-            }
-            if (skipped < point.skip()) {
-                skipped++;
-                return false;
-            }
-            fired++;
-            changed.signalAll();
-            return true;
-        } finally {
-            lock.unlock();
+    synchronized boolean strikes() {
+        if (disarmed || fired >= point.times()) {
+            return false;
         }
+        if (skipped < point.skip()) {
+            skipped++;
+            return false;
+        }
+        fired++;
+        notifyAll();
+        return true;
     }
 
     CompletableFuture<@Nullable Void> released() {
@@ -172,22 +140,16 @@ public final class Fault {
 
     /** Runs the fault's action, then throws its exception if it has one. */
     void act() {
-        action.action().run();
-        Supplier<? extends RuntimeException> failure = action.failure();
+        action.run();
         if (failure != null) {
             throw takeUpcoming().orElseGet(failure);
         }
     }
 
-    private Optional<RuntimeException> takeUpcoming() {
-        lock.lock();
-        try {
-            Optional<RuntimeException> taken = Optional.ofNullable(upcoming);
-            upcoming = null;
-            return taken;
-        } finally {
-            lock.unlock();
-        }
+    private synchronized Optional<RuntimeException> takeUpcoming() {
+        Optional<RuntimeException> taken = Optional.ofNullable(upcoming);
+        upcoming = null;
+        return taken;
     }
 
     @Override

@@ -115,7 +115,7 @@ public final class FaultBuilder {
 
     /** Arms a fault that fails each selected call with an exception from the supplier. */
     public Fault fail(Supplier<? extends RuntimeException> failure) {
-        return arm(new FaultAction(false, FaultBuilder::nothing, failure));
+        return arm(false, FaultBuilder::nothing, failure);
     }
 
     /**
@@ -123,7 +123,7 @@ public final class FaultBuilder {
      * LogCall#ABORT} that has taken effect, it delays the returned future instead of blocking a thread.
      */
     public Fault hold() {
-        return arm(new FaultAction(true, FaultBuilder::nothing, null));
+        return arm(true, FaultBuilder::nothing, null);
     }
 
     /**
@@ -131,7 +131,7 @@ public final class FaultBuilder {
      * them with an exception from {@code failure}.
      */
     public Fault holdThenFail(Supplier<? extends RuntimeException> failure) {
-        return arm(new FaultAction(true, FaultBuilder::nothing, failure));
+        return arm(true, FaultBuilder::nothing, failure);
     }
 
     /**
@@ -141,7 +141,7 @@ public final class FaultBuilder {
      *     the call fails with that exception
      */
     public Fault run(Runnable action) {
-        return arm(new FaultAction(false, action, null));
+        return arm(false, action, null);
     }
 
     /** Arms a fault that only counts the selected calls; see {@link Fault#fired}. */
@@ -151,8 +151,9 @@ public final class FaultBuilder {
 
     private static void nothing() {}
 
-    private Fault arm(FaultAction action) {
-        Fault fault = new Fault(new FaultPoint(call, transactionalId, topic, record, skip, times, afterEffect), action);
+    private Fault arm(boolean holds, Runnable action, @Nullable Supplier<? extends RuntimeException> failure) {
+        var point = new FaultPoint(call, transactionalId, topic, record, skip, times, afterEffect);
+        var fault = new Fault(point, holds, action, failure);
         faults.arm(fault);
         return fault;
     }

@@ -73,15 +73,15 @@ final class Faults {
 
     /** Applies the faults that reject one record. They fire when it is produced, as the log's own checks do. */
     void check(Invocation append) {
-        apply(striking(append, fault -> !fault.isAfterEffect() && fault.rejectsOneRecord()));
+        apply(striking(append, fault -> !fault.point().afterEffect() && fault.rejectsOneRecord()));
     }
 
     void before(Invocation call) {
-        apply(striking(call, fault -> !fault.isAfterEffect() && !fault.rejectsOneRecord()));
+        apply(striking(call, fault -> !fault.point().afterEffect() && !fault.rejectsOneRecord()));
     }
 
     void after(Invocation call) {
-        apply(striking(call, Fault::isAfterEffect));
+        apply(striking(call, fault -> fault.point().afterEffect()));
     }
 
     private static void apply(List<Fault> faults) {
@@ -97,7 +97,7 @@ final class Faults {
      * @return a future of the injected exception, if any, which completes once no fault delays the call
      */
     CompletableFuture<Optional<RuntimeException>> afterReply(Invocation call) {
-        List<Fault> striking = striking(call, Fault::isAfterEffect);
+        List<Fault> striking = striking(call, fault -> fault.point().afterEffect());
         return CompletableFuture.allOf(striking.stream().map(Fault::released).toArray(CompletableFuture<?>[]::new))
                 .thenApply(ignored -> failureOf(striking));
     }
@@ -114,7 +114,7 @@ final class Faults {
     private List<Fault> striking(Invocation call, Predicate<Fault> isDue) {
         List<Fault> striking = new ArrayList<>();
         for (Fault fault : armed) {
-            if (fault.isAt(call) && isDue.test(fault) && fault.strikes()) {
+            if (fault.point().isAt(call, fault) && isDue.test(fault) && fault.strikes()) {
                 striking.add(fault);
                 if (fault.fails()) {
                     break;
@@ -133,11 +133,11 @@ final class Faults {
             byte @Nullable [] value,
             Header[] headers) {
         Set<Fault> about = new HashSet<>();
-        if (timestamp >= 0 && armed.stream().anyMatch(Fault::hasRecordCondition)) {
+        if (timestamp >= 0 && armed.stream().anyMatch(fault -> fault.point().record() != null)) {
             var record = new ProducerRecord<>(
                     partition.topic(), partition.partition(), timestamp, key, value, new RecordHeaders(headers));
             armed.stream()
-                    .filter(fault -> fault.isAbout(transactionalId, record))
+                    .filter(fault -> fault.point().isAbout(transactionalId, record))
                     .forEach(about::add);
         }
         return new Invocation(LogCall.APPEND, transactionalId, Set.of(partition.topic()), about);

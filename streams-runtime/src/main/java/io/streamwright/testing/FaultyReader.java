@@ -10,16 +10,8 @@ import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 
 /** Injects faults into a reader. A failed poll moves no position. Confined to the thread that opened it. */
-final class FaultyReader implements LogReader {
+record FaultyReader(LogReader reader, Faults faults) implements LogReader {
     private static final String CHANGELOG = "-changelog";
-
-    private final LogReader reader;
-    private final Faults faults;
-
-    FaultyReader(LogReader reader, Faults faults) {
-        this.reader = reader;
-        this.faults = faults;
-    }
 
     @Override
     public void assign(Collection<TopicPartition> partitions) {

@@ -114,12 +114,8 @@ public class MockProcessorContext<KForward, VForward> extends MockContext
 
     /** Returns the records forwarded to the named child, including those forwarded to all children. */
     public List<CapturedForward<? extends KForward, ? extends VForward>> forwarded(String childName) {
-        List<CapturedForward<? extends KForward, ? extends VForward>> received = new ArrayList<>();
-        for (CapturedForward<? extends KForward, ? extends VForward> capture : forwarded) {
-            if (capture.childName().map(childName::equals).orElse(true)) {
-                received.add(capture);
-            }
-        }
+        List<CapturedForward<? extends KForward, ? extends VForward>> received = new ArrayList<>(forwarded);
+        received.removeIf(capture -> !capture.childName().map(childName::equals).orElse(true));
         return received;
     }
 

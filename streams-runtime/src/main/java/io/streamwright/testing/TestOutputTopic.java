@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.StringJoiner;
+import java.util.function.Supplier;
 import org.apache.kafka.common.serialization.Deserializer;
 import org.jspecify.annotations.Nullable;
 
@@ -66,11 +67,7 @@ public class TestOutputTopic<K, V> {
 
     /** Consumes and returns all unread records. */
     public List<TestRecord<K, V>> readRecordsToList() {
-        List<TestRecord<K, V>> records = new ArrayList<>();
-        while (!isEmpty()) {
-            records.add(readRecord());
-        }
-        return records;
+        return readAll(this::readRecord);
     }
 
     /**
@@ -93,21 +90,21 @@ public class TestOutputTopic<K, V> {
 
     /** Consumes all unread records and returns their keys and values. */
     public List<KeyValue<K, V>> readKeyValuesToList() {
-        List<KeyValue<K, V>> pairs = new ArrayList<>();
-        while (!isEmpty()) {
-            pairs.add(readKeyValue());
-        }
-        return pairs;
+        return readAll(this::readKeyValue);
     }
 
     /** Consumes all unread records and returns their values. */
     @SuppressWarnings("NullAway") // a tombstone's value is null in the list, as in Kafka Streams
     public List<V> readValuesToList() {
-        List<V> values = new ArrayList<>();
+        return readAll(this::readValue);
+    }
+
+    private <T> List<T> readAll(Supplier<T> next) {
+        List<T> all = new ArrayList<>();
         while (!isEmpty()) {
-            values.add(readValue());
+            all.add(next.get());
         }
-        return values;
+        return all;
     }
 
     /** Returns the number of unread records. */

@@ -11,6 +11,10 @@ import io.streamwright.processor.StateStore;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.SessionStore;
 import io.streamwright.state.SessionStoreWithHeaders;
+import io.streamwright.state.TimestampedKeyValueStore;
+import io.streamwright.state.TimestampedKeyValueStoreWithHeaders;
+import io.streamwright.state.TimestampedWindowStore;
+import io.streamwright.state.TimestampedWindowStoreWithHeaders;
 import io.streamwright.state.ValueAndTimestamp;
 import io.streamwright.state.ValueTimestampHeaders;
 import io.streamwright.state.VersionedKeyValueStore;
@@ -129,7 +133,7 @@ public class TopologyTestDriver implements Closeable {
         try {
             partitions.forEach(log::create);
             topics.named().stream().filter(topic -> !log.hasTopic(topic)).forEach(topic -> log.create(topic, 1));
-            app = DriverApp.open(topology, adaptation, settings, topics, log, clock, asInProduction);
+            app = new DriverApp(topology, adaptation, settings, topics, log, clock, asInProduction);
         } catch (RuntimeException | Error e) {
             log.close();
             throw e;
@@ -364,13 +368,13 @@ public class TopologyTestDriver implements Closeable {
      * @throws IllegalArgumentException if it has several partitions
      */
     public <K, V> @Nullable KeyValueStore<K, ValueAndTimestamp<V>> getTimestampedKeyValueStore(String name) {
-        return DriverStores.timestamped(stores.only(name));
+        return DriverStores.withoutHeaders(TimestampedKeyValueStore.class, stores.only(name));
     }
 
     /** Returns one partition of a timestamped key-value store, or null if there is no such store or partition. */
     public <K, V> @Nullable KeyValueStore<K, ValueAndTimestamp<V>> getTimestampedKeyValueStore(
             String name, int partition) {
-        return DriverStores.timestamped(stores.of(name, partition));
+        return DriverStores.withoutHeaders(TimestampedKeyValueStore.class, stores.of(name, partition));
     }
 
     /**
@@ -397,12 +401,12 @@ public class TopologyTestDriver implements Closeable {
      * @throws IllegalArgumentException if it has several partitions
      */
     public <K, V> @Nullable WindowStore<K, ValueAndTimestamp<V>> getTimestampedWindowStore(String name) {
-        return DriverStores.timestampedWindows(stores.only(name));
+        return DriverStores.withoutHeaders(TimestampedWindowStore.class, stores.only(name));
     }
 
     /** Returns one partition of a timestamped window store, or null if there is no such store or partition. */
     public <K, V> @Nullable WindowStore<K, ValueAndTimestamp<V>> getTimestampedWindowStore(String name, int partition) {
-        return DriverStores.timestampedWindows(stores.of(name, partition));
+        return DriverStores.withoutHeaders(TimestampedWindowStore.class, stores.of(name, partition));
     }
 
     /**
@@ -411,12 +415,12 @@ public class TopologyTestDriver implements Closeable {
      * @throws IllegalArgumentException if it has several partitions
      */
     public <K, V> @Nullable SessionStore<K, V> getSessionStore(String name) {
-        return DriverStores.sessions(stores.only(name));
+        return DriverStores.withoutHeaders(SessionStore.class, stores.only(name));
     }
 
     /** Returns one partition of a session store, or null if there is no such store or partition. */
     public <K, V> @Nullable SessionStore<K, V> getSessionStore(String name, int partition) {
-        return DriverStores.sessions(stores.of(name, partition));
+        return DriverStores.withoutHeaders(SessionStore.class, stores.of(name, partition));
     }
 
     /**
@@ -427,7 +431,7 @@ public class TopologyTestDriver implements Closeable {
      */
     public <K, V> @Nullable KeyValueStore<K, ValueTimestampHeaders<V>> getTimestampedKeyValueStoreWithHeaders(
             String name) {
-        return DriverStores.withHeaders(stores.only(name));
+        return DriverStores.as(TimestampedKeyValueStoreWithHeaders.class, stores.only(name));
     }
 
     /**
@@ -436,7 +440,7 @@ public class TopologyTestDriver implements Closeable {
      */
     public <K, V> @Nullable KeyValueStore<K, ValueTimestampHeaders<V>> getTimestampedKeyValueStoreWithHeaders(
             String name, int partition) {
-        return DriverStores.withHeaders(stores.of(name, partition));
+        return DriverStores.as(TimestampedKeyValueStoreWithHeaders.class, stores.of(name, partition));
     }
 
     /**
@@ -446,7 +450,7 @@ public class TopologyTestDriver implements Closeable {
      * @throws IllegalArgumentException if the store has several partitions
      */
     public <K, V> @Nullable WindowStore<K, ValueTimestampHeaders<V>> getTimestampedWindowStoreWithHeaders(String name) {
-        return DriverStores.windowsWithHeaders(stores.only(name));
+        return DriverStores.as(TimestampedWindowStoreWithHeaders.class, stores.only(name));
     }
 
     /**
@@ -455,7 +459,7 @@ public class TopologyTestDriver implements Closeable {
      */
     public <K, V> @Nullable WindowStore<K, ValueTimestampHeaders<V>> getTimestampedWindowStoreWithHeaders(
             String name, int partition) {
-        return DriverStores.windowsWithHeaders(stores.of(name, partition));
+        return DriverStores.as(TimestampedWindowStoreWithHeaders.class, stores.of(name, partition));
     }
 
     /**
@@ -465,7 +469,7 @@ public class TopologyTestDriver implements Closeable {
      * @throws IllegalArgumentException if the store has several partitions
      */
     public <K, V> @Nullable SessionStoreWithHeaders<K, V> getSessionStoreWithHeaders(String name) {
-        return DriverStores.sessionsWithHeaders(stores.only(name));
+        return DriverStores.as(SessionStoreWithHeaders.class, stores.only(name));
     }
 
     /**
@@ -473,7 +477,7 @@ public class TopologyTestDriver implements Closeable {
      * become part of the next transaction.
      */
     public <K, V> @Nullable SessionStoreWithHeaders<K, V> getSessionStoreWithHeaders(String name, int partition) {
-        return DriverStores.sessionsWithHeaders(stores.of(name, partition));
+        return DriverStores.as(SessionStoreWithHeaders.class, stores.of(name, partition));
     }
 
     /**
@@ -482,7 +486,7 @@ public class TopologyTestDriver implements Closeable {
      * @throws IllegalArgumentException if the store has several partitions
      */
     public <K, V> @Nullable VersionedKeyValueStore<K, V> getVersionedKeyValueStore(String name) {
-        return DriverStores.versioned(stores.only(name));
+        return DriverStores.as(VersionedKeyValueStore.class, stores.only(name));
     }
 
     /**
@@ -490,7 +494,7 @@ public class TopologyTestDriver implements Closeable {
      * the next transaction.
      */
     public <K, V> @Nullable VersionedKeyValueStore<K, V> getVersionedKeyValueStore(String name, int partition) {
-        return DriverStores.versioned(stores.of(name, partition));
+        return DriverStores.as(VersionedKeyValueStore.class, stores.of(name, partition));
     }
 
     /**
