@@ -23,8 +23,13 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A task that moves stays unassigned until its owner has closed it and requested another rebalance. All other tasks
  * keep running.
+ *
+ * @param placement decides which member should run each task
+ * @param matching supplies the topics that matched the source patterns when {@code placement} last ran
+ * @param fingerprint the hash of this instance's topology, with which {@link TopologyAgreement} detects
+ *     incompatible members
  */
-public final class GroupLeader {
+public record GroupLeader(TaskPlacement placement, Supplier<Set<String>> matching, Clock clock, String fingerprint) {
     private static final Logger LOG = LoggerFactory.getLogger(GroupLeader.class);
 
     private static final String REFUSAL =
@@ -32,34 +37,6 @@ public final class GroupLeader {
                     + "other stores. Compare Topology.describe() of both; to change that, stop all instances before the"
                     + " first one starts with the new topology, or give it another application.id";
     private static final Duration AT_ONCE = Duration.ofMillis(1);
-
-    private final TaskPlacement placement;
-    private final Supplier<Set<String>> matching;
-    private final Clock clock;
-    private final String fingerprint;
-
-    /**
-     * Creates the assignment logic that this instance runs when it is the group leader.
-     *
-     * @param placement decides which member should run each task
-     * @param matching supplies the topics that matched the source patterns when {@code placement} last ran
-     * @param fingerprint the hash of this instance's topology, with which {@link TopologyAgreement} detects
-     *     incompatible members
-     */
-    public GroupLeader(TaskPlacement placement, Supplier<Set<String>> matching, Clock clock, String fingerprint) {
-        this.placement = placement;
-        this.matching = matching;
-        this.clock = clock;
-        this.fingerprint = fingerprint;
-    }
-
-    /**
-     * Returns the hash of this instance's sub-topologies' input topics and stores, which is used to detect group
-     * members with an incompatible topology.
-     */
-    public String fingerprint() {
-        return fingerprint;
-    }
 
     /** Returns the assignments for the given subscriptions. Both maps are keyed by member id. */
     public Map<String, MemberAssignment> lead(Map<String, MemberState> members) {

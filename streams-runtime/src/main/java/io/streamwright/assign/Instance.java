@@ -30,20 +30,7 @@ public record Instance(
         tags = Map.copyOf(tags);
     }
 
-    /** Describes an instance that serves no routed queries. */
-    public Instance(UUID process, int workers, String host, String rack, Map<String, String> tags, String fingerprint) {
-        this(process, workers, host, rack, tags, fingerprint, "");
-    }
-
     public Instance with(int newWorkers) {
         return new Instance(process, newWorkers, host, rack, tags, fingerprint, queryHost);
-    }
-
-    /**
-     * Describes an instance that reports no hash of its topology, so that the group leader does not check its
-     * compatibility.
-     */
-    Instance(UUID process, int workers, String host, String rack, Map<String, String> tags) {
-        this(process, workers, host, rack, tags, "");
     }
 }

@@ -68,9 +68,8 @@ public record InternalTopicSettings(Map<String, String> common) {
                 settings = windowed();
             }
             if (specified.spec() instanceof VersionedStoreSpec<?, ?> versioned) {
-                settings.put(
-                        TopicConfig.MIN_COMPACTION_LAG_MS_CONFIG,
-                        sum(versioned.supplier().historyRetentionMs(), EXTRA_COMPACTION_LAG_MS));
+                long lagMs = LongMath.saturatedAdd(versioned.supplier().historyRetentionMs(), EXTRA_COMPACTION_LAG_MS);
+                settings.put(TopicConfig.MIN_COMPACTION_LAG_MS_CONFIG, Long.toString(lagMs));
                 // Brokers reject a maximum below the minimum.
                 settings.remove(TopicConfig.MAX_COMPACTION_LAG_MS_CONFIG);
             }
@@ -84,9 +83,5 @@ public record InternalTopicSettings(Map<String, String> common) {
         settings.put(TopicConfig.CLEANUP_POLICY_CONFIG, policy);
         settings.put(TopicConfig.MESSAGE_TIMESTAMP_TYPE_CONFIG, "CreateTime");
         return settings;
-    }
-
-    private static String sum(long retentionMs, long extraMs) {
-        return Long.toString(LongMath.saturatedAdd(retentionMs, extraMs));
     }
 }

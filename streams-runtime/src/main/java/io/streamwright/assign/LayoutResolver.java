@@ -1,5 +1,7 @@
 package io.streamwright.assign;
 
+import static java.util.Objects.requireNonNull;
+
 import io.streamwright.Strictness;
 import io.streamwright.errors.MisconfiguredInternalTopicException;
 import io.streamwright.errors.MissingSourceTopicException;
@@ -171,10 +173,7 @@ public final class LayoutResolver {
     }
 
     private void changelog(String store, int partitions, Map<String, TopicSpec> internal) {
-        StoreNode node = blueprint.stores().get(store);
-        if (node == null) {
-            throw new IllegalArgumentException("the topology has no store " + store);
-        }
+        StoreNode node = requireNonNull(blueprint.stores().get(store));
         node.changelog()
                 .filter(TopicRef::internal)
                 .filter(ref -> node.sourceAsChangelog().isEmpty())

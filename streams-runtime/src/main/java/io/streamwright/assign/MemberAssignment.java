@@ -1,11 +1,13 @@
 package io.streamwright.assign;
 
+import com.google.common.collect.Maps;
 import io.streamwright.processor.TaskId;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The assignment that the group leader sends to one instance.
@@ -97,5 +99,10 @@ public record MemberAssignment(
         Map<String, Set<TaskId>> copy = new LinkedHashMap<>();
         byHost.forEach((host, tasks) -> copy.put(host, Set.copyOf(tasks)));
         return Collections.unmodifiableMap(copy);
+    }
+
+    /** Returns the hosts that have a task, in one of the maps by host. */
+    public static Stream<String> hostsOf(TaskId task, Map<String, Set<TaskId>> byHost) {
+        return Maps.filterValues(byHost, tasks -> tasks.contains(task)).keySet().stream();
     }
 }

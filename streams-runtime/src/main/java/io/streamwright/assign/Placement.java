@@ -18,11 +18,6 @@ public record Placement(Map<String, Set<TaskId>> active, Map<String, Set<TaskId>
         standby = Map.copyOf(standby);
     }
 
-    /** Returns an assignment with no standbys and no follow-up rebalance. */
-    public static Placement of(Map<String, Set<TaskId>> active) {
-        return new Placement(active, Map.of(), Optional.empty());
-    }
-
     Set<TaskId> active(String member) {
         return active.getOrDefault(member, Set.of());
     }

@@ -1,19 +1,13 @@
 package io.streamwright.assign;
 
+import com.google.common.collect.ImmutableSortedSet;
 import io.streamwright.processor.TaskId;
-import java.util.Collection;
-import java.util.Collections;
 import java.util.SortedSet;
-import java.util.TreeSet;
 
 /** The active and standby tasks assigned to one process. */
 public record ProcessTasks(SortedSet<TaskId> active, SortedSet<TaskId> standbys) {
     public ProcessTasks {
-        active = sorted(active);
-        standbys = sorted(standbys);
-    }
-
-    private static SortedSet<TaskId> sorted(Collection<TaskId> tasks) {
-        return Collections.unmodifiableSortedSet(new TreeSet<>(tasks));
+        active = ImmutableSortedSet.copyOf(active);
+        standbys = ImmutableSortedSet.copyOf(standbys);
     }
 }

@@ -1,5 +1,6 @@
 package io.streamwright.assign;
 
+import com.google.common.collect.Sets;
 import io.streamwright.errors.TaskAssignmentException;
 import io.streamwright.processor.TaskId;
 import io.streamwright.processor.assignment.ApplicationState;
@@ -28,24 +29,18 @@ import org.jspecify.annotations.Nullable;
  * An assignor's result with the outcome of its validation (KIP-924).
  *
  * <p>An invalid result is kept so that the assignor can be notified before it is rejected.
+ *
+ * @param followUp the earliest follow-up rebalance that the assignor requested, if any
+ * @param error the validation error to pass to {@link TaskAssignor#onAssignmentComputed}. It is {@code NONE} if the
+ *     only defect is an unassigned task, for which there is no error code, although such an assignment is still
+ *     rejected
+ * @param fault why the assignment is invalid or incomplete, if it is
  */
-public final class TaskDistribution {
-    private final SortedMap<ProcessId, ProcessTasks> shares;
-    private final Optional<Instant> followUp;
-    private final AssignmentError error;
-    private final Optional<String> fault;
-
-    private TaskDistribution(
-            SortedMap<ProcessId, ProcessTasks> shares,
-            Optional<Instant> followUp,
-            AssignmentError error,
-            Optional<String> fault) {
-        this.shares = Collections.unmodifiableSortedMap(shares);
-        this.followUp = followUp;
-        this.error = error;
-        this.fault = fault;
-    }
-
+public record TaskDistribution(
+        SortedMap<ProcessId, ProcessTasks> shares,
+        Optional<Instant> followUp,
+        AssignmentError error,
+        Optional<String> fault) {
     /**
      * Runs a configured assignor over all tasks and processes, and validates the result.
      *
@@ -72,7 +67,7 @@ public final class TaskDistribution {
             }
         }
         return new TaskDistribution(
-                shares,
+                Collections.unmodifiableSortedMap(shares),
                 result.assignment().stream()
                         .flatMap(assignment -> assignment.followupRebalanceDeadline().stream())
                         .min(Instant::compareTo),
@@ -110,10 +105,10 @@ public final class TaskDistribution {
                         + ": these tasks have no stores that a standby could follow");
             case MISSING_PROCESS_ID ->
                 Optional.of(fault(error, Set.of()) + " processes="
-                        + without(processes(application), processes(result))
+                        + Sets.difference(processes(application), processes(result))
                         + ": each needs an assignment, even one without tasks");
             case UNKNOWN_PROCESS_ID -> {
-                Set<ProcessId> unknown = without(processes(result), processes(application));
+                Set<ProcessId> unknown = Sets.difference(processes(result), processes(application));
                 yield Optional.of(fault(error, tasksOf(result, unknown)) + " processes=" + unknown
                         + ": the application has no such processes");
             }
@@ -133,9 +128,8 @@ public final class TaskDistribution {
     }
 
     private static Set<TaskId> unknownTasks(ApplicationState application, TaskAssignment result) {
-        Set<TaskId> unknown = tasksOf(result, processes(result));
-        unknown.removeAll(application.allTasks().keySet());
-        return unknown;
+        return Sets.difference(
+                tasksOf(result, processes(result)), application.allTasks().keySet());
     }
 
     private static Set<TaskId> repeated(TaskAssignment result) {
@@ -177,12 +171,6 @@ public final class TaskDistribution {
         return processes;
     }
 
-    private static Set<ProcessId> without(Set<ProcessId> all, Set<ProcessId> some) {
-        Set<ProcessId> rest = new TreeSet<>(all);
-        rest.removeAll(some);
-        return rest;
-    }
-
     private static SortedSet<TaskId> ids(KafkaStreamsAssignment assignment, AssignedTask.Type type) {
         SortedSet<TaskId> ids = new TreeSet<>();
         for (AssignedTask task : assignment.tasks().values()) {
@@ -191,14 +179,6 @@ public final class TaskDistribution {
             }
         }
         return ids;
-    }
-
-    /**
-     * Returns the validation error to pass to {@link TaskAssignor#onAssignmentComputed}. It is {@code NONE} if the only
-     * defect is an unassigned task, for which there is no error code, although such an assignment is still rejected.
-     */
-    public AssignmentError error() {
-        return error;
     }
 
     /** Returns whether the assignment passed validation and makes every task active on some process. */
@@ -211,6 +191,7 @@ public final class TaskDistribution {
      *
      * @throws TaskAssignmentException if the assignment is invalid or incomplete
      */
+    @Override
     public SortedMap<ProcessId, ProcessTasks> shares() {
         requireComplete();
         return shares;
@@ -221,10 +202,5 @@ public final class TaskDistribution {
         fault.ifPresent(message -> {
             throw new TaskAssignmentException(message);
         });
-    }
-
-    /** Returns the earliest follow-up rebalance that the assignor requested, if any. */
-    public Optional<Instant> followUp() {
-        return followUp;
     }
 }

@@ -1,5 +1,7 @@
 package io.streamwright.assign;
 
+import static java.util.Objects.requireNonNull;
+
 import io.streamwright.processor.TaskId;
 import io.streamwright.processor.assignment.TaskInfo;
 import io.streamwright.processor.assignment.TaskTopicPartition;
@@ -54,10 +56,7 @@ public final class TaskInfos {
     private static Set<TopicPartition> changelogs(Blueprint blueprint, String applicationId, TaskSpec task) {
         Set<TopicPartition> changelogs = new LinkedHashSet<>();
         for (String name : task.subTopology().stores()) {
-            StoreNode store = blueprint.stores().get(name);
-            if (store == null) {
-                throw new IllegalArgumentException("the topology has no store " + name);
-            }
+            StoreNode store = requireNonNull(blueprint.stores().get(name));
             store.changelog()
                     .map(topic -> new TopicPartition(
                             topic.resolve(applicationId), task.id().partition()))

@@ -1,5 +1,6 @@
 package io.streamwright.assign;
 
+import com.google.common.collect.Maps;
 import com.google.common.hash.Hashing;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.StoreNode;
@@ -7,7 +8,6 @@ import io.streamwright.topology.SubTopology;
 import io.streamwright.topology.TopicRef;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -72,13 +72,10 @@ public final class TopologyAgreement {
                         .thenComparing(TopologyAgreement::markOf))
                 .map(TopologyAgreement::markOf)
                 .orElse("");
-        Set<String> incompatible = new HashSet<>();
-        members.forEach((member, state) -> {
-            if (!markOf(state).isEmpty() && !markOf(state).equals(shared)) {
-                incompatible.add(member);
-            }
-        });
-        return incompatible;
+        return Maps.filterValues(
+                        members,
+                        state -> !markOf(state).isEmpty() && !markOf(state).equals(shared))
+                .keySet();
     }
 
     private static String markOf(MemberState state) {

@@ -114,7 +114,7 @@ final class AssignmentSettingsTest {
     }
 
     private static MemberState member(int number, String rack, Set<TaskId> held) {
-        var instance = new Instance(new UUID(0, number), 1, "", rack, Map.of("zone", rack));
+        var instance = new Instance(new UUID(0, number), 1, "", rack, Map.of("zone", rack), "", "");
         return new MemberState(instance, 1, held, Map.of(), "");
     }
 

@@ -134,7 +134,7 @@ class AssignorPlacementTest {
 
     private static MemberState member(int number, Set<TaskId> held, Map<TaskId, Long> positions) {
         return new MemberState(
-                new Instance(new UUID(0, number), 2, "host:" + number, "r1", Map.of("zone", "z1")),
+                new Instance(new UUID(0, number), 2, "host:" + number, "r1", Map.of("zone", "z1"), "", ""),
                 1,
                 held,
                 positions,

@@ -39,7 +39,7 @@ final class EvenPlacement implements TaskPlacement {
         evenOut(shares);
         Map<String, Set<TaskId>> placed = new HashMap<>();
         shares.forEach(share -> placed.put(share.member, share.tasks));
-        return Placement.of(placed);
+        return new Placement(placed, Map.of(), Optional.empty());
     }
 
     private static void evenOut(List<Share> shares) {

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -76,13 +77,13 @@ final class GroupLeaderTest {
     }
 
     private static MemberState state(Set<TaskId> held) {
-        return new MemberState(new Instance(new UUID(1, 2), 1, "", "", Map.of()), 7, held, Map.of(), "");
+        return new MemberState(new Instance(new UUID(1, 2), 1, "", "", Map.of(), "", ""), 7, held, Map.of(), "");
     }
 
     @Example
     void taskThatSomebodyElseHas_isNobodysInThisRebalance() {
         GroupLeader leader = new GroupLeader(
-                members -> Placement.of(Map.of("new", Set.copyOf(TASKS), "old", Set.of())),
+                members -> new Placement(Map.of("new", Set.copyOf(TASKS), "old", Set.of()), Map.of(), Optional.empty()),
                 Set::of,
                 Clock.system(),
                 "mine");
@@ -97,12 +98,13 @@ final class GroupLeaderTest {
     @Example
     void oneThatWasAway_hasNothingThatAnotherWasGivenSince() {
         GroupLeader leader = new GroupLeader(
-                members -> Placement.of(Map.of("owner", Set.copyOf(TASKS), "late", Set.of())),
+                members ->
+                        new Placement(Map.of("owner", Set.copyOf(TASKS), "late", Set.of()), Map.of(), Optional.empty()),
                 Set::of,
                 Clock.system(),
                 "mine");
         MemberState late = new MemberState(
-                new Instance(new UUID(1, 2), 1, "", "", Map.of()), 3, Set.of(TASKS.get(0)), Map.of(), "");
+                new Instance(new UUID(1, 2), 1, "", "", Map.of(), "", ""), 3, Set.of(TASKS.get(0)), Map.of(), "");
 
         Map<String, MemberAssignment> parts = leader.lead(Map.of("late", late, "owner", state(Set.of(TASKS.get(0)))));
 
@@ -112,8 +114,9 @@ final class GroupLeaderTest {
     @Example
     void rebalanceReason_namesNewMembersOrUnownedTasks() {
         MemberState late =
-                new MemberState(new Instance(new UUID(1, 2), 1, "", "", Map.of()), -1, Set.of(), Map.of(), "");
-        Placement placed = Placement.of(Map.of("a", Set.of(TASKS.get(0)), "b", Set.of(TASKS.get(1))));
+                new MemberState(new Instance(new UUID(1, 2), 1, "", "", Map.of(), "", ""), -1, Set.of(), Map.of(), "");
+        Placement placed =
+                new Placement(Map.of("a", Set.of(TASKS.get(0)), "b", Set.of(TASKS.get(1))), Map.of(), Optional.empty());
         Map<String, MemberState> known = Map.of("a", state(Set.of()), "b", state(Set.of()));
 
         assertThat(GroupLeader.reason(Map.of("a", state(Set.of()), "b", late), placed, Set.of()))
@@ -126,8 +129,8 @@ final class GroupLeaderTest {
     @Example
     void membersLearnWhoTakesRequests() {
         GroupLeader leader = new GroupLeader(new EvenPlacement(TASKS.subList(0, 1)), Set::of, Clock.system(), "mine");
-        MemberState reachable =
-                new MemberState(new Instance(new UUID(1, 2), 1, "here:80", "", Map.of()), 7, Set.of(), Map.of(), "");
+        MemberState reachable = new MemberState(
+                new Instance(new UUID(1, 2), 1, "here:80", "", Map.of(), "", ""), 7, Set.of(), Map.of(), "");
 
         Map<String, MemberAssignment> parts = leader.lead(Map.of("a", reachable));
 
@@ -137,8 +140,8 @@ final class GroupLeaderTest {
     @Example
     void oneThatAsksAllToStop_isHeardByAll() {
         GroupLeader leader = new GroupLeader(new EvenPlacement(TASKS), Set::of, Clock.system(), "mine");
-        MemberState asking =
-                new MemberState(new Instance(new UUID(1, 2), 1, "", "", Map.of()), 7, Set.of(), Map.of(), "disk full");
+        MemberState asking = new MemberState(
+                new Instance(new UUID(1, 2), 1, "", "", Map.of(), "", ""), 7, Set.of(), Map.of(), "disk full");
 
         Map<String, MemberAssignment> parts = leader.lead(Map.of("a", asking, "b", state(Set.of())));
 
@@ -147,7 +150,8 @@ final class GroupLeaderTest {
 
     @Example
     void moreWorkers_getMoreTasks() {
-        MemberState big = new MemberState(new Instance(new UUID(1, 3), 6, "", "", Map.of()), 7, Set.of(), Map.of(), "");
+        MemberState big =
+                new MemberState(new Instance(new UUID(1, 3), 6, "", "", Map.of(), "", ""), 7, Set.of(), Map.of(), "");
 
         Map<String, Set<TaskId>> placed = new EvenPlacement(TASKS)
                 .place(Map.of("small", state(Set.of()), "big", big))
@@ -160,7 +164,7 @@ final class GroupLeaderTest {
     @Example
     void whatIsWritten_isReadAgain() {
         MemberState state = new MemberState(
-                new Instance(new UUID(3, 4), 2, "host:1", "rack", Map.of("zone", "a"), "mine"),
+                new Instance(new UUID(3, 4), 2, "host:1", "rack", Map.of("zone", "a"), "mine", ""),
                 5,
                 Set.of(TASKS.get(1), new TaskId(1, 0)),
                 Map.of(TASKS.get(2), 17L),
@@ -182,7 +186,7 @@ final class GroupLeaderTest {
 
     private static MemberState running(String fingerprint, int generation, Set<TaskId> held) {
         return new MemberState(
-                new Instance(new UUID(1, 2), 1, "", "", Map.of(), fingerprint), generation, held, Map.of(), "");
+                new Instance(new UUID(1, 2), 1, "", "", Map.of(), fingerprint, ""), generation, held, Map.of(), "");
     }
 
     @Example

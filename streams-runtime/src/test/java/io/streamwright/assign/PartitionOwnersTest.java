@@ -49,7 +49,7 @@ final class PartitionOwnersTest {
     }
 
     private static byte[] holding(TaskId... tasks) {
-        var instance = new Instance(new UUID(1, 2), 1, "", "", Map.of());
+        var instance = new Instance(new UUID(1, 2), 1, "", "", Map.of(), "", "");
         return GroupFormat.write(new MemberState(instance, 7, Set.of(tasks), Map.of(), ""));
     }
 

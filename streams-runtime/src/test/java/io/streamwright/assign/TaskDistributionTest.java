@@ -82,7 +82,7 @@ class TaskDistributionTest {
 
     private static ProcessDescription description(ProcessId id, Set<TaskId> active, Map<TaskId, Long> lags) {
         return new ProcessDescription(
-                new Instance(id.id(), 2, "host:1", "rack", Map.of("zone", "z")),
+                new Instance(id.id(), 2, "host:1", "rack", Map.of("zone", "z"), "", ""),
                 new TreeMap<>(Map.of(id + "-1", active)),
                 new TreeSet<>(active),
                 new TreeSet<>(),
@@ -372,7 +372,7 @@ class TaskDistributionTest {
 
     @Test
     void descriptionsThatCannotBe_areRefused() {
-        Instance instance = new Instance(A.id(), 1, "", "", Map.of());
+        Instance instance = new Instance(A.id(), 1, "", "", Map.of(), "", "");
         assertThatThrownBy(() ->
                         new ProcessDescription(instance, new TreeMap<>(), new TreeSet<>(), new TreeSet<>(), Map.of()))
                 .hasMessageContaining("no member");

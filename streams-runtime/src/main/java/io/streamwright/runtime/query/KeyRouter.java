@@ -1,5 +1,7 @@
 package io.streamwright.runtime.query;
 
+import static io.streamwright.assign.MemberAssignment.hostsOf;
+
 import io.streamwright.StreamsConfig;
 import io.streamwright.assign.MemberAssignment;
 import io.streamwright.assign.TaskSpec;
@@ -9,7 +11,6 @@ import io.streamwright.runtime.query.RoutedCall.Route;
 import io.streamwright.store.query.KeyRead;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
@@ -62,20 +63,14 @@ final class KeyRouter {
         QueryTransport others = peers;
         if (others != null) {
             Stream<String> standbys =
-                    request.acceptsStandbys() ? hosts(assignment.standbyByQueryHost(), task) : Stream.empty();
-            Stream.concat(hosts(assignment.activeByQueryHost(), task), standbys)
+                    request.acceptsStandbys() ? hostsOf(task, assignment.standbyByQueryHost()) : Stream.empty();
+            Stream.concat(hostsOf(task, assignment.activeByQueryHost()), standbys)
                     .filter(host -> !host.equals(tasks.queryHost()))
                     .forEach(host -> routes.add(new Route(
                             "Instance " + host,
                             () -> others.send(host, QueryFormat.write(request)).thenApply(QueryFormat::readResponse))));
         }
         return routes.isEmpty() ? List.of(Route.none("task " + task + " " + whyUnreachable(task, assignment))) : routes;
-    }
-
-    private static Stream<String> hosts(Map<String, Set<TaskId>> byHost, TaskId task) {
-        return byHost.entrySet().stream()
-                .filter(host -> host.getValue().contains(task))
-                .map(Map.Entry::getKey);
     }
 
     private String whyUnreachable(TaskId task, MemberAssignment assignment) {

@@ -36,24 +36,10 @@ import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.serialization.Serializer;
 
 /** Serves instance, key, thread and lag metadata from the latest assignment. */
-public final class MetadataQueries {
+public record MetadataQueries(
+        StoreQueries stores, LocalTasks tasks, AppStatus status, String applicationId, HostInfo host) {
     /** The partition reported for keys of a global store, as in Kafka Streams. */
     private static final int NO_PARTITION = -1;
-
-    private final StoreQueries stores;
-    private final LocalTasks tasks;
-    private final AppStatus status;
-    private final String applicationId;
-    private final HostInfo host;
-
-    public MetadataQueries(
-            StoreQueries stores, LocalTasks tasks, AppStatus status, String applicationId, HostInfo host) {
-        this.stores = stores;
-        this.tasks = tasks;
-        this.status = status;
-        this.applicationId = applicationId;
-        this.host = host;
-    }
 
     /**
      * Returns the host, stores and partitions of each instance, for {@code StreamsApp.metadataForAllStreamsClients}.
@@ -179,10 +165,9 @@ public final class MetadataQueries {
         if (assignment.active().contains(task)) {
             return Optional.of(host);
         }
-        return assignment.activeByHost().entrySet().stream()
-                .filter(instance -> instance.getValue().contains(task))
-                .map(instance -> hostOf(instance.getKey()))
-                .findFirst();
+        return MemberAssignment.hostsOf(task, assignment.activeByHost())
+                .findFirst()
+                .map(MetadataQueries::hostOf);
     }
 
     private Set<HostInfo> standbyHosts(TaskId task, MemberAssignment assignment) {
@@ -190,11 +175,7 @@ public final class MetadataQueries {
         if (assignment.standby().contains(task)) {
             hosts.add(host);
         }
-        assignment.standbyByHost().forEach((address, standbys) -> {
-            if (standbys.contains(task)) {
-                hosts.add(hostOf(address));
-            }
-        });
+        MemberAssignment.hostsOf(task, assignment.standbyByHost()).forEach(address -> hosts.add(hostOf(address)));
         return hosts;
     }
 

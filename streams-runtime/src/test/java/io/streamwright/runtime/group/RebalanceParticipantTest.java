@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import org.apache.kafka.common.TopicPartition;
@@ -40,14 +41,14 @@ final class RebalanceParticipantTest {
     }
 
     private RebalanceParticipant withoutWorkers(String fingerprint) {
-        Instance instance = new Instance(new UUID(1, 2), 1, "", "", Map.of(), fingerprint);
+        Instance instance = new Instance(new UUID(1, 2), 1, "", "", Map.of(), fingerprint, "");
         return new RebalanceParticipant(
                 "app",
                 instance,
                 new Holder(),
                 new GroupLeader(
-                        members ->
-                                Placement.of(Map.of(members.keySet().iterator().next(), TASKS)),
+                        members -> new Placement(
+                                Map.of(members.keySet().iterator().next(), TASKS), Map.of(), Optional.empty()),
                         Set::of,
                         Clock.system(),
                         fingerprint),
