@@ -2,6 +2,7 @@ package io.streamwright.runtime;
 
 import io.streamwright.StreamsConfig;
 import io.streamwright.Topology;
+import io.streamwright.kstream.Window;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogRecord;
 import io.streamwright.rows.TopicDecoder;
@@ -10,7 +11,6 @@ import io.streamwright.runtime.query.RoutedQueries;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Metric;
@@ -70,12 +70,8 @@ record InspectedInstance(
                         entry.task(),
                         entry.value(),
                         entry.timestampMs(),
-                        entry.window()
-                                .map(window -> OptionalLong.of(window.start()))
-                                .orElse(OptionalLong.empty()),
-                        entry.window()
-                                .map(window -> OptionalLong.of(window.end()))
-                                .orElse(OptionalLong.empty())))
+                        entry.window().stream().mapToLong(Window::start).findAny(),
+                        entry.window().stream().mapToLong(Window::end).findAny()))
                 .toList();
     }
 }

@@ -41,7 +41,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.common.TopicPartition;
 
@@ -134,7 +133,8 @@ final class LocalMember implements RebalanceParticipant.Member {
                 settings.identity().process(),
                 settings.workers().count(),
                 config.getString(StreamsConfig.APPLICATION_SERVER_CONFIG),
-                rack(),
+                RuntimeSettings.consumerSetting(config.originals(), ConsumerConfig.CLIENT_RACK_CONFIG)
+                        .orElse(""),
                 config.getClientTags(),
                 TopologyAgreement.markOf(services.topology()),
                 services.localTasks().queryHost());
@@ -183,17 +183,6 @@ final class LocalMember implements RebalanceParticipant.Member {
                 || layout.patterns().stream()
                         .anyMatch(pattern -> pattern.matcher(topic).matches());
         return isOff ? 0 : FAILOVER_TIMEOUT_MS;
-    }
-
-    /** Returns {@code client.rack} under the most specific prefix, or an empty string if it is not set. */
-    private String rack() {
-        return Stream.of(StreamsConfig.MAIN_CONSUMER_PREFIX, StreamsConfig.CONSUMER_PREFIX, "")
-                .flatMap(prefix ->
-                        Optional.ofNullable(config.originals().get(prefix + ConsumerConfig.CLIENT_RACK_CONFIG))
-                                .stream())
-                .map(Object::toString)
-                .findFirst()
-                .orElse("");
     }
 
     @Override

@@ -66,17 +66,22 @@ record RuntimeSettings(
 
     /** Returns whether the user has given a setting to the consumers that read the input. */
     static boolean hasConsumerSetting(StreamsConfig config, String name) {
-        return Stream.of("", StreamsConfig.CONSUMER_PREFIX, StreamsConfig.MAIN_CONSUMER_PREFIX)
-                .anyMatch(prefix -> config.originals().get(prefix + name) != null);
+        return consumerSetting(config.originals(), name).isPresent();
+    }
+
+    /** Returns a setting of the main consumer, under the most specific prefix that it is given with. */
+    static Optional<String> consumerSetting(Map<String, Object> configs, String name) {
+        return Stream.of(StreamsConfig.MAIN_CONSUMER_PREFIX, StreamsConfig.CONSUMER_PREFIX, "")
+                .flatMap(prefix -> Stream.ofNullable(configs.get(prefix + name)))
+                .map(Object::toString)
+                .findFirst();
     }
 
     /** Returns the time between two polls after which a worker counts as hung. */
     long maxPollIntervalMs() {
         String name = ConsumerConfig.MAX_POLL_INTERVAL_MS_CONFIG;
-        return Stream.of(StreamsConfig.MAIN_CONSUMER_PREFIX, StreamsConfig.CONSUMER_PREFIX, "")
-                .flatMap(prefix -> Stream.ofNullable(configs.get(prefix + name)))
-                .findFirst()
-                .map(value -> (Long) ConfigDef.parseType(name, value.toString(), ConfigDef.Type.LONG))
+        return consumerSetting(configs, name)
+                .map(value -> (Long) ConfigDef.parseType(name, value, ConfigDef.Type.LONG))
                 .orElse(DEFAULT_MAX_POLL_INTERVAL_MS);
     }
 
@@ -117,19 +122,23 @@ record RuntimeSettings(
     }
 
     RuntimeSettings with(TransactionErrorHandler handler) {
+        return with(stateDirectory, workers.with(handler), task);
+    }
+
+    RuntimeSettings with(Path newStateDirectory, WorkerSettings newWorkers, TaskSettings newTask) {
         return new RuntimeSettings(
                 applicationId,
                 identity,
                 logAddress,
                 configs,
-                stateDirectory,
-                workers.with(handler),
+                newStateDirectory,
+                newWorkers,
                 offsetReset,
                 keySerde,
                 valueSerde,
                 extraRetentionMs,
                 snapshots,
-                task);
+                newTask);
     }
 
     /** Kafka Streams creates a default serde only for a node that needs it. */

@@ -99,11 +99,7 @@ public final class SteppedApp {
     /** Returns deterministic settings: one worker, no poll timeout and no jitter. */
     private static RuntimeSettings deterministic(RuntimeSettings given, Path stateDirectory) {
         ErrorRules errors = given.workers().errors();
-        return new RuntimeSettings(
-                given.applicationId(),
-                given.identity(),
-                given.logAddress(),
-                given.configs(),
+        return given.with(
                 stateDirectory,
                 new WorkerSettings(
                         given.workers().namePrefix(),
@@ -117,11 +113,6 @@ public final class SteppedApp {
                                 errors.requestTimeoutMs(),
                                 errors.retryBackoffMs(),
                                 Jitter.NONE)),
-                given.offsetReset(),
-                given.keySerde(),
-                given.valueSerde(),
-                given.extraRetentionMs(),
-                given.snapshots(),
                 given.strictness() == Strictness.STRICT ? given.task() : skippingUnreadableGlobals(given.task()));
     }
 

@@ -1,5 +1,7 @@
 package io.streamwright.runtime;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.collect.Maps;
 import io.streamwright.AutoOffsetReset;
 import io.streamwright.Strictness;
@@ -112,10 +114,7 @@ final class TaskDefinitions {
     List<TaskStore> stores(TaskSpec spec) {
         List<TaskStore> stores = new ArrayList<>();
         for (String name : spec.subTopology().stores()) {
-            StoreNode node = topology.stores().get(name);
-            if (node == null) {
-                throw new IllegalArgumentException("the topology has no store " + name);
-            }
+            StoreNode node = requireNonNull(topology.stores().get(name));
             Optional<TopicPartition> changelog = node.changelog()
                     .map(topic -> new TopicPartition(
                             topic.resolve(settings.applicationId()), spec.id().partition()));

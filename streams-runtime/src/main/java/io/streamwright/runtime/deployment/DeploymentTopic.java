@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.TopicConfig;
@@ -77,20 +78,23 @@ public final class DeploymentTopic {
     Deployment read() {
         Map<String, StoreRecord> stores = new HashMap<>();
         Map<String, String> others = new HashMap<>();
-        long end = exists()
-                ? Objects.requireNonNull(
-                        log.topics().stableOffsets(Set.of(partition)).get(partition))
-                : 0;
-        CommittedScan.scan(log, partition, end, record -> {
-            apply(record, stores, others);
-            return true;
-        });
+        forEach(record -> apply(record, stores, others));
         return new Deployment(stores, others);
     }
 
-    /** Looks for the topic in the list of all topics, because listing needs no ACL, whereas describing a topic does. */
-    private boolean exists() {
-        return log.topics().names().contains(name());
+    /**
+     * Visits the committed records, if the topic exists. Looks for it in the list of all topics, because listing needs
+     * no ACL, whereas describing a topic does.
+     */
+    void forEach(Consumer<LogRecord> visitor) {
+        if (log.topics().names().contains(name())) {
+            long end = Objects.requireNonNull(
+                    log.topics().stableOffsets(Set.of(partition)).get(partition));
+            CommittedScan.scan(log, partition, end, record -> {
+                visitor.accept(record);
+                return true;
+            });
+        }
     }
 
     private void apply(LogRecord record, Map<String, StoreRecord> stores, Map<String, String> others) {

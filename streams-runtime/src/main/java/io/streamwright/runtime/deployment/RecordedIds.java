@@ -12,7 +12,6 @@ import io.streamwright.log.LogErrors;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.WriterOptions;
-import io.streamwright.log.client.CommittedScan;
 import io.streamwright.log.client.PartitionLookups;
 import io.streamwright.log.client.SubstituteId;
 import io.streamwright.loop.Clock;
@@ -83,11 +82,7 @@ public final class RecordedIds {
 
     private Map<String, Uuid> scan() {
         Map<String, Uuid> ids = new HashMap<>();
-        if (!log.topics().names().contains(partition.topic())) {
-            return ids;
-        }
-        long end = requireNonNull(log.topics().stableOffsets(Set.of(partition)).get(partition));
-        CommittedScan.scan(log, partition, end, record -> {
+        new DeploymentTopic(log, applicationId, Clock.system()).forEach(record -> {
             if (includes(record)) {
                 String topic = new String(requireNonNull(record.key()), UTF_8).substring(KEY_PREFIX.length());
                 byte[] value = record.value();
@@ -98,7 +93,6 @@ public final class RecordedIds {
                     ids.put(topic, SubstituteId.RECORDED.withLowerHalf(bits));
                 }
             }
-            return true;
         });
         return ids;
     }

@@ -1,5 +1,7 @@
 package io.streamwright.runtime.offsets;
 
+import static io.streamwright.log.client.PartitionLookups.all;
+
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.streamwright.log.LogClient;
@@ -105,11 +107,6 @@ public record ExpiredOffsetsCheck(LogClient log, String groupId, OffsetHistory h
         requireUnwritten(
                 log.topics().endOffsets(task.inputs()),
                 Maps.filterValues(log.topics().stableOffsets(task.internal()), end -> end > 0));
-    }
-
-    private static CompletableFuture<Map<TopicPartition, Long>> all(Map<TopicPartition, CompletableFuture<Long>> ends) {
-        return CompletableFuture.allOf(ends.values().toArray(CompletableFuture<?>[]::new))
-                .thenApply(done -> Maps.transformValues(ends, CompletableFuture::join));
     }
 
     private static <T> T await(CompletableFuture<T> response) {

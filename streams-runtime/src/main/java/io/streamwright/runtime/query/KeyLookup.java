@@ -36,8 +36,7 @@ import org.apache.kafka.common.serialization.UUIDDeserializer;
 import org.jspecify.annotations.Nullable;
 
 /** Looks up a key that is given as text in the local partitions of any kind of store. Thread-safe. */
-public final class KeyLookup {
-
+public record KeyLookup(StoreQueries queries, String applicationId, Supplier<@Nullable Serde<?>> defaultKeySerde) {
     private static final Map<Class<?>, Function<String, Object>> PARSERS = Map.of(
             StringDeserializer.class, text -> text,
             LongDeserializer.class, Long::valueOf,
@@ -46,16 +45,6 @@ public final class KeyLookup {
             DoubleDeserializer.class, Double::valueOf,
             FloatDeserializer.class, Float::valueOf,
             UUIDDeserializer.class, UUID::fromString);
-
-    private final StoreQueries queries;
-    private final String applicationId;
-    private final Supplier<@Nullable Serde<?>> defaultKeySerde;
-
-    public KeyLookup(StoreQueries queries, String applicationId, Supplier<@Nullable Serde<?>> defaultKeySerde) {
-        this.queries = queries;
-        this.applicationId = applicationId;
-        this.defaultKeySerde = defaultKeySerde;
-    }
 
     /**
      * Returns up to {@code limit} committed entries of the key, the newest windows of each partition first.

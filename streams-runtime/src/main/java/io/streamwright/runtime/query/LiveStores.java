@@ -24,15 +24,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Provides the local partitions of a store, resolving them again for each read. */
-final class LiveStores implements StateStoreProvider {
-    private final StoreQueries queries;
-    private final StoreQueryParameters<?> wanted;
-
-    LiveStores(StoreQueries queries, StoreQueryParameters<?> wanted) {
-        this.queries = queries;
-        this.wanted = wanted;
-    }
-
+record LiveStores(StoreQueries queries, StoreQueryParameters<?> wanted) implements StateStoreProvider {
     @Override
     @SuppressWarnings("unchecked") // The type accepted this store, so the view implements T.
     public <T> List<T> stores(String storeName, QueryableStoreType<T> type) {

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -76,25 +77,21 @@ public final class LocalTasks {
 
     /** Returns the local active tasks in id order; empty before the first assignment. */
     public Optional<List<TaskSpec>> active() {
-        MemberAssignment current = assignment;
-        return current == null
-                ? Optional.empty()
-                : allTasks()
-                        .map(all -> all.stream()
-                                .filter(task -> current.active().contains(task.id()))
-                                .toList());
+        return select((current, task) -> current.active().contains(task));
     }
 
     /** Returns the open local standby tasks in id order; empty before the first assignment. */
     Optional<List<TaskSpec>> standbys() {
-        MemberAssignment current = assignment;
-        return current == null
-                ? Optional.empty()
-                : allTasks()
+        return select((current, task) ->
+                current.standby().contains(task) && view(task).isPresent());
+    }
+
+    private Optional<List<TaskSpec>> select(BiPredicate<MemberAssignment, TaskId> isWanted) {
+        return assignment()
+                .flatMap(current -> allTasks()
                         .map(all -> all.stream()
-                                .filter(task -> current.standby().contains(task.id()))
-                                .filter(task -> view(task.id()).isPresent())
-                                .toList());
+                                .filter(task -> isWanted.test(current, task.id()))
+                                .toList()));
     }
 
     /** Returns the standby tasks of the current assignment that have been opened. */

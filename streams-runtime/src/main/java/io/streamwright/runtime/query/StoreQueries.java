@@ -307,10 +307,8 @@ public final class StoreQueries {
                     .orElseThrow(() -> new StreamsRebalancingException(
                             "global store " + store + " is not open yet, retry: " + status.describe())));
         }
-        List<TaskView> views = new ArrayList<>();
-        for (TaskSpec task : localTasksOf(store, partition, standbys)) {
-            views.add(open(task, store));
-        }
-        return views;
+        return localTasksOf(store, partition, standbys).stream()
+                .map(task -> open(task, store))
+                .toList();
     }
 }

@@ -51,14 +51,14 @@ final class StandbyProgress implements ChangelogFollower.Listener {
     public void applied(ChangelogCursor cursor, int records) {
         StandbyTask task = taskOf(cursor);
         publish(task, cursor);
-        support.reports().loaded(cursor.partition(), cursor.store(), task.id(), batch(cursor, records));
+        support.reports().loaded(cursor, task.id(), records);
     }
 
     void suspended(StandbyTask task, SuspendReason reason) {
         byChangelog.values().removeIf(task::equals);
         behind.remove(task.id());
         for (ChangelogCursor cursor : started.removeAll(task.id())) {
-            support.reports().suspended(cursor.partition(), cursor.store(), batch(cursor, 0), reason);
+            support.reports().suspended(cursor, reason);
         }
     }
 
@@ -82,9 +82,5 @@ final class StandbyProgress implements ChangelogFollower.Listener {
 
     private static Catchup catchup(ChangelogCursor cursor) {
         return new Catchup(cursor.position(), cursor.endOffset());
-    }
-
-    private static StandbyReports.Batch batch(ChangelogCursor cursor, int records) {
-        return new StandbyReports.Batch(cursor.position() - 1, records, cursor.endOffset());
     }
 }

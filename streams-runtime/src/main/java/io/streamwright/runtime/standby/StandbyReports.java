@@ -3,6 +3,7 @@ package io.streamwright.runtime.standby;
 import io.streamwright.processor.StandbyUpdateListener;
 import io.streamwright.processor.StandbyUpdateListener.SuspendReason;
 import io.streamwright.processor.TaskId;
+import io.streamwright.store.changelog.ChangelogCursor;
 import io.streamwright.store.changelog.ListenerFailedException;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
@@ -26,25 +27,18 @@ public final class StandbyReports {
         callListener(user -> user.onUpdateStart(changelog, store, startOffset));
     }
 
-    void loaded(TopicPartition changelog, String store, TaskId task, Batch batch) {
+    void loaded(ChangelogCursor at, TaskId task, int records) {
         callListener(user ->
-                user.onBatchLoaded(changelog, store, task, batch.lastOffset(), batch.records(), batch.endOffset()));
+                user.onBatchLoaded(at.partition(), at.store(), task, at.position() - 1, records, at.endOffset()));
     }
 
-    void suspended(TopicPartition changelog, String store, Batch last, SuspendReason reason) {
-        LOG.info("standby store={} changelog={} at={} ended={}", store, changelog, last.lastOffset(), reason);
-        callListener(user -> user.onUpdateSuspended(changelog, store, last.lastOffset(), last.endOffset(), reason));
+    void suspended(ChangelogCursor at, SuspendReason reason) {
+        long lastOffset = at.position() - 1;
+        LOG.info("standby store={} changelog={} at={} ended={}", at.store(), at.partition(), lastOffset, reason);
+        callListener(user -> user.onUpdateSuspended(at.partition(), at.store(), lastOffset, at.endOffset(), reason));
     }
 
     private void callListener(Consumer<StandbyUpdateListener> call) {
         ListenerFailedException.guard(listener, call);
     }
-
-    /**
-     * A batch of changelog records applied to a standby store.
-     *
-     * @param lastOffset the last offset applied to the store
-     * @param endOffset the changelog's end offset at that time
-     */
-    record Batch(long lastOffset, long records, long endOffset) {}
 }

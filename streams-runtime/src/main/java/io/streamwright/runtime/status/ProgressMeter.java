@@ -21,36 +21,17 @@ import org.apache.kafka.common.TopicPartition;
  *
  * <p>All tasks must be caught up at the same moment, so the meter reads their statuses, then the end offsets, then the
  * statuses again. The instance is caught up if no status changed and no input lags.
+ *
+ * @param tasks supplies the number of local tasks, including the global task
+ * @param isOutputHeldBack tells whether readers may not see committed output yet
  */
-public final class ProgressMeter {
-    private final StatusBoard board;
-    private final LogClient log;
-    private final IntSupplier tasks;
-    private final BooleanSupplier isOutputHeldBack;
-    private final UpstreamMonitor upstream;
-    private final Set<String> repartitionTopics;
-
-    /**
-     * Creates a meter.
-     *
-     * @param tasks supplies the number of local tasks, including the global task
-     * @param isOutputHeldBack tells whether readers may not see committed output yet
-     */
-    public ProgressMeter(
-            StatusBoard board,
-            LogClient log,
-            IntSupplier tasks,
-            BooleanSupplier isOutputHeldBack,
-            UpstreamMonitor upstream,
-            Set<String> repartitionTopics) {
-        this.repartitionTopics = repartitionTopics;
-        this.upstream = upstream;
-        this.board = board;
-        this.log = log;
-        this.tasks = tasks;
-        this.isOutputHeldBack = isOutputHeldBack;
-    }
-
+public record ProgressMeter(
+        StatusBoard board,
+        LogClient log,
+        IntSupplier tasks,
+        BooleanSupplier isOutputHeldBack,
+        UpstreamMonitor upstream,
+        Set<String> repartitionTopics) {
     public AppProgress read() {
         StatusBoard.Snapshot before = board.snapshot();
         Map<TopicPartition, Long> consumed = new HashMap<>();

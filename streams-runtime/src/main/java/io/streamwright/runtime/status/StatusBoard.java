@@ -11,8 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -26,8 +25,6 @@ public final class StatusBoard {
 
     private static final long SLOW_COMMIT_MS = 1_500;
 
-    private final ReentrantLock lock = new ReentrantLock();
-    private final Condition changed = lock.newCondition();
     private final Map<TaskId, TaskStatus> statuses = new HashMap<>();
     private final Map<TaskId, OpenTask> open = new ConcurrentHashMap<>();
     private final LogProbe probe;
@@ -107,26 +104,17 @@ public final class StatusBoard {
         return Map.copyOf(open);
     }
 
-    public void publish(TaskId task, TaskStatus status) {
-        lock.lock();
-        try {
-            if (!status.equals(statuses.put(task, status))) {
-                version++;
-                changed.signalAll();
-            }
-        } finally {
-            lock.unlock();
+    public synchronized void publish(TaskId task, TaskStatus status) {
+        if (!status.equals(statuses.put(task, status))) {
+            signal();
         }
     }
 
     /** Returns the input offsets that a task has yet to process; NaN until that is known for all its partitions. */
     public double lag(TaskId task) {
         TaskStatus status;
-        lock.lock();
-        try {
+        synchronized (this) {
             status = statuses.get(task);
-        } finally {
-            lock.unlock();
         }
         if (status == null || status.positions().isEmpty()) {
             return Double.NaN;
@@ -142,43 +130,27 @@ public final class StatusBoard {
     }
 
     /** Removes the status of a task that left its worker, keeping its counters in the totals. */
-    public void moved(TaskId task) {
+    public synchronized void moved(TaskId task) {
         open.remove(task);
-        lock.lock();
-        try {
-            TaskStatus last = statuses.remove(task);
-            if (last != null) {
-                former = former.plus(last);
-            }
-            version++;
-            changed.signalAll();
-        } finally {
-            lock.unlock();
+        TaskStatus last = statuses.remove(task);
+        if (last != null) {
+            former = former.plus(last);
         }
+        signal();
     }
 
     /**
      * Wakes the threads in {@link #awaitChange} although no task status changed, for example after a state transition
      * of the application.
      */
-    public void signal() {
-        lock.lock();
-        try {
-            version++;
-            changed.signalAll();
-        } finally {
-            lock.unlock();
-        }
+    public synchronized void signal() {
+        version++;
+        notifyAll();
     }
 
     /** Returns all statuses and the board's version, which grows with each change. */
-    public Snapshot snapshot() {
-        lock.lock();
-        try {
-            return new Snapshot(version, Map.copyOf(statuses), former);
-        } finally {
-            lock.unlock();
-        }
+    public synchronized Snapshot snapshot() {
+        return new Snapshot(version, Map.copyOf(statuses), former);
     }
 
     /**
@@ -186,15 +158,12 @@ public final class StatusBoard {
      *
      * @param seenVersion the change counter of the caller's last snapshot; the call returns at once if it is outdated
      */
-    public void awaitChange(long seenVersion, Duration timeout) throws InterruptedException {
-        lock.lock();
-        try {
-            long left = timeout.toNanos();
-            while (version == seenVersion && left > 0) {
-                left = changed.awaitNanos(left);
-            }
-        } finally {
-            lock.unlock();
+    public synchronized void awaitChange(long seenVersion, Duration timeout) throws InterruptedException {
+        long leftNanos = timeout.toNanos();
+        long deadlineNanos = Clock.system().nanoTime() + leftNanos;
+        while (version == seenVersion && leftNanos > 0) {
+            TimeUnit.NANOSECONDS.timedWait(this, leftNanos);
+            leftNanos = deadlineNanos - Clock.system().nanoTime();
         }
     }
 

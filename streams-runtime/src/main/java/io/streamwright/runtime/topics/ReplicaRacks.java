@@ -12,19 +12,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A snapshot of the racks of each partition's replicas (KIP-925). */
-public final class ReplicaRacks implements Function<TopicPartition, Optional<Set<String>>> {
+public record ReplicaRacks(Map<TopicPartition, Set<String>> known)
+        implements Function<TopicPartition, Optional<Set<String>>> {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaRacks.class);
-
-    private final Map<TopicPartition, Set<String>> known;
-
-    private ReplicaRacks(Map<TopicPartition, Set<String>> known) {
-        this.known = Map.copyOf(known);
-    }
 
     /** Looks up the racks. If that fails, the snapshot is empty and tasks are assigned without rack awareness. */
     public static ReplicaRacks of(LogTopics topics, Collection<TopicPartition> partitions) {
         try {
-            return new ReplicaRacks(topics.racks(partitions));
+            return new ReplicaRacks(Map.copyOf(topics.racks(partitions)));
         } catch (KafkaException e) {
             LOG.warn("cannot look up racks, so tasks are assigned without rack awareness: {}", e.toString());
             return new ReplicaRacks(Map.of());

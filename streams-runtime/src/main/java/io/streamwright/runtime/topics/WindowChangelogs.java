@@ -30,25 +30,14 @@ import org.slf4j.LoggerFactory;
  * changed likewise. Both happen only where a deletion has worked, and the policy allows it.
  * There, a changelog is left to the log's clock only if its user wants that: by a setting of the store, or
  * by a {@code retention.ms} above what the purge would keep.
+ *
+ * @param extraRetentionMs for how much stream time the records of expired windows are kept
  */
-public final class WindowChangelogs {
+public record WindowChangelogs(LogTopics topics, long extraRetentionMs) {
     private static final Logger LOG = LoggerFactory.getLogger(WindowChangelogs.class);
     private static final String RETENTION = TopicConfig.RETENTION_MS_CONFIG;
     private static final String POLICY = TopicConfig.CLEANUP_POLICY_CONFIG;
     private static final long UNLIMITED = Long.MAX_VALUE;
-
-    private final LogTopics topics;
-    private final long extraRetentionMs;
-
-    /**
-     * Creates an instance without calling the log.
-     *
-     * @param extraRetentionMs for how much stream time the records of expired windows are kept
-     */
-    public WindowChangelogs(LogTopics topics, long extraRetentionMs) {
-        this.topics = topics;
-        this.extraRetentionMs = extraRetentionMs;
-    }
 
     /** Returns the {@code retention.ms} that Kafka Streams gives those changelogs that should have none. */
     public Map<String, Long> finiteRetentionsMs(Blueprint topology, String applicationId) {
