@@ -137,15 +137,11 @@ public final class DeadLetterQueue {
                 application.requireWholeState();
                 return replay(application, writer, filter);
             }
-        } catch (ApiException fenced) {
-            if (!StoppedApplication.isFencing(fenced)) {
-                throw fenced;
-            }
-            var explained = new ProducerFencedException(
+        } catch (ApiException failure) {
+            throw StoppedApplication.explainIfFenced(
+                    failure,
                     "the replay has stopped, because another command has begun for this application."
                             + " Run it again afterwards; no record is replayed twice");
-            explained.initCause(fenced);
-            throw explained;
         }
     }
 

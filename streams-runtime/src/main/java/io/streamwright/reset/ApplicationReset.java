@@ -12,7 +12,6 @@ import java.util.Set;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.GroupMaxSizeReachedException;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
-import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -144,15 +143,12 @@ public final class ApplicationReset {
             reset.plan().keptLines().forEach(line -> LOG.warn("reset of application {}: {}", application.id(), line));
             reset.run(writer, membership);
             return reset.plan();
-        } catch (ApiException fenced) {
-            if (!StoppedApplication.isFencing(fenced)) {
-                throw fenced;
-            }
-            var explained = new ProducerFencedException("the reset of application " + application.id()
-                    + " has stopped, because another command has begun. It may have deleted state without moving the"
-                    + " offsets. Run the reset again before you start the application");
-            explained.initCause(fenced);
-            throw explained;
+        } catch (ApiException failure) {
+            throw StoppedApplication.explainIfFenced(
+                    failure,
+                    "the reset of application " + application.id()
+                            + " has stopped, because another command has begun. It may have deleted state without moving the"
+                            + " offsets. Run the reset again before you start the application");
         }
     }
 

@@ -1,5 +1,6 @@
 package io.streamwright.savepoint;
 
+import static com.google.common.primitives.Bytes.concat;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Maps;
@@ -290,13 +291,6 @@ final class KeyMove<K, R> {
 
     private byte[] serialize(StoredSerde<R> serde, R key, Headers headers) {
         return requireNonNull(serde.write(key, headers), "the key serializer returned null");
-    }
-
-    private static byte[] concat(byte[] key, byte[] window) {
-        return ByteBuffer.allocate(key.length + window.length)
-                .put(key)
-                .put(window)
-                .array();
     }
 
     private static long hash(byte[] key, int partition) {

@@ -1,7 +1,7 @@
 package io.streamwright.savepoint;
 
+import static io.streamwright.bytes.FieldBytes.readText;
 import static io.streamwright.bytes.FieldBytes.writeText;
-import static io.streamwright.savepoint.RecordFile.readText;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.collect.ImmutableMap;
@@ -10,11 +10,10 @@ import com.google.common.collect.Maps;
 import com.google.common.hash.Hashing;
 import com.google.common.io.ByteArrayDataOutput;
 import com.google.common.io.ByteStreams;
+import io.streamwright.bytes.FieldBytes;
 import io.streamwright.runtime.deployment.Deployment;
 import io.streamwright.runtime.deployment.RecordedTopics;
 import io.streamwright.runtime.deployment.StoreRecord;
-import java.io.ByteArrayInputStream;
-import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -27,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.Uuid;
@@ -155,23 +155,22 @@ record Manifest(
         }
         try {
             byte[] bytes = Files.readAllBytes(file);
-            var in = new DataInputStream(new ByteArrayInputStream(bytes));
             int checkedBytes = bytes.length - Integer.BYTES;
-            if (checkedBytes < MAGIC.length || !Arrays.equals(in.readNBytes(MAGIC.length), MAGIC)) {
+            if (checkedBytes < MAGIC.length || !Arrays.equals(Arrays.copyOf(bytes, MAGIC.length), MAGIC)) {
                 throw new SavepointException(
                         file + " is not the manifest of a savepoint. Check the path, or copy the savepoint again");
             }
-            int format = in.readInt();
+            ByteBuffer in = ByteBuffer.wrap(bytes).position(MAGIC.length);
+            int format = in.getInt();
             if (format > FORMAT) {
                 throw new SavepointException(directory + " has savepoint format " + format
                         + ", and this version reads format " + FORMAT + ". Use the version that wrote it");
             }
-            if (Hashing.crc32c().hashBytes(bytes, 0, checkedBytes).asInt()
-                    != ByteBuffer.wrap(bytes).getInt(checkedBytes)) {
+            if (Hashing.crc32c().hashBytes(bytes, 0, checkedBytes).asInt() != in.getInt(checkedBytes)) {
                 throw new SavepointException(file + " is damaged: its checksum differs. Copy the savepoint again");
             }
             String applicationId = readText(in);
-            long createdMs = in.readLong();
+            long createdMs = in.getLong();
             Map<String, StoreRecord> stores = new Deployment(
                             Maps.transformValues(readMap(in), text -> StoreRecord.fromBytes(text.getBytes(UTF_8))),
                             Map.of())
@@ -181,8 +180,8 @@ record Manifest(
                     createdMs,
                     stores,
                     readList(in, Manifest::readTopic),
-                    readList(in, RecordFile::readText),
-                    in.available() > Integer.BYTES
+                    readList(in, FieldBytes::readText),
+                    in.remaining() > Integer.BYTES
                             ? RecordedTopics.parse(readText(in))
                             : RecordedTopics.derivedFrom(stores.values()));
         } catch (IOException e) {
@@ -190,7 +189,7 @@ record Manifest(
         }
     }
 
-    private static SavedTopic readTopic(DataInputStream in) throws IOException {
+    private static SavedTopic readTopic(ByteBuffer in) {
         return new SavedTopic(
                 readText(in),
                 SavedTopic.Role.valueOf(readText(in)),
@@ -199,26 +198,22 @@ record Manifest(
                 readList(in, Manifest::readPartition));
     }
 
-    private static SavedTopic.Partition readPartition(DataInputStream in) throws IOException {
+    private static SavedTopic.Partition readPartition(ByteBuffer in) {
         return new SavedTopic.Partition(
-                new OffsetAndMetadata(in.readLong(), readText(in)),
-                in.readLong(),
-                new RecordFile(in.readInt(), in.readLong(), in.readLong(), in.readLong()));
+                new OffsetAndMetadata(in.getLong(), readText(in)),
+                in.getLong(),
+                new RecordFile(in.getInt(), in.getLong(), in.getLong(), in.getLong()));
     }
 
-    private static Map<String, String> readMap(DataInputStream in) throws IOException {
+    private static Map<String, String> readMap(ByteBuffer in) {
         return ImmutableMap.copyOf(readList(in, same -> Map.entry(readText(same), readText(same))));
     }
 
-    private static <T> List<T> readList(DataInputStream in, Element<T> element) throws IOException {
+    private static <T> List<T> readList(ByteBuffer in, Function<ByteBuffer, T> element) {
         List<T> all = new ArrayList<>();
-        for (int left = in.readInt(); left > 0; left--) {
-            all.add(element.read(in));
+        for (int left = in.getInt(); left > 0; left--) {
+            all.add(element.apply(in));
         }
         return all;
-    }
-
-    private interface Element<T> {
-        T read(DataInputStream in) throws IOException;
     }
 }

@@ -128,11 +128,11 @@ record RecordFile(int number, long records, long sizeBytes, long checksum) {
         return headers;
     }
 
-    static String readText(DataInputStream in) throws IOException {
+    private static String readText(DataInputStream in) throws IOException {
         return new String(requireNonNull(readBytes(in)), UTF_8);
     }
 
-    static byte @Nullable [] readBytes(DataInputStream in) throws IOException {
+    private static byte @Nullable [] readBytes(DataInputStream in) throws IOException {
         int length = in.readInt();
         if (length < 0) {
             return null;

@@ -6,7 +6,6 @@ import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import io.streamwright.assign.InternalTopicSettings;
 import io.streamwright.log.LogClient;
-import io.streamwright.log.client.CommittedScan;
 import io.streamwright.runtime.deployment.Partitioning;
 import io.streamwright.runtime.deployment.StoreRecord;
 import io.streamwright.savepoint.KeySample.Verdict;
@@ -29,7 +28,6 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.utils.Bytes;
@@ -180,22 +178,16 @@ final class Redistribution {
         int partitions = input.isIn(log.topics()) ? input.partitions().size() : 0;
         for (int partition = 0; partition < partitions; partition++) {
             long endOffset = input.offsetOf(partition);
-            CommittedScan.scan(
-                    log,
-                    new TopicPartition(input.name(), partition),
-                    Math.max(0, endOffset - COMPARED_INPUT_RECORDS),
-                    endOffset,
-                    record -> {
-                        if (record.key() != null && record.offset() < endOffset) {
-                            Bytes key = Bytes.wrap(record.key());
-                            if (record.value() == null) {
-                                keys.remove(key);
-                            } else {
-                                keys.add(key);
-                            }
-                        }
-                        return true;
-                    });
+            input.forEachInLog(log, partition, Math.max(0, endOffset - COMPARED_INPUT_RECORDS), endOffset, record -> {
+                if (record.key() != null) {
+                    Bytes key = Bytes.wrap(record.key());
+                    if (record.value() == null) {
+                        keys.remove(key);
+                    } else {
+                        keys.add(key);
+                    }
+                }
+            });
         }
         return keys;
     }
@@ -248,13 +240,7 @@ final class Redistribution {
         List<SavedTopic.Partition> partitions = new ArrayList<>();
         for (SavedTopic.Partition saved : source.partitions()) {
             RecordFile.Writer file = draft.newFile();
-            long endOffset = saved.committed().offset();
-            CommittedScan.scan(log, new TopicPartition(source.name(), partitions.size()), endOffset, record -> {
-                if (record.offset() < endOffset) {
-                    file.add(record);
-                }
-                return true;
-            });
+            source.forEachInLog(log, partitions.size(), 0, saved.committed().offset(), file::add);
             partitions.add(SavedTopic.Partition.of(Compaction.of(file.finish(), draft)));
         }
         Map<String, String> sizeLimit = Maps.filterKeys(source.config(), TopicConfig.MAX_MESSAGE_BYTES_CONFIG::equals);

@@ -60,8 +60,13 @@ record SavedTopic(String name, Role role, Uuid id, Map<String, String> config, L
     /** Reads the records of an input that the application had not read, from a log that still has them. */
     void forEachUnread(LogClient log, int number, Consumer<LogRecord> visitor) {
         Partition saved = partitions.get(number);
-        CommittedScan.scan(log, new TopicPartition(name, number), saved.committed.offset(), saved.endOffset, record -> {
-            if (record.offset() < saved.endOffset) {
+        forEachInLog(log, number, saved.committed.offset(), saved.endOffset, visitor);
+    }
+
+    /** Visits the committed records that the log has in a range of a partition's offsets. */
+    void forEachInLog(LogClient log, int number, long startOffset, long endOffset, Consumer<LogRecord> visitor) {
+        CommittedScan.scan(log, new TopicPartition(name, number), startOffset, endOffset, record -> {
+            if (record.offset() < endOffset) {
                 visitor.accept(record);
             }
             return true;

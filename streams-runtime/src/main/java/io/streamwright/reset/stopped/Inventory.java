@@ -7,7 +7,6 @@ import com.google.common.collect.Sets;
 import io.streamwright.reset.stopped.Preflight.Presence;
 import io.streamwright.runtime.deployment.Deployment;
 import io.streamwright.runtime.deployment.DeploymentTopic;
-import io.streamwright.runtime.deployment.LedgerTopic;
 import io.streamwright.runtime.deployment.RecordedTopics;
 import io.streamwright.runtime.deployment.RepairMark;
 import java.util.Collection;
@@ -96,10 +95,6 @@ public record Inventory(
 
     public String deploymentTopic() {
         return DeploymentTopic.nameFor(application().id());
-    }
-
-    public String ledgerTopic() {
-        return LedgerTopic.of(application().id()).topic();
     }
 
     /** Returns a topic name that only an ACL on the application's prefix covers. */

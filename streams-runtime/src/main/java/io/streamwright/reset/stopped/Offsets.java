@@ -1,5 +1,6 @@
 package io.streamwright.reset.stopped;
 
+import com.google.common.collect.Maps;
 import io.streamwright.log.LogClient;
 import io.streamwright.loop.Clock;
 import io.streamwright.reset.StartingPoint;
@@ -11,15 +12,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
 /** Resolves a {@link StartingPoint} to offsets. */
-public final class Offsets {
-    private final LogClient log;
-    private final String groupId;
-
-    public Offsets(LogClient log, String groupId) {
-        this.log = log;
-        this.groupId = groupId;
-    }
-
+public record Offsets(LogClient log, String groupId) {
     /** Returns each partition's new offset, clamped between its start offset and its last stable offset. */
     public Map<TopicPartition, Long> of(StartingPoint point, Set<TopicPartition> partitions) {
         Map<TopicPartition, Long> starts = log.topics().startOffsets(partitions);
@@ -27,31 +20,24 @@ public final class Offsets {
         Map<TopicPartition, Long> wanted = switch (point.kind()) {
             case EARLIEST -> starts;
             case LATEST -> ends;
-            case OFFSET -> all(partitions, point.number());
+            case OFFSET -> Maps.toMap(partitions, any -> point.number());
             case TIME -> at(point.number(), partitions);
             case AGE -> at(Clock.system().nowMs() - point.number(), partitions);
             case SHIFT -> shifted(partitions, point.number());
         };
-        Map<TopicPartition, Long> offsets = new HashMap<>();
-        partitions.forEach(partition -> offsets.put(
-                partition,
-                Math.max(known(starts, partition), Math.min(known(ends, partition), known(wanted, partition)))));
-        return offsets;
+        return Maps.toMap(
+                partitions,
+                partition ->
+                        Math.max(known(starts, partition), Math.min(known(ends, partition), known(wanted, partition))));
     }
 
     private static long known(Map<TopicPartition, Long> offsets, TopicPartition partition) {
         return Objects.requireNonNull(offsets.get(partition), () -> "the log gave no offset of " + partition);
     }
 
-    private static Map<TopicPartition, Long> all(Set<TopicPartition> partitions, long offset) {
-        Map<TopicPartition, Long> offsets = new HashMap<>();
-        partitions.forEach(partition -> offsets.put(partition, offset));
-        return offsets;
-    }
-
     private Map<TopicPartition, Long> shifted(Set<TopicPartition> partitions, long by) {
         Map<TopicPartition, OffsetAndMetadata> committed = log.topics().committedOffsets(groupId, partitions);
-        Map<TopicPartition, Long> offsets = all(partitions, 0);
+        Map<TopicPartition, Long> offsets = new HashMap<>(Maps.toMap(partitions, any -> 0L));
         committed.forEach((partition, offset) -> offsets.put(partition, offset.offset() + by));
         return offsets;
     }

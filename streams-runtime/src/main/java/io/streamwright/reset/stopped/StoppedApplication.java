@@ -33,6 +33,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.GroupAuthorizationException;
 import org.apache.kafka.common.errors.GroupMaxSizeReachedException;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
@@ -214,8 +215,16 @@ public record StoppedApplication(String id, LogClient log) implements AutoClosea
         log.close();
     }
 
-    /** Returns whether another tool has taken over the writer. A multi-catch would link a superclass that old clients lack. */
-    public static boolean isFencing(Exception error) {
-        return error instanceof ProducerFencedException || error instanceof InvalidProducerEpochException;
+    /**
+     * Returns the error with a message for users if another tool has taken over the writer, and otherwise unchanged. A
+     * multi-catch would link a superclass that old clients lack.
+     */
+    public static ApiException explainIfFenced(ApiException error, String message) {
+        if (error instanceof ProducerFencedException || error instanceof InvalidProducerEpochException) {
+            var explained = new ProducerFencedException(message);
+            explained.initCause(error);
+            return explained;
+        }
+        return error;
     }
 }
