@@ -6,8 +6,6 @@ import io.streamwright.processor.TaskId;
 @FunctionalInterface
 public interface FaultListener {
 
-    FaultListener NONE = (task, kind, location, error, attempt, fate) -> {};
-
     /**
      * Called once the record's fate is decided.
      *

@@ -681,17 +681,15 @@ public final class RecordFaults implements TransactionalState {
             Throwable cause,
             List<ProducerRecord<byte[], byte[]>> deadLetters) {
         requireOffsets(error);
-        counts = counts.plusFailed(kind);
         failuresInARow++;
         announce(kind, at, error, failuresInARow, Fate.FAILS_TASK);
+        var facts = new DeadLetterFacts(at.isDerived(), at.isDerived(), null);
         RecordFault fault = new RecordFault(
                 reason,
                 at.describe(),
                 cause,
-                withAttempt(Lists.transform(
-                        deadLetters,
-                        deadLetter -> deadLetterOutput.describe(
-                                deadLetter, at, new DeadLetterFacts(at.isDerived(), at.isDerived(), null)))));
+                Lists.transform(
+                        deadLetters, deadLetter -> withAttempt(deadLetterOutput.describe(deadLetter, at, facts))));
         fatal = fault;
         return fault;
     }
@@ -700,20 +698,16 @@ public final class RecordFaults implements TransactionalState {
         handlers.listener().recordFailed(at.taskId(), kind, at.describe(), error, attempt, fate);
     }
 
-    private List<ProducerRecord<byte[], byte[]>> withAttempt(List<ProducerRecord<byte[], byte[]>> deadLetters) {
-        List<ProducerRecord<byte[], byte[]>> withAttempt = new ArrayList<>();
-        for (ProducerRecord<byte[], byte[]> deadLetter : deadLetters) {
-            ProducerRecord<byte[], byte[]> copy = new ProducerRecord<>(
-                    deadLetter.topic(),
-                    deadLetter.partition(),
-                    deadLetter.timestamp(),
-                    deadLetter.key(),
-                    deadLetter.value(),
-                    deadLetter.headers());
-            copy.headers().add(ATTEMPT_HEADER, Integer.toString(failuresInARow).getBytes(UTF_8));
-            withAttempt.add(copy);
-        }
-        return withAttempt;
+    private ProducerRecord<byte[], byte[]> withAttempt(ProducerRecord<byte[], byte[]> deadLetter) {
+        ProducerRecord<byte[], byte[]> copy = new ProducerRecord<>(
+                deadLetter.topic(),
+                deadLetter.partition(),
+                deadLetter.timestamp(),
+                deadLetter.key(),
+                deadLetter.value(),
+                deadLetter.headers());
+        copy.headers().add(ATTEMPT_HEADER, Integer.toString(failuresInARow).getBytes(UTF_8));
+        return copy;
     }
 
     /**

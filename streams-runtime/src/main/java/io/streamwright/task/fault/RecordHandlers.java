@@ -18,15 +18,6 @@ public record RecordHandlers(
         ErrorClassifier classifier,
         FaultListener listener) {
 
-    /** Creates handlers without a listener. */
-    public RecordHandlers(
-            DeserializationExceptionHandler deserialization,
-            ProcessingExceptionHandler processing,
-            ProductionExceptionHandler production,
-            ErrorClassifier classifier) {
-        this(deserialization, processing, production, classifier, FaultListener.NONE);
-    }
-
     /** Returns handlers that also report each error to another listener. */
     public RecordHandlers reportingTo(Consumer<Exception> other) {
         FaultListener both = (task, kind, location, error, attempt, fate) -> {

@@ -36,6 +36,7 @@ import org.apache.kafka.common.header.internals.RecordHeader;
 import org.junit.jupiter.api.Test;
 
 class RecordFaultsTest {
+    private static final FaultListener NO_LISTENER = (task, kind, location, error, attempt, fate) -> {};
     private static final FaultContext AT = new FaultContext(
             new TaskId(0, 1),
             "mapper",
@@ -65,7 +66,7 @@ class RecordFaultsTest {
         assertThat(output.sent).containsExactly("dlq-3@12 k=v why=because", "dlq-3@12 k=v why=because");
         assertThat(faults.counts().dropped(FaultKind.PROCESSING)).isEqualTo(2);
         assertThat(faults.counts().dropped(FaultKind.PRODUCTION)).isZero();
-        assertThat(faults.counts().failed(FaultKind.PROCESSING)).isZero();
+        assertThat(faults.hasFailedSinceCommit()).isFalse();
         assertThatCode(faults::check).doesNotThrowAnyException();
     }
 
@@ -91,7 +92,7 @@ class RecordFaultsTest {
                 .isEqualTo("topic=in partition=1 offset=5 processor=mapper (KStream.mapValues at App.java:7)");
         assertThat(fault).hasMessage("java.lang.IllegalStateException: boom").hasCause(error);
         assertThat(output.sent).isEmpty();
-        assertThat(faults.counts().failed(FaultKind.PROCESSING)).isEqualTo(1);
+        assertThat(faults.hasFailedSinceCommit()).isTrue();
         assertThat(faults.counts().dropped(FaultKind.PROCESSING)).isZero();
     }
 
@@ -252,7 +253,7 @@ class RecordFaultsTest {
         assertThat(failureOf(() ->
                         failing.unreadable(AT, RAW, "cannot read it", "Skip it", new IllegalStateException("bytes"))))
                 .hasMessage("cannot read it (java.lang.IllegalStateException: bytes). Skip it");
-        assertThat(failing.counts().failed(FaultKind.DESERIALIZATION)).isEqualTo(1);
+        assertThat(failing.hasFailedSinceCommit()).isTrue();
     }
 
     @Test
@@ -271,7 +272,7 @@ class RecordFaultsTest {
         assertThat(failureOf(() -> faults.shouldRetry(AT, null, OUTGOING, "a record", refusal, last)))
                 .hasMessageContaining("no topic")
                 .hasMessageContaining("tried " + last + " times");
-        assertThat(faults.counts().failed(FaultKind.PRODUCTION)).isEqualTo(1);
+        assertThat(faults.hasFailedSinceCommit()).isTrue();
     }
 
     @Test
@@ -340,7 +341,8 @@ class RecordFaultsTest {
             return handler.apply(error);
         };
         return new RecordFaults(
-                new RecordHandlers(unused(), counting, new FixedResponse(null), ErrorClassifier.standard()),
+                new RecordHandlers(
+                        unused(), counting, new FixedResponse(null), ErrorClassifier.standard(), NO_LISTENER),
                 output,
                 Clock.system());
     }
@@ -353,7 +355,8 @@ class RecordFaultsTest {
                             throw new AssertionError("another handler's business");
                         },
                         new FixedResponse(null),
-                        ErrorClassifier.standard()),
+                        ErrorClassifier.standard(),
+                        NO_LISTENER),
                 output,
                 Clock.system());
     }
@@ -366,7 +369,8 @@ class RecordFaultsTest {
                             throw new AssertionError("another handler's business");
                         },
                         new FixedResponse(response),
-                        ErrorClassifier.standard()),
+                        ErrorClassifier.standard(),
+                        NO_LISTENER),
                 output,
                 Clock.system());
     }
