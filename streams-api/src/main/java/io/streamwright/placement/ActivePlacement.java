@@ -129,11 +129,7 @@ public final class ActivePlacement {
     }
 
     private NavigableSet<TaskId> tasksOf(ProcessId process) {
-        NavigableSet<TaskId> tasks = tasksOf.get(process);
-        if (tasks == null) {
-            throw new IllegalArgumentException("the application has no process " + process);
-        }
-        return tasks;
+        return ProcessLoads.entryOf(tasksOf, process);
     }
 
     /** Returns the process that each active task is assigned to, sorted by task id. */

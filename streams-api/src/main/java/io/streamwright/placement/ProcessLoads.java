@@ -42,8 +42,8 @@ public final class ProcessLoads {
      */
     int compare(ProcessId first, int moreOfFirst, ProcessId second, int moreOfSecond) {
         return Long.compare(
-                (long) (count(first) + moreOfFirst) * threadsOf(second),
-                (long) (count(second) + moreOfSecond) * threadsOf(first));
+                (long) (count(first) + moreOfFirst) * entryOf(threads, second),
+                (long) (count(second) + moreOfSecond) * entryOf(threads, first));
     }
 
     /** Returns a comparator that orders processes by their load at the time of comparison, lowest first. */
@@ -51,11 +51,12 @@ public final class ProcessLoads {
         return (first, second) -> compare(first, 0, second, 0);
     }
 
-    private int threadsOf(ProcessId process) {
-        Integer count = threads.get(process);
-        if (count == null) {
+    /** Returns the value of a process in a map that has one for each process of the application. */
+    static <T> T entryOf(Map<ProcessId, T> values, ProcessId process) {
+        T value = values.get(process);
+        if (value == null) {
             throw new IllegalArgumentException("the application has no process " + process);
         }
-        return count;
+        return value;
     }
 }

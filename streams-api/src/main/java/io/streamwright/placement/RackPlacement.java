@@ -100,10 +100,7 @@ public final class RackPlacement {
                         + (found.isEmpty() ? "no process" : "more than one process: " + found));
             }
         }
-        apply(
-                AssignedTask.Type.ACTIVE,
-                homes,
-                spread(AssignedTask.Type.ACTIVE, homes, (task, process) -> !has(process, task)));
+        move(AssignedTask.Type.ACTIVE, homes);
     }
 
     /**
@@ -114,11 +111,7 @@ public final class RackPlacement {
     public void moveStandbys(SortedSet<TaskId> tasks) {
         StandbyPlacement.addMissing(application, assignments);
         if (application.assignmentConfigs().rackAwareAssignmentTags().isEmpty()) {
-            SortedMap<TaskId, Set<ProcessId>> homes = homes(tasks, AssignedTask.Type.STANDBY);
-            apply(
-                    AssignedTask.Type.STANDBY,
-                    homes,
-                    spread(AssignedTask.Type.STANDBY, homes, (task, process) -> !has(process, task)));
+            move(AssignedTask.Type.STANDBY, homes(tasks, AssignedTask.Type.STANDBY));
             return;
         }
         MoveStandbyTaskPredicate moves = TagSpread.keepingDifference(application);
@@ -211,6 +204,10 @@ public final class RackPlacement {
                 || state.previousStandbyTasks().contains(task);
     }
 
+    private void move(AssignedTask.Type type, Map<TaskId, Set<ProcessId>> homes) {
+        apply(type, homes, spread(type, homes, (task, process) -> !has(process, task)));
+    }
+
     private void apply(AssignedTask.Type type, Map<TaskId, Set<ProcessId>> before, Map<TaskId, Set<ProcessId>> after) {
         before.forEach((task, homes) ->
                 homes.forEach(process -> assignmentOf(process).removeTask(new AssignedTask(task, type))));
@@ -231,11 +228,7 @@ public final class RackPlacement {
     }
 
     private KafkaStreamsState stateOf(ProcessId process) {
-        KafkaStreamsState state = processes.get(process);
-        if (state == null) {
-            throw new IllegalArgumentException("the application has no process " + process);
-        }
-        return state;
+        return ProcessLoads.entryOf(processes, process);
     }
 
     /** The values of {@code rack.aware.assignment.strategy} (KIP-925). */

@@ -91,7 +91,7 @@ final class ReplicaFlow {
             Map<ProcessId, MinCostFlow.Edge> row = new LinkedHashMap<>();
             costs.getOrDefault(task, Map.of())
                     .forEach((process, value) ->
-                            row.put(process, network.addEdge(node, nodeOf(targets, process), 1, value)));
+                            row.put(process, network.addEdge(node, ProcessLoads.entryOf(targets, process), 1, value)));
             edges.put(task, row);
         });
         int sent = network.send(source, sink);
@@ -164,13 +164,5 @@ final class ReplicaFlow {
         return (int) replicas.values().stream()
                 .filter(homes -> homes.contains(process))
                 .count();
-    }
-
-    private static int nodeOf(Map<ProcessId, Integer> nodes, ProcessId process) {
-        Integer node = nodes.get(process);
-        if (node == null) {
-            throw new IllegalArgumentException("the application has no process " + process);
-        }
-        return node;
     }
 }

@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -98,7 +99,7 @@ public final class StandbyPlacement {
         }
         List<TaskId> lacking = new ArrayList<>();
         open.forEach((task, count) -> {
-            int left = placeAnywhere(task, count);
+            int left = place(task, count, process -> true, process -> {});
             if (!tags.isEmpty()) {
                 keepNearest(task, tags);
             }
@@ -125,17 +126,7 @@ public final class StandbyPlacement {
         }
         TagSpread spread = new TagSpread(processes, tags);
         spread.use(active.get());
-        int left = count;
-        while (left > 0) {
-            Optional<ProcessId> next = best(task, spread::isApart);
-            if (next.isEmpty()) {
-                break;
-            }
-            assign(task, next.get());
-            spread.use(next.get());
-            left--;
-        }
-        return left;
+        return place(task, count, spread::isApart, spread::use);
     }
 
     /**
@@ -175,14 +166,16 @@ public final class StandbyPlacement {
                 .toList();
     }
 
-    private int placeAnywhere(TaskId task, int count) {
+    /** Assigns up to {@code count} standbys, each to the best allowed process. Returns the number left unassigned. */
+    private int place(TaskId task, int count, Predicate<ProcessId> isAllowed, Consumer<ProcessId> onPlaced) {
         int left = count;
         while (left > 0) {
-            Optional<ProcessId> next = best(task, process -> true);
+            Optional<ProcessId> next = best(task, isAllowed);
             if (next.isEmpty()) {
                 break;
             }
             assign(task, next.get());
+            onPlaced.accept(next.get());
             left--;
         }
         return left;
@@ -245,11 +238,7 @@ public final class StandbyPlacement {
     }
 
     private KafkaStreamsState stateOf(ProcessId process) {
-        KafkaStreamsState state = processes.get(process);
-        if (state == null) {
-            throw new IllegalArgumentException("the application has no process " + process);
-        }
-        return state;
+        return ProcessLoads.entryOf(processes, process);
     }
 
     private Optional<ProcessId> best(TaskId task, Predicate<ProcessId> isAllowed) {
@@ -272,10 +261,6 @@ public final class StandbyPlacement {
     }
 
     private KafkaStreamsAssignment assignmentOf(ProcessId process) {
-        KafkaStreamsAssignment assignment = assignments.get(process);
-        if (assignment == null) {
-            throw new IllegalArgumentException("the application has no process " + process);
-        }
-        return assignment;
+        return ProcessLoads.entryOf(assignments, process);
     }
 }

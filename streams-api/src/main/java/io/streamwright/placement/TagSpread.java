@@ -36,20 +36,13 @@ final class TagSpread {
         usedProcesses++;
         tagsOf(process).forEach((tag, value) -> {
             if (tags.contains(tag)) {
-                if (valuesOf(tag) <= usedProcesses) {
+                if (different(processes.values(), tag) <= usedProcesses) {
                     usedValues.remove(tag);
                 } else {
                     usedValues.computeIfAbsent(tag, any -> new HashSet<>()).add(value);
                 }
             }
         });
-    }
-
-    private long valuesOf(String tag) {
-        return processes.values().stream()
-                .flatMap(state -> Optional.ofNullable(state.clientTags().get(tag)).stream())
-                .distinct()
-                .count();
     }
 
     /**
@@ -65,11 +58,7 @@ final class TagSpread {
     }
 
     private Map<String, String> tagsOf(ProcessId process) {
-        KafkaStreamsState state = processes.get(process);
-        if (state == null) {
-            throw new IllegalArgumentException("the application has no process " + process);
-        }
-        return state.clientTags();
+        return ProcessLoads.entryOf(processes, process).clientTags();
     }
 
     /**
@@ -109,7 +98,7 @@ final class TagSpread {
                         <= tags.stream().mapToLong(tag -> shared(others, tag)).sum();
     }
 
-    private static long different(List<KafkaStreamsState> processes, String tag) {
+    private static long different(Collection<KafkaStreamsState> processes, String tag) {
         return values(processes, tag).distinct().count();
     }
 
@@ -117,7 +106,7 @@ final class TagSpread {
         return values(processes, tag).count() - different(processes, tag);
     }
 
-    private static Stream<String> values(List<KafkaStreamsState> processes, String tag) {
+    private static Stream<String> values(Collection<KafkaStreamsState> processes, String tag) {
         return processes.stream()
                 .flatMap(state -> Optional.ofNullable(state.clientTags().get(tag)).stream());
     }
