@@ -6,10 +6,8 @@ import io.streamwright.log.TransactionListing;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.WriterOptions;
 import io.streamwright.log.embedded.coordinator.EndedTransaction;
-import io.streamwright.log.embedded.coordinator.InitRequest;
 import io.streamwright.log.embedded.coordinator.TransactionMetadata;
-import io.streamwright.log.embedded.execution.OpenTransactionalId;
-import io.streamwright.log.embedded.execution.StateQuery;
+import io.streamwright.log.embedded.execution.CoordinatorOperations;
 import io.streamwright.log.embedded.protocol.ProducerIdentity;
 import io.streamwright.log.embedded.protocol.TransactionEnd;
 import io.streamwright.log.embedded.socket.ServedLog;
@@ -23,7 +21,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.InvalidPidMappingException;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,7 +54,7 @@ record DirectoryLog(EmbeddedLog log, List<LogGauge> gauges) implements ServedLog
     private void abortOpenTransactions() {
         for (TransactionListing listing : new EmbeddedTopics(log).transactions()) {
             if (listing.startTimeMs().isPresent()) {
-                init(
+                log.initProducer(
                         new WriterOptions(
                                 listing.transactionalId(),
                                 Duration.ofMillis(listing.timeoutMs()),
@@ -74,22 +71,13 @@ record DirectoryLog(EmbeddedLog log, List<LogGauge> gauges) implements ServedLog
 
     @Override
     public ProducerIdentity initProducer(WriterOptions options) {
-        return init(options, null);
+        return log.initProducer(options, null);
     }
 
     @Override
     public ProducerIdentity resumeProducer(WriterOptions options, ProducerIdentity known) {
         // An earlier identity only looks up the current one. The current one ends the transaction and raises the epoch.
-        return init(options, init(options, known));
-    }
-
-    private ProducerIdentity init(WriterOptions options, @Nullable ProducerIdentity known) {
-        InitRequest request = new InitRequest(
-                options.transactionalId(), options.transactionTimeout().toMillis(), known);
-        return log.call(
-                "transactional id " + options.transactionalId() + " to be opened",
-                options.openTimeout(),
-                reply -> new OpenTransactionalId(request, reply));
+        return log.initProducer(options, log.initProducer(options, known));
     }
 
     @Override
@@ -112,9 +100,7 @@ record DirectoryLog(EmbeddedLog log, List<LogGauge> gauges) implements ServedLog
 
     private TransactionMetadata describe(String transactionalId) {
         Optional<TransactionMetadata> metadata = log.call(
-                "the state of transactional id " + transactionalId,
-                EmbeddedLog.REPLY_TIMEOUT,
-                reply -> StateQuery.transactionalId(transactionalId, reply));
+                "the state of transactional id " + transactionalId, CoordinatorOperations.describe(transactionalId));
         return metadata.orElseThrow(() -> new InvalidPidMappingException(
                 "transactional id " + transactionalId + " has expired; reopen the writer"));
     }

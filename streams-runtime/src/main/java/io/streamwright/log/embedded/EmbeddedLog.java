@@ -2,12 +2,16 @@ package io.streamwright.log.embedded;
 
 import io.streamwright.log.LogClient;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.log.WriterOptions;
 import io.streamwright.log.embedded.cleaner.CleanerLimits;
 import io.streamwright.log.embedded.cleaner.LogCleaner;
-import io.streamwright.log.embedded.execution.CreateTopic;
+import io.streamwright.log.embedded.coordinator.InitRequest;
+import io.streamwright.log.embedded.execution.Call;
+import io.streamwright.log.embedded.execution.CoordinatorOperations;
 import io.streamwright.log.embedded.execution.LogLoop;
 import io.streamwright.log.embedded.execution.LogRequest;
-import io.streamwright.log.embedded.execution.StateQuery;
+import io.streamwright.log.embedded.execution.TopicOperations;
+import io.streamwright.log.embedded.protocol.ProducerIdentity;
 import io.streamwright.log.embedded.read.PublishedTopics;
 import io.streamwright.log.embedded.storage.LogStorage;
 import io.streamwright.loop.Clock;
@@ -90,7 +94,7 @@ public final class EmbeddedLog implements AutoCloseable {
 
     private static EmbeddedLog opened(EmbeddedLog log) {
         try {
-            log.<@Nullable Void>call(log.storage.location() + " to be opened", REPLY_TIMEOUT, StateQuery::probe);
+            log.<@Nullable Void>call(log.storage.location() + " to be opened", CoordinatorOperations.probe());
             return log;
         } catch (RuntimeException failure) {
             log.close();
@@ -153,6 +157,21 @@ public final class EmbeddedLog implements AutoCloseable {
         loop.post(request);
     }
 
+    /** Initializes a transactional producer, which is a new one unless its identity is {@code known}. */
+    ProducerIdentity initProducer(WriterOptions options, @Nullable ProducerIdentity known) {
+        String id = options.transactionalId();
+        var request = new InitRequest(id, options.transactionTimeout().toMillis(), known);
+        return call(
+                "transactional id " + id + " to be opened",
+                options.openTimeout(),
+                reply -> new Call<>(CoordinatorOperations.initProducer(request), reply));
+    }
+
+    /** Runs an operation on the loop, and waits for its result for the usual time. */
+    <T extends @Nullable Object> T call(String what, Call.Operation<T> operation) {
+        return this.<T>call(what, REPLY_TIMEOUT, reply -> new Call<T>(operation, reply));
+    }
+
     /**
      * Sends a request and waits for its response.
      *
@@ -200,7 +219,6 @@ public final class EmbeddedLog implements AutoCloseable {
 
     /** Creates a topic without validating its name, for the test driver. */
     public void createUnchecked(TopicSpec spec) {
-        this.<@Nullable Void>call(
-                "topic " + spec.name() + " to be created", REPLY_TIMEOUT, reply -> new CreateTopic(spec, reply));
+        this.<@Nullable Void>call("topic " + spec.name() + " to be created", TopicOperations.create(spec));
     }
 }

@@ -9,12 +9,9 @@ import io.streamwright.log.LogTopics;
 import io.streamwright.log.MemberOptions;
 import io.streamwright.log.ReaderOptions;
 import io.streamwright.log.WriterOptions;
-import io.streamwright.log.embedded.coordinator.InitRequest;
-import io.streamwright.log.embedded.execution.JoinGroup;
+import io.streamwright.log.embedded.execution.CoordinatorOperations;
 import io.streamwright.log.embedded.execution.LeaveGroup;
-import io.streamwright.log.embedded.execution.OpenTransactionalId;
 import io.streamwright.log.embedded.group.GroupMember;
-import io.streamwright.log.embedded.protocol.ProducerIdentity;
 import io.streamwright.log.embedded.read.CommittedReader;
 import java.util.List;
 import java.util.Optional;
@@ -54,13 +51,7 @@ final class EmbeddedLogClient implements LogClient {
     @Override
     public EmbeddedWriter openWriter(WriterOptions options) {
         checkOpen();
-        InitRequest request = new InitRequest(
-                options.transactionalId(), options.transactionTimeout().toMillis(), null);
-        ProducerIdentity producer = log.call(
-                "transactional id " + options.transactionalId() + " to be opened",
-                options.openTimeout(),
-                reply -> new OpenTransactionalId(request, reply));
-        return new EmbeddedWriter(log, options.transactionalId(), producer);
+        return new EmbeddedWriter(log, options.transactionalId(), log.initProducer(options, null));
     }
 
     @Override
@@ -75,10 +66,7 @@ final class EmbeddedLogClient implements LogClient {
         if (groupId.isEmpty()) {
             throw new InvalidGroupIdException("empty group id");
         }
-        GroupMember member = log.call(
-                "group " + groupId + " to be joined",
-                EmbeddedLog.REPLY_TIMEOUT,
-                reply -> new JoinGroup(groupId, reply));
+        GroupMember member = log.call("group " + groupId + " to be joined", CoordinatorOperations.join(groupId));
         return new EmbeddedMembership(log, groupId, member.memberId(), member.generation());
     }
 

@@ -6,13 +6,8 @@ import io.streamwright.log.LogTopics;
 import io.streamwright.log.ReaderOptions;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TransactionListing;
-import io.streamwright.log.embedded.execution.AlterTopic;
-import io.streamwright.log.embedded.execution.CreateTopic;
-import io.streamwright.log.embedded.execution.DeleteTopic;
-import io.streamwright.log.embedded.execution.FetchOffsets;
-import io.streamwright.log.embedded.execution.GrowTopic;
-import io.streamwright.log.embedded.execution.ListTransactions;
-import io.streamwright.log.embedded.execution.StateQuery;
+import io.streamwright.log.embedded.execution.CoordinatorOperations;
+import io.streamwright.log.embedded.execution.TopicOperations;
 import io.streamwright.log.embedded.execution.TrimPartitions;
 import io.streamwright.log.embedded.read.CommittedReader;
 import io.streamwright.log.embedded.read.PartitionVisibility;
@@ -81,10 +76,7 @@ record EmbeddedTopics(EmbeddedLog log) implements LogTopics {
     @Override
     public void create(TopicSpec spec) {
         checkCreation(spec);
-        log.<@Nullable Void>call(
-                "topic " + spec.name() + " to be created",
-                EmbeddedLog.REPLY_TIMEOUT,
-                reply -> new CreateTopic(spec, reply));
+        log.<@Nullable Void>call("topic " + spec.name() + " to be created", TopicOperations.create(spec));
     }
 
     @Override
@@ -98,16 +90,12 @@ record EmbeddedTopics(EmbeddedLog log) implements LogTopics {
     @Override
     public void growTo(String topic, int count) {
         checkGrowth(topic, count);
-        log.<@Nullable Void>call(
-                "topic " + topic + " to grow", EmbeddedLog.REPLY_TIMEOUT, reply -> new GrowTopic(topic, count, reply));
+        log.<@Nullable Void>call("topic " + topic + " to grow", TopicOperations.grow(topic, count));
     }
 
     @Override
     public void alterConfig(String topic, Map<String, String> set, Set<String> remove) {
-        log.<@Nullable Void>call(
-                "topic " + topic + " to be altered",
-                EmbeddedLog.REPLY_TIMEOUT,
-                reply -> new AlterTopic(topic, set, remove, false, reply));
+        log.<@Nullable Void>call("topic " + topic + " to be altered", TopicOperations.alter(topic, set, remove, false));
     }
 
     @Override
@@ -119,8 +107,7 @@ record EmbeddedTopics(EmbeddedLog log) implements LogTopics {
     public void confirmConfig(String topic) {
         log.<@Nullable Void>call(
                 "the settings of topic " + topic + " to be confirmed",
-                EmbeddedLog.REPLY_TIMEOUT,
-                reply -> new AlterTopic(topic, Map.of(), Set.of(), true, reply));
+                TopicOperations.alter(topic, Map.of(), Set.of(), true));
     }
 
     @Override
@@ -130,8 +117,7 @@ record EmbeddedTopics(EmbeddedLog log) implements LogTopics {
 
     @Override
     public void delete(String topic) {
-        log.<@Nullable Void>call(
-                "topic " + topic + " to be deleted", EmbeddedLog.REPLY_TIMEOUT, reply -> new DeleteTopic(topic, reply));
+        log.<@Nullable Void>call("topic " + topic + " to be deleted", TopicOperations.delete(topic));
     }
 
     @Override
@@ -186,11 +172,7 @@ record EmbeddedTopics(EmbeddedLog log) implements LogTopics {
     @Override
     public Map<TopicPartition, OffsetAndMetadata> committedOffsets(
             String groupId, Collection<TopicPartition> partitions) {
-        Set<TopicPartition> requested = Set.copyOf(partitions);
-        return log.call(
-                "offsets of group " + groupId,
-                EmbeddedLog.REPLY_TIMEOUT,
-                reply -> new FetchOffsets(groupId, requested, reply));
+        return log.call("offsets of group " + groupId, CoordinatorOperations.offsets(groupId, partitions));
     }
 
     @Override
@@ -209,7 +191,7 @@ record EmbeddedTopics(EmbeddedLog log) implements LogTopics {
     }
 
     private Map<String, Map<TopicPartition, OffsetAndMetadata>> offsetsByGroup() {
-        return log.call("offsets of all groups", EmbeddedLog.REPLY_TIMEOUT, StateQuery::groupOffsets);
+        return log.call("offsets of all groups", CoordinatorOperations.allOffsets());
     }
 
     @Override
@@ -225,7 +207,7 @@ record EmbeddedTopics(EmbeddedLog log) implements LogTopics {
 
     @Override
     public List<TransactionListing> transactions() {
-        return log.call("the list of transactions", EmbeddedLog.REPLY_TIMEOUT, ListTransactions::new);
+        return log.call("the list of transactions", CoordinatorOperations.transactions());
     }
 
     @Override

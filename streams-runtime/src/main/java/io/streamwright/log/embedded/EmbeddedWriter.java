@@ -41,7 +41,16 @@ final class EmbeddedWriter implements GroupCommitSupport.Writer {
     private final String transactionalId;
     private final WriterCallOrder<WriterTransaction> order;
     private final Map<TopicPartition, PartitionBuffer> buffers = new HashMap<>();
-    private final OpenTransactionWork work = new OpenTransactionWork();
+
+    /** The number of the open transaction's offset commits, by group. */
+    private final Map<String, Integer> offsetSequences = new HashMap<>();
+
+    /** The requests of the open transaction that wait to be sent together. */
+    private final List<LogRequest> unsent = new ArrayList<>();
+
+    /** Whether the log may have received a request of the open transaction. */
+    private boolean anythingSent;
+
     private ProducerIdentity producer;
 
     /**
@@ -70,7 +79,9 @@ final class EmbeddedWriter implements GroupCommitSupport.Writer {
             }
             return new WriterTransaction(transactionalId, producer);
         });
-        work.reset();
+        offsetSequences.clear();
+        unsent.clear();
+        anythingSent = false;
         buffers.values().removeIf(buffer -> buffer.isStale(log.topics()));
         buffers.values().forEach(PartitionBuffer::reset);
     }
@@ -86,7 +97,7 @@ final class EmbeddedWriter implements GroupCommitSupport.Writer {
         PartitionBuffer buffer = bufferOf(partition);
         long bytes = buffer.checkedSize(timestamp, key, value, headers);
         if (buffer.isFullFor(bytes)) {
-            work.add(new AppendBatch(open, buffer.key(), buffer.seal(open.producer())));
+            unsent.add(new AppendBatch(open, buffer.key(), buffer.seal(open.producer())));
             send(open);
         }
         buffer.add(timestamp, key, value, headers);
@@ -139,8 +150,8 @@ final class EmbeddedWriter implements GroupCommitSupport.Writer {
             }
         });
         GroupMember member = new GroupMember(membership.memberId(), membership.generation());
-        int sequence = work.nextSequenceOf(membership.groupId());
-        work.add(new AddOffsets(open, membership.groupId(), member, sequence, offsets));
+        int sequence = offsetSequences.merge(membership.groupId(), 1, Integer::sum) - 1;
+        unsent.add(new AddOffsets(open, membership.groupId(), member, sequence, offsets));
     }
 
     /** Waits for nothing, because the loop executes requests in order: later lookups find the offsets unstable. */
@@ -148,7 +159,7 @@ final class EmbeddedWriter implements GroupCommitSupport.Writer {
     public CompletableFuture<?> flush() {
         WriterTransaction open = writable();
         sealAll(open);
-        if (work.hasUnsent()) {
+        if (!unsent.isEmpty()) {
             send(open);
         }
         return CompletableFuture.completedFuture(null);
@@ -164,7 +175,7 @@ final class EmbeddedWriter implements GroupCommitSupport.Writer {
         if (!order.isEndRequested()) {
             sealAll(open);
         }
-        if (work.isEmpty()) {
+        if (!anythingSent && unsent.isEmpty()) {
             order.endEmpty();
             return CompletableFuture.completedFuture(CommitResult.NOTHING_WRITTEN);
         }
@@ -174,7 +185,7 @@ final class EmbeddedWriter implements GroupCommitSupport.Writer {
     private void sealAll(WriterTransaction open) {
         for (PartitionBuffer buffer : buffers.values()) {
             if (!buffer.isEmpty()) {
-                work.add(new AppendBatch(open, buffer.key(), buffer.seal(open.producer())));
+                unsent.add(new AppendBatch(open, buffer.key(), buffer.seal(open.producer())));
             }
         }
     }
@@ -185,8 +196,8 @@ final class EmbeddedWriter implements GroupCommitSupport.Writer {
     }
 
     private CompletableFuture<@Nullable Void> abort(WriterTransaction open) {
-        work.dropUnsent();
-        if (work.isEmpty()) {
+        unsent.clear();
+        if (!anythingSent) {
             order.endEmpty();
             return CompletableFuture.completedFuture(null);
         }
@@ -196,7 +207,7 @@ final class EmbeddedWriter implements GroupCommitSupport.Writer {
     private <T extends @Nullable Object> CompletableFuture<T> end(
             WriterTransaction open, TransactionEnd how, Function<EndTransaction.Reply, T> result) {
         CompletableFuture<EndTransaction.Reply> reply = new CompletableFuture<>();
-        work.add(new EndTransaction(open, how, reply));
+        unsent.add(new EndTransaction(open, how, reply));
         lastEnd = reply;
         CompletableFuture<T> ended = order.end(how == TransactionEnd.COMMIT, reply, result);
         try {
@@ -209,8 +220,11 @@ final class EmbeddedWriter implements GroupCommitSupport.Writer {
     }
 
     private void send(WriterTransaction open) {
+        var requests = new RequestSequence(unsent);
+        unsent.clear();
+        anythingSent = true;
         try {
-            log.post(new RequestSequence(work.takeUnsent()));
+            log.post(requests);
         } catch (RuntimeException | Error failure) {
             open.failUnsent(failure);
             throw failure;
@@ -221,50 +235,6 @@ final class EmbeddedWriter implements GroupCommitSupport.Writer {
     public void close() {
         order.close();
         buffers.clear();
-        work.dropUnsent();
-    }
-
-    /**
-     * Tracks the requests of the open transaction: the unsent ones, whether any was sent, and the sequence numbers of
-     * its offset commits.
-     */
-    private static final class OpenTransactionWork {
-        private final Map<String, Integer> offsetSequences = new HashMap<>();
-        private List<LogRequest> unsent = new ArrayList<>();
-        private boolean anythingSent;
-
-        void reset() {
-            offsetSequences.clear();
-            unsent.clear();
-            anythingSent = false;
-        }
-
-        int nextSequenceOf(String groupId) {
-            return offsetSequences.merge(groupId, 1, Integer::sum) - 1;
-        }
-
-        void add(LogRequest request) {
-            unsent.add(request);
-        }
-
-        boolean hasUnsent() {
-            return !unsent.isEmpty();
-        }
-
-        void dropUnsent() {
-            unsent.clear();
-        }
-
-        List<LogRequest> takeUnsent() {
-            List<LogRequest> taken = unsent;
-            unsent = new ArrayList<>();
-            anythingSent = true;
-            return taken;
-        }
-
-        /** Whether the transaction has no sent or queued requests. */
-        boolean isEmpty() {
-            return !anythingSent && unsent.isEmpty();
-        }
+        unsent.clear();
     }
 }

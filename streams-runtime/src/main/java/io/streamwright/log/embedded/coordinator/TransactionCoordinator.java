@@ -14,7 +14,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 
 /**
@@ -157,16 +156,6 @@ public final class TransactionCoordinator {
      */
     public List<WriteMarkers> undeliveredMarkers() {
         return state.undelivered(state.coordinatorEpoch());
-    }
-
-    /**
-     * Returns the earliest time at which an ongoing transaction times out, by scanning them all; empty if there are
-     * none.
-     */
-    public OptionalLong nextDeadlineMs() {
-        return state.ongoing().stream()
-                .mapToLong(TransactionMetadata::deadlineMs)
-                .min();
     }
 
     public Optional<TransactionMetadata> find(String transactionalId) {

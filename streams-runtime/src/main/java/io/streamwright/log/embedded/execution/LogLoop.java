@@ -118,14 +118,9 @@ public final class LogLoop {
     /**
      * Executes the queued requests and any due timeout checks, stores their changes and sends the responses.
      *
-     * @param nowMs milliseconds since the epoch
+     * @param clock ms since the epoch; read after taking the requests, so that none is judged at a time before it was sent
      * @return whether there were any requests
      */
-    public boolean step(long nowMs) {
-        return step(() -> nowMs);
-    }
-
-    /** The same, but reads the clock after taking the requests, so that none is judged at a time before it was sent. */
     public boolean step(LongSupplier clock) {
         if (stepping) {
             return false; // reentered from a response callback: the next iteration handles the request
@@ -232,7 +227,7 @@ public final class LogLoop {
             return;
         }
         try {
-            step(nowMs);
+            step(() -> nowMs);
         } finally {
             closed = true;
             end();

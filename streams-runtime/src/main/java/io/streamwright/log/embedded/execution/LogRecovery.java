@@ -66,7 +66,7 @@ final class LogRecovery {
             state.group(record.groupId()).apply(record);
         });
         storage.forEach(StateTable.PARTITIONS, recovery.snapshots::put);
-        byte[] nextTopicId = recovery.snapshots.get(DeleteTopic.NEXT_TOPIC_ID);
+        byte[] nextTopicId = recovery.snapshots.get(TopicOperations.NEXT_TOPIC_ID);
         state.reserveTopicIdsBelow(nextTopicId == null ? 0 : Ints.fromByteArray(nextTopicId));
         List<StoredTopic> stored = recovery.readTopics();
         Set<Uuid> ids = stored.stream().map(StoredTopic::uuid).collect(Collectors.toSet());

@@ -37,57 +37,17 @@ import org.jspecify.annotations.Nullable;
  * write can leave one incomplete, and recovery completes it.
  *
  * <p>Used by the log's event loop for one iteration.
+ *
+ * @param members ids of the live group members in this process; unlike the state, kept across recoveries
  */
-public final class ProtocolExecutor {
-    private final LogState state;
-    private final GroupCommit groupCommit;
-    private final PublishedTopics topics;
-    private final Set<String> members;
-    private final WriteSteps steps;
-    private final FaultPoints faults;
-    private final long nowMs;
-
-    /**
-     * Creates an executor for one iteration.
-     *
-     * @param members ids of the live group members in this process; unlike the state, kept across recoveries
-     */
-    ProtocolExecutor(
-            LogState state,
-            GroupCommit groupCommit,
-            PublishedTopics topics,
-            Set<String> members,
-            WriteSteps steps,
-            FaultPoints faults,
-            long nowMs) {
-        this.state = state;
-        this.groupCommit = groupCommit;
-        this.topics = topics;
-        this.members = members;
-        this.steps = steps;
-        this.faults = faults;
-        this.nowMs = nowMs;
-    }
-
-    LogState state() {
-        return state;
-    }
-
-    GroupCommit groupCommit() {
-        return groupCommit;
-    }
-
-    PublishedTopics topics() {
-        return topics;
-    }
-
-    Set<String> members() {
-        return members;
-    }
-
-    long nowMs() {
-        return nowMs;
-    }
+public record ProtocolExecutor(
+        LogState state,
+        GroupCommit groupCommit,
+        PublishedTopics topics,
+        Set<String> members,
+        WriteSteps steps,
+        FaultPoints faults,
+        long nowMs) {
 
     /** Starts a new coordinator epoch, resends unacknowledged markers and returns the epoch. */
     int start() {

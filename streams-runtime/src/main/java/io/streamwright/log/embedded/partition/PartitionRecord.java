@@ -19,7 +19,9 @@ public sealed interface PartitionRecord {
      * Returns whether this change is stored as a data batch or end marker. Any other change must be stored in a
      * snapshot of the partition's state.
      */
-    boolean isBatch();
+    default boolean isBatch() {
+        return this instanceof DataBatch || this instanceof ControlMarker;
+    }
 
     /**
      * The header of a data batch.
@@ -43,11 +45,6 @@ public sealed interface PartitionRecord {
         }
 
         @Override
-        public boolean isBatch() {
-            return true;
-        }
-
-        @Override
         public <R extends @Nullable Object> R match(Cases<R> cases) {
             return cases.dataBatch(this);
         }
@@ -66,11 +63,6 @@ public sealed interface PartitionRecord {
         }
 
         @Override
-        public boolean isBatch() {
-            return true;
-        }
-
-        @Override
         public <R extends @Nullable Object> R match(Cases<R> cases) {
             return cases.controlMarker(this);
         }
@@ -78,11 +70,6 @@ public sealed interface PartitionRecord {
 
     /** The log start offset advanced, deleting earlier records. */
     record StartOffsetRaised(long startOffset) implements PartitionRecord {
-        @Override
-        public boolean isBatch() {
-            return false;
-        }
-
         @Override
         public <R extends @Nullable Object> R match(Cases<R> cases) {
             return cases.startOffsetRaised(this);
@@ -99,11 +86,6 @@ public sealed interface PartitionRecord {
         public ProducersExpired {
             producerIds = List.copyOf(producerIds);
             fromTheFuture = List.copyOf(fromTheFuture);
-        }
-
-        @Override
-        public boolean isBatch() {
-            return false;
         }
 
         @Override

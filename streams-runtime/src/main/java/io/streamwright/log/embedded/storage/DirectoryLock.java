@@ -15,24 +15,21 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Used only by the storage object that acquired it.
  */
-public final class DirectoryLock implements AutoCloseable {
+public final class DirectoryLock {
     private static final String FILE_NAME = "in-use.lock";
 
-    private final ProcessLock lock;
-
-    private DirectoryLock(ProcessLock lock) {
-        this.lock = lock;
-    }
+    private DirectoryLock() {}
 
     /**
      * Locks a directory, creating it if necessary.
      *
      * @throws InvalidConfigurationException if the path is not a writable directory or is already locked
      */
-    static DirectoryLock take(Path directory) {
+    static ProcessLock take(Path directory) {
         makeDirectory(directory);
         try {
-            return new DirectoryLock(locked(directory));
+            ProcessLock.Attempt attempt = ProcessLock.tryTake(directory, FILE_NAME);
+            return attempt.lock().orElseThrow(() -> new DirectoryInUseException(directory, attempt.holder()));
         } catch (IOException cause) {
             throw unusable(
                     directory,
@@ -70,17 +67,7 @@ public final class DirectoryLock implements AutoCloseable {
         }
     }
 
-    private static ProcessLock locked(Path directory) throws IOException {
-        ProcessLock.Attempt attempt = ProcessLock.tryTake(directory, FILE_NAME);
-        return attempt.lock().orElseThrow(() -> new DirectoryInUseException(directory, attempt.holder()));
-    }
-
     private static InvalidConfigurationException unusable(Path directory, String why, @Nullable IOException cause) {
         return new InvalidConfigurationException("directory " + directory + " " + why, cause);
-    }
-
-    @Override
-    public void close() throws IOException {
-        lock.close();
     }
 }

@@ -99,8 +99,6 @@ final class LogDatabase implements AutoCloseable {
             WriteCounters.add(families, batch, writes + 1);
             reclaimer.count(batch, write.droppedBytes());
             families.database().write(options.setSync(sync && flush == FlushMode.SYNC), batch);
-        } catch (SinkFailure failure) {
-            throw failure.rocks;
         }
         writes++;
         if (sync) {
@@ -126,54 +124,26 @@ final class LogDatabase implements AutoCloseable {
     }
 
     /** Copies the appends, puts and deletions of a {@link StorageWrite} into a RocksDB write batch. */
-    private record BatchSink(RocksFamilies families, WriteBatch target) implements StorageWrite.Sink {
+    private record BatchSink(RocksFamilies families, WriteBatch target) implements StorageWrite.Sink<RocksDBException> {
         @Override
-        public void append(PartitionKey partition, RecordBatch batch) {
-            step(() -> target.put(families.batches(), partition.at(batch.baseOffset()), batch.bytes()));
+        public void append(PartitionKey partition, RecordBatch batch) throws RocksDBException {
+            target.put(families.batches(), partition.at(batch.baseOffset()), batch.bytes());
         }
 
         @Override
-        public void put(StateTable table, String key, byte @Nullable [] value) {
+        public void put(StateTable table, String key, byte @Nullable [] value) throws RocksDBException {
             ColumnFamilyHandle family = families.of(table);
             byte[] encoded = key.getBytes(StandardCharsets.UTF_8);
-            step(() -> {
-                if (value == null) {
-                    target.delete(family, encoded);
-                } else {
-                    target.put(family, encoded, value);
-                }
-            });
+            if (value == null) {
+                target.delete(family, encoded);
+            } else {
+                target.put(family, encoded, value);
+            }
         }
 
         @Override
-        public void dropBatches(PartitionKey partition, long startOffset, long endOffset) {
-            step(() -> target.deleteRange(families.batches(), partition.at(startOffset), partition.at(endOffset)));
-        }
-
-        private static void step(RocksStep step) {
-            try {
-                step.run();
-            } catch (RocksDBException cause) {
-                throw new SinkFailure(cause);
-            }
-        }
-    }
-
-    private interface RocksStep {
-        void run() throws RocksDBException;
-    }
-
-    /**
-     * Wraps a {@code RocksDBException} so that it can pass through the methods of {@code StorageWrite.Sink}, which
-     * declare no checked exceptions.
-     */
-    private static final class SinkFailure extends RuntimeException {
-        private static final long serialVersionUID = 1L;
-        private final transient RocksDBException rocks;
-
-        SinkFailure(RocksDBException rocks) {
-            super(rocks);
-            this.rocks = rocks;
+        public void dropBatches(PartitionKey partition, long startOffset, long endOffset) throws RocksDBException {
+            target.deleteRange(families.batches(), partition.at(startOffset), partition.at(endOffset));
         }
     }
 }

@@ -32,7 +32,7 @@ public final class MemoryLogStorage implements LogStorage {
 
     @Override
     public synchronized void write(StorageWrite write, boolean sync) {
-        write.replay(new StorageWrite.Sink() {
+        write.replay(new StorageWrite.Sink<RuntimeException>() {
             @Override
             public void append(PartitionKey partition, RecordBatch batch) {
                 batchesOf(partition).put(batch.baseOffset(), batch);

@@ -3,10 +3,8 @@ package io.streamwright.log.embedded.storage;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
@@ -25,23 +23,16 @@ import org.rocksdb.RocksIterator;
  */
 final class RocksFamilies implements AutoCloseable {
     private static final byte[] LOG_ID_KEY = name("log-id");
+    private static final List<StateTable> TABLES = List.of(StateTable.values());
 
     private final RocksDB database;
     private final List<ColumnFamilyHandle> handles;
     private final ColumnFamilyHandle batches;
 
-    private final Map<StateTable, ColumnFamilyHandle> tables = new EnumMap<>(StateTable.class);
-
     private RocksFamilies(RocksDB database, List<ColumnFamilyHandle> handles) {
         this.database = database;
         this.handles = handles;
         this.batches = handles.get(1);
-
-        int next = 2;
-        for (StateTable table : StateTable.values()) {
-            tables.put(table, handles.get(next));
-            next++;
-        }
     }
 
     /** Opens an existing database for writing, which deletes the files that its manifest does not list. */
@@ -78,7 +69,7 @@ final class RocksFamilies implements AutoCloseable {
         List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
         descriptors.add(new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, tuning.state()));
         descriptors.add(new ColumnFamilyDescriptor(name("batches"), tuning.batches()));
-        for (StateTable table : StateTable.values()) {
+        for (StateTable table : TABLES) {
             descriptors.add(new ColumnFamilyDescriptor(name(table.name()), tuning.state()));
         }
         return descriptors;
@@ -101,7 +92,7 @@ final class RocksFamilies implements AutoCloseable {
      * StateTable}.
      */
     List<ColumnFamilyHandle> withData() {
-        return handles.subList(1, 2 + tables.size());
+        return handles.subList(1, 2 + TABLES.size());
     }
 
     /** Returns the id that ties this database to its {@code log.marker} file; empty if it predates that file. */
@@ -141,11 +132,7 @@ final class RocksFamilies implements AutoCloseable {
     }
 
     ColumnFamilyHandle of(StateTable table) {
-        ColumnFamilyHandle handle = tables.get(table);
-        if (handle == null) {
-            throw new IllegalStateException("no column family for " + table);
-        }
-        return handle;
+        return handles.get(2 + TABLES.indexOf(table));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.streamwright.log.embedded.storage;
 
+import io.streamwright.lock.ProcessLock;
 import io.streamwright.log.embedded.batch.RecordBatch;
 import io.streamwright.rocksdb.RocksDbLibrary;
 import java.io.IOException;
@@ -32,7 +33,7 @@ public final class RocksLogStorage implements LogStorage {
     private final Path directory;
     private final FlushMode flush;
     private final RocksFailures failures;
-    private final DirectoryLock directoryLock;
+    private final ProcessLock directoryLock;
     private final LogBackup backups;
     /**
      * The file key, such as the inode, of the directory's lock file, kept to detect a replaced directory. Null before
@@ -52,7 +53,7 @@ public final class RocksLogStorage implements LogStorage {
 
     private boolean closed;
 
-    private RocksLogStorage(Path directory, FlushMode flush, DirectoryLock directoryLock) {
+    private RocksLogStorage(Path directory, FlushMode flush, ProcessLock directoryLock) {
         this.directory = directory;
         this.flush = flush;
         this.directoryLock = directoryLock;

@@ -1,5 +1,6 @@
 package io.streamwright.log.embedded.storage;
 
+import io.streamwright.lock.ProcessLock;
 import io.streamwright.log.embedded.batch.RecordBatch;
 import java.io.File;
 import java.io.IOException;
@@ -61,7 +62,7 @@ public final class Salvage {
                 throw new InvalidConfigurationException("there is no log to repair in " + directory + ": "
                         + directory.resolve(LogFiles.DATABASE) + " holds no database");
             }
-            DirectoryLock lock = DirectoryLock.take(directory);
+            ProcessLock lock = DirectoryLock.take(directory);
             try (lock) {
                 return runLocked(directory, target, tuning, losses, repair);
             }

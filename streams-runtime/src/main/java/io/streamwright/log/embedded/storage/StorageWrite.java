@@ -66,22 +66,28 @@ public final class StorageWrite {
     }
 
     /** Passes the batch deletions, appended batches and table updates to the sink, in that order. */
-    public void replay(Sink sink) {
-        drops.forEach(drop -> sink.dropBatches(drop.partition, drop.startOffset, drop.endOffset));
+    public <E extends Exception> void replay(Sink<E> sink) throws E {
+        for (Drop drop : drops) {
+            sink.dropBatches(drop.partition, drop.startOffset, drop.endOffset);
+        }
         for (Append append : appends) {
             sink.append(append.partition, append.batch);
         }
-        values.forEach((table, entries) -> entries.forEach((key, value) -> sink.put(table, key, value.orElse(null))));
+        for (Map.Entry<StateTable, Map<String, Optional<byte[]>>> table : values.entrySet()) {
+            for (Map.Entry<String, Optional<byte[]>> entry : table.getValue().entrySet()) {
+                sink.put(table.getKey(), entry.getKey(), entry.getValue().orElse(null));
+            }
+        }
     }
 
     /** Receives the individual operations of a write, to apply them to storage. */
-    public interface Sink {
-        void append(PartitionKey partition, RecordBatch batch);
+    public interface Sink<E extends Exception> {
+        void append(PartitionKey partition, RecordBatch batch) throws E;
 
         /** Sets a value, or removes the key if the value is null. */
-        void put(StateTable table, String key, byte @Nullable [] value);
+        void put(StateTable table, String key, byte @Nullable [] value) throws E;
 
-        void dropBatches(PartitionKey partition, long startOffset, long endOffset);
+        void dropBatches(PartitionKey partition, long startOffset, long endOffset) throws E;
     }
 
     private record Drop(PartitionKey partition, long startOffset, long endOffset) {}

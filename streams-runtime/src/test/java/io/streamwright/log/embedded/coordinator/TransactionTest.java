@@ -13,6 +13,7 @@ import io.streamwright.log.embedded.coordinator.Refusal.TimedOut;
 import io.streamwright.log.embedded.protocol.ProducerIdentity;
 import io.streamwright.log.embedded.protocol.TransactionEnd;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -52,12 +53,12 @@ class TransactionTest {
     void laterParticipant_doesNotProlongTheTransaction() {
         // given
         ProducerIdentity identity = fixture.openWith(P0);
-        long deadlineMs = fixture.coordinator.nextDeadlineMs().orElseThrow();
+        long deadlineMs = nextDeadlineMs().orElseThrow();
         fixture.nowMs += 50;
         // when
         fixture.add(identity, P1);
         // then
-        assertThat(fixture.coordinator.nextDeadlineMs()).hasValue(deadlineMs);
+        assertThat(nextDeadlineMs()).hasValue(deadlineMs);
     }
 
     @Test
@@ -233,7 +234,7 @@ class TransactionTest {
         assertThat(onTime).containsExactly(identity.transaction());
         assertThat(fixture.state()).isEqualTo(TransactionState.PREPARE_ABORT);
         assertThat(fixture.effects).hasSize(1);
-        assertThat(fixture.coordinator.nextDeadlineMs()).isEmpty();
+        assertThat(nextDeadlineMs()).isEmpty();
     }
 
     @Test
@@ -290,7 +291,7 @@ class TransactionTest {
                 .isEmpty();
         fixture.failOver();
         // then
-        assertThat(fixture.coordinator.nextDeadlineMs()).hasValue(fixture.nowMs + TIMEOUT_MS);
+        assertThat(nextDeadlineMs()).hasValue(fixture.nowMs + TIMEOUT_MS);
         assertThat(fixture.take(fixture.coordinator.decideTimeouts(fixture.nowMs + TIMEOUT_MS - 1)))
                 .isEmpty();
         assertThat(fixture.timeOut()).containsExactly(identity.transaction());
@@ -373,5 +374,12 @@ class TransactionTest {
         // when, then
         assertThat(fixture.coordinator.decideDeleted(P1, fixture.nowMs).records())
                 .isEmpty();
+    }
+
+    private OptionalLong nextDeadlineMs() {
+        return fixture.coordinator.all().stream()
+                .filter(metadata -> metadata.state() == TransactionState.ONGOING)
+                .mapToLong(TransactionMetadata::deadlineMs)
+                .min();
     }
 }

@@ -29,7 +29,7 @@ final class LogLoopCloseTest {
 
     private CompletableFuture<@Nullable Void> posted() {
         CompletableFuture<@Nullable Void> reply = new CompletableFuture<>();
-        loop.post(StateQuery.probe(reply));
+        loop.post(new Call<>(CoordinatorOperations.probe(), reply));
         return reply;
     }
 
@@ -37,7 +37,7 @@ final class LogLoopCloseTest {
     void errorInTheLastIterationToo_closesTheLog_andFailsEveryRequest() {
         // given
         CompletableFuture<@Nullable Void> first = posted();
-        assertThatThrownBy(() -> loop.step(NOW_MS)).isInstanceOf(OutOfMemoryError.class);
+        assertThatThrownBy(() -> loop.step(() -> NOW_MS)).isInstanceOf(OutOfMemoryError.class);
         CompletableFuture<@Nullable Void> second = posted();
         // when
         assertThatThrownBy(() -> loop.close(NOW_MS)).isInstanceOf(OutOfMemoryError.class);
