@@ -24,10 +24,10 @@ record RecordClock(long streamTimeMs, int sequence) {
     /** The stream time and sequence counter of a join buffer that has not received a record yet. */
     static final RecordClock FRESH = new RecordClock(-1, 0);
 
-    /** Deserializes a join buffer's stream time and sequence counter; returns null if {@code stored} is null. */
-    static @Nullable RecordClock of(byte @Nullable [] stored) {
+    /** Deserializes a join buffer's stream time and sequence counter; {@link #FRESH} if {@code stored} is null. */
+    static RecordClock of(byte @Nullable [] stored) {
         if (stored == null) {
-            return null;
+            return FRESH;
         }
         ByteBuffer bytes = ByteBuffer.wrap(stored);
         return new RecordClock(bytes.getLong(), bytes.getInt());

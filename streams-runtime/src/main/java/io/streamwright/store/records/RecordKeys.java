@@ -9,7 +9,6 @@ import io.streamwright.store.committed.StoreInvariantException;
 import io.streamwright.store.committed.StoreUpdate;
 import io.streamwright.store.committed.ValueLayout;
 import io.streamwright.store.view.StoreBytes;
-import io.streamwright.store.view.StoreIterator;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.utils.Bytes;
@@ -30,14 +29,10 @@ public final class RecordKeys implements StoreKeys {
      * @throws StoreInvariantException if the data was written by another type of store
      */
     public static RecordKeys in(StoreBytes store, String name) {
-        if (store.get(RecordClock.KEY) == null) {
-            try (StoreIterator all = store.iterate(KeyRange.ALL, true)) {
-                if (all.isValid()) {
-                    throw new StoreInvariantException(
-                            "store " + name + " was written by a topology in which it was not a buffer of a join: give"
-                                    + " the join another name, or reset the application");
-                }
-            }
+        if (store.get(RecordClock.KEY) == null && store.nearest(KeyRange.ALL, true) != null) {
+            throw new StoreInvariantException(
+                    "store " + name + " was written by a topology in which it was not a buffer of a join: give"
+                            + " the join another name, or reset the application");
         }
         return new RecordKeys();
     }
@@ -61,8 +56,7 @@ public final class RecordKeys implements StoreKeys {
     public StoreUpdate restoring(
             TransactionalStore store, List<LogRecord> records, ValueLayout values, StoreUpdate update) {
         return new StoreUpdate(update.store(), update.position(), receiver -> {
-            RecordClock before = RecordClock.of(store.committedValue(RecordClock.KEY));
-            RecordClock clock = before == null ? RecordClock.FRESH : before;
+            RecordClock clock = RecordClock.of(store.committedValue(RecordClock.KEY));
             for (LogRecord record : records) {
                 byte[] place = record.key();
                 if (place != null) {

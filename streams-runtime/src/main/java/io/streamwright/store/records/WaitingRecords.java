@@ -38,8 +38,7 @@ public final class WaitingRecords<K, V> extends TypedStore<K, V> implements Reco
     }
 
     private static RecordClock clock(Binding<?, ?> binding) {
-        RecordClock clock = RecordClock.of(binding.bytes().get(RecordClock.KEY));
-        return clock == null ? RecordClock.FRESH : clock;
+        return RecordClock.of(binding.bytes().get(RecordClock.KEY));
     }
 
     @Override

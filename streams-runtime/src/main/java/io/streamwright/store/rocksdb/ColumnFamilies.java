@@ -1,11 +1,11 @@
 package io.streamwright.store.rocksdb;
 
+import com.google.common.collect.Maps;
 import io.streamwright.store.committed.RowTime;
 import io.streamwright.store.committed.StoreLayout;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -49,18 +49,14 @@ final class ColumnFamilies implements AutoCloseable {
                     .map(StoreLayout::name)
                     .filter(store -> !RowTime.isIndex(store))
                     .forEach(store -> options.custom(STORE_PREFIX + store, store));
-            Set<String> names = names(directory, stores);
+            List<String> names = List.copyOf(names(directory, stores));
             List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
             for (String name : names) {
                 descriptors.add(new ColumnFamilyDescriptor(name.getBytes(StandardCharsets.UTF_8), options.of(name)));
             }
             List<ColumnFamilyHandle> opened = new ArrayList<>();
             RocksDB database = RocksDB.open(options.database(), directory.toString(), descriptors, opened);
-            Map<String, ColumnFamilyHandle> handles = new LinkedHashMap<>();
-            int next = 0;
-            for (String name : names) {
-                handles.put(name, opened.get(next++));
-            }
+            Map<String, ColumnFamilyHandle> handles = Maps.toMap(names, name -> opened.get(names.indexOf(name)));
             return new ColumnFamilies(options, database, handles);
         } catch (Throwable e) {
             options.closeAfter(e);

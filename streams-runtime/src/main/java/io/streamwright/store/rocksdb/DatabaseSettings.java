@@ -1,11 +1,10 @@
 package io.streamwright.store.rocksdb;
 
+import com.google.common.collect.Maps;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import org.rocksdb.DBOptionsInterface;
 import org.rocksdb.MutableDBOptionsInterface;
@@ -56,12 +55,7 @@ record DatabaseSettings(Map<String, Object> values) {
 
     /** Returns the names of the RocksDB options that have a different value in {@code later}. */
     List<String> changedIn(DatabaseSettings later) {
-        List<String> changed = new ArrayList<>();
-        values.forEach((name, value) -> {
-            if (!Objects.equals(value, later.values.get(name))) {
-                changed.add(name);
-            }
-        });
-        return changed;
+        return List.copyOf(
+                Maps.difference(values, later.values).entriesDiffering().keySet());
     }
 }

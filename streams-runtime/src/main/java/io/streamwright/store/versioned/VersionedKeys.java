@@ -10,7 +10,6 @@ import io.streamwright.store.committed.StoreInvariantException;
 import io.streamwright.store.committed.StoreUpdate;
 import io.streamwright.store.committed.ValueLayout;
 import io.streamwright.store.view.StoreBytes;
-import io.streamwright.store.view.StoreIterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -32,14 +31,9 @@ public record VersionedKeys(BuiltInVersionedStore supplier) implements StoreKeys
      * @throws StoreInvariantException if the data was written by another type of store
      */
     public static VersionedKeys in(StoreBytes store, BuiltInVersionedStore supplier) {
-        if (store.get(VersionedHeader.KEY) == null) {
-            try (StoreIterator all = store.iterate(KeyRange.ALL, true)) {
-                if (all.isValid()) {
-                    throw new StoreInvariantException(
-                            "store " + supplier.name() + " was written by a topology in which it"
-                                    + " was not versioned: give the versioned store another name, or reset the application");
-                }
-            }
+        if (store.get(VersionedHeader.KEY) == null && store.nearest(KeyRange.ALL, true) != null) {
+            throw new StoreInvariantException("store " + supplier.name() + " was written by a topology in which it"
+                    + " was not versioned: give the versioned store another name, or reset the application");
         }
         return new VersionedKeys(supplier);
     }
