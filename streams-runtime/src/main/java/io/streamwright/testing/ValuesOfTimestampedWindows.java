@@ -8,7 +8,7 @@ import io.streamwright.state.TimestampedWindowStore;
 import io.streamwright.state.ValueAndTimestamp;
 import io.streamwright.state.WindowStore;
 import io.streamwright.state.WindowStoreIterator;
-import io.streamwright.store.query.MappedEntries;
+import io.streamwright.state.composite.MappedEntries;
 import org.jspecify.annotations.Nullable;
 
 /** A view of a timestamped window store with plain values. Writes get timestamp 0. */

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Concatenates iterators. All are opened up front, so they see the stores at about the same time. Not thread-safe. */
 class CompositeIterator<K, V> implements KeyValueIterator<K, V> {
@@ -46,14 +47,22 @@ class CompositeIterator<K, V> implements KeyValueIterator<K, V> {
         }
     }
 
-    private static void closeAll(List<? extends KeyValueIterator<?, ?>> opened, RuntimeException cause) {
+    /** Closes all iterators, and returns the first failure, which may be {@code earlier}, with the others suppressed. */
+    private static @Nullable RuntimeException closeAll(
+            List<? extends KeyValueIterator<?, ?>> opened, @Nullable RuntimeException earlier) {
+        RuntimeException failure = earlier;
         for (KeyValueIterator<?, ?> part : opened) {
             try {
                 part.close();
             } catch (RuntimeException e) {
-                cause.addSuppressed(e);
+                if (failure == null) {
+                    failure = e;
+                } else {
+                    failure.addSuppressed(e);
+                }
             }
         }
+        return failure;
     }
 
     @Override
@@ -86,18 +95,7 @@ class CompositeIterator<K, V> implements KeyValueIterator<K, V> {
 
     @Override
     public void close() {
-        RuntimeException failure = null;
-        for (KeyValueIterator<K, V> part : parts) {
-            try {
-                part.close();
-            } catch (RuntimeException e) {
-                if (failure == null) {
-                    failure = e;
-                } else {
-                    failure.addSuppressed(e);
-                }
-            }
-        }
+        RuntimeException failure = closeAll(parts, null);
         if (failure != null) {
             throw failure;
         }

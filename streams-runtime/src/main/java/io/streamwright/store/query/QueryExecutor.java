@@ -3,6 +3,8 @@ package io.streamwright.store.query;
 import io.streamwright.errors.InvalidStateStoreException;
 import io.streamwright.kstream.Windowed;
 import io.streamwright.processor.StateStore;
+import io.streamwright.processor.api.ReadOnlyRecord;
+import io.streamwright.processor.api.Record;
 import io.streamwright.query.FailureReason;
 import io.streamwright.query.KeyQuery;
 import io.streamwright.query.MultiVersionedKeyQuery;
@@ -22,58 +24,73 @@ import io.streamwright.query.TimestampedWindowRangeWithHeadersQuery;
 import io.streamwright.query.VersionedKeyQuery;
 import io.streamwright.query.WindowKeyQuery;
 import io.streamwright.query.WindowRangeQuery;
+import io.streamwright.state.AggregationWithHeaders;
 import io.streamwright.state.KeyValueIterator;
 import io.streamwright.state.ReadOnlyKeyValueStore;
 import io.streamwright.state.ReadOnlySessionStore;
 import io.streamwright.state.ReadOnlyWindowStore;
+import io.streamwright.state.SessionStoreWithHeaders;
 import io.streamwright.state.TimestampedKeyValueStore;
 import io.streamwright.state.TimestampedKeyValueStoreWithHeaders;
+import io.streamwright.state.TimestampedWindowStoreWithHeaders;
+import io.streamwright.state.ValueTimestampHeaders;
 import io.streamwright.state.VersionedKeyValueStore;
 import io.streamwright.state.VersionedRecordIterator;
-import io.streamwright.state.WindowStoreIterator;
+import io.streamwright.state.composite.MappedEntries;
 import java.time.Instant;
-import java.util.Map;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiPredicate;
+import org.apache.kafka.common.header.Headers;
+import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.jspecify.annotations.Nullable;
 
 /** Executes interactive queries (IQv2) against a store. */
 public final class QueryExecutor {
-    /** The handler for each supported query type. */
-    private static final Map<Class<?>, QueryRunner> RUNNERS = Map.ofEntries(
-            Map.entry(KeyQuery.class, (store, query, shown) -> value(store, (KeyQuery<?, ?>) query)),
-            Map.entry(
-                    TimestampedKeyQuery.class,
-                    (store, query, shown) -> pair(store, (TimestampedKeyQuery<?, ?>) query, shown)),
-            Map.entry(RangeQuery.class, (store, query, shown) -> values(store, (RangeQuery<?, ?>) query)),
-            Map.entry(
-                    TimestampedRangeQuery.class,
-                    (store, query, shown) -> pairs(store, (TimestampedRangeQuery<?, ?>) query, shown)),
-            Map.entry(
-                    WindowKeyQuery.class, (store, query, shown) -> windows(store, (WindowKeyQuery<?, ?>) query, shown)),
-            Map.entry(
-                    WindowRangeQuery.class,
-                    (store, query, shown) -> windows(store, (WindowRangeQuery<?, ?>) query, shown)),
-            Map.entry(
-                    VersionedKeyQuery.class, (store, query, shown) -> version(store, (VersionedKeyQuery<?, ?>) query)),
-            Map.entry(
-                    MultiVersionedKeyQuery.class,
-                    (store, query, shown) -> versions(store, (MultiVersionedKeyQuery<?, ?>) query)),
-            Map.entry(
+    /** The supported pairs of a query and a store. A query is run by the first rule that accepts both. */
+    private static final List<Rule> RULES = List.of(
+            rule(KeyQuery.class, ReadOnlyKeyValueStore.class, QueryExecutor::value),
+            rule(RangeQuery.class, ReadOnlyKeyValueStore.class, QueryExecutor::values),
+            rule(TimestampedKeyQuery.class, TimestampedKeyValueStore.class, QueryExecutor::pair),
+            rule(TimestampedKeyQuery.class, TimestampedKeyValueStoreWithHeaders.class, QueryExecutor::pair),
+            rule(TimestampedRangeQuery.class, TimestampedKeyValueStore.class, QueryExecutor::pairs),
+            rule(TimestampedRangeQuery.class, TimestampedKeyValueStoreWithHeaders.class, QueryExecutor::pairs),
+            rule(WindowKeyQuery.class, ReadOnlyWindowStore.class, QueryExecutor::windowsOfKey),
+            rule(WindowRangeQuery.class, ReadOnlySessionStore.class, QueryExecutor::sessions)
+                    .when((store, query) -> hasKey(query)),
+            rule(WindowRangeQuery.class, ReadOnlyWindowStore.class, QueryExecutor::windows)
+                    .when((store, query) -> !hasKey(query)),
+            rule(VersionedKeyQuery.class, VersionedKeyValueStore.class, QueryExecutor::version)
+                    .when((store, query) -> store instanceof VersionHistory<?, ?>),
+            rule(MultiVersionedKeyQuery.class, VersionHistory.class, QueryExecutor::versions),
+            rule(
                     TimestampedKeyWithHeadersQuery.class,
-                    (store, query, shown) -> HeaderQueries.record(store, (TimestampedKeyWithHeadersQuery<?, ?>) query)),
-            Map.entry(
+                    TimestampedKeyValueStoreWithHeaders.class,
+                    QueryExecutor::recordOfKey),
+            rule(
                     TimestampedRangeWithHeadersQuery.class,
-                    (store, query, shown) ->
-                            HeaderQueries.records(store, (TimestampedRangeWithHeadersQuery<?, ?>) query)),
-            Map.entry(
+                    TimestampedKeyValueStoreWithHeaders.class,
+                    QueryExecutor::records),
+            rule(
                     TimestampedWindowKeyWithHeadersQuery.class,
-                    (store, query, shown) ->
-                            HeaderQueries.windows(store, (TimestampedWindowKeyWithHeadersQuery<?, ?>) query)),
-            Map.entry(
-                    TimestampedWindowRangeWithHeadersQuery.class,
-                    (store, query, shown) ->
-                            HeaderQueries.windows(store, (TimestampedWindowRangeWithHeadersQuery<?, ?>) query)));
+                    TimestampedWindowStoreWithHeaders.class,
+                    QueryExecutor::windowRecordsOfKey),
+            rule(
+                            TimestampedWindowRangeWithHeadersQuery.class,
+                            SessionStoreWithHeaders.class,
+                            QueryExecutor::sessionRecords)
+                    .when((store, query) -> hasKey(query)),
+            rule(
+                            TimestampedWindowRangeWithHeadersQuery.class,
+                            TimestampedWindowStoreWithHeaders.class,
+                            QueryExecutor::windowRecords)
+                    .when((store, query) -> !hasKey(query)));
 
-    private QueryExecutor() {}
+    private final ShownValues shown;
+
+    private QueryExecutor(ShownValues shown) {
+        this.shown = shown;
+    }
 
     /**
      * Executes a query.
@@ -93,10 +110,7 @@ public final class QueryExecutor {
         Position position = status.position();
         QueryResult<R> result;
         if (status.isUpTo(bound)) {
-            QueryRunner runner = RUNNERS.get(query.getClass());
-            result = runner == null
-                    ? QueryResult.forUnknownQueryType(query, store)
-                    : (QueryResult<R>) tried(runner, store, query, shown);
+            result = (QueryResult<R>) new QueryExecutor(shown).run(store, query);
         } else {
             result = QueryResult.notUpToBound(position, bound, status.task().partition());
         }
@@ -109,9 +123,14 @@ public final class QueryExecutor {
         return result;
     }
 
-    private static QueryResult<?> tried(QueryRunner runner, StateStore store, Query<?> query, ShownValues shown) {
+    private QueryResult<?> run(StateStore store, Query<?> query) {
         try {
-            return runner.execute(store, query, shown);
+            for (Rule rule : RULES) {
+                if (rule.accepts.test(store, query)) {
+                    return QueryResult.forResult(rule.read.apply(this, store, query));
+                }
+            }
+            return QueryResult.forUnknownQueryType(query, store);
         } catch (InvalidStateStoreException e) {
             throw e;
         } catch (RuntimeException e) {
@@ -119,122 +138,138 @@ public final class QueryExecutor {
         }
     }
 
-    @SuppressWarnings("unchecked") // A key of the wrong type fails in the serializer and yields STORE_EXCEPTION.
-    private static QueryResult<?> value(StateStore store, KeyQuery<?, ?> query) {
-        if (!(store instanceof ReadOnlyKeyValueStore<?, ?> entries)) {
-            return QueryResult.forUnknownQueryType(query, store);
-        }
-        Object value = ((ReadOnlyKeyValueStore<Object, Object>) entries).get(query.getKey());
-        return QueryResult.forResult(ShownValues.bare(value));
+    private static boolean hasKey(Query<?> query) {
+        return query instanceof WindowRangeQuery<?, ?> range
+                ? range.getKey().isPresent()
+                : ((TimestampedWindowRangeWithHeadersQuery<?, ?>) query).key().isPresent();
     }
 
-    @SuppressWarnings("unchecked") // as above
-    private static QueryResult<?> pair(StateStore store, TimestampedKeyQuery<?, ?> query, ShownValues shown) {
-        if (!(store instanceof TimestampedKeyValueStore<?, ?>)
-                && !(store instanceof TimestampedKeyValueStoreWithHeaders<?, ?>)) {
-            return QueryResult.forUnknownQueryType(query, store);
-        }
-        Object value = ((ReadOnlyKeyValueStore<Object, Object>) store).get(query.key());
-        return QueryResult.forResult((query.isSkipCache() ? shown : shown.throughCache()).timestamped(value));
+    private @Nullable Object value(ReadOnlyKeyValueStore<Object, Object> store, KeyQuery<Object, ?> query) {
+        return ShownValues.bare(store.get(query.getKey()));
     }
 
-    @SuppressWarnings("unchecked") // as above
-    private static QueryResult<?> values(StateStore store, RangeQuery<?, ?> query) {
-        if (!(store instanceof ReadOnlyKeyValueStore<?, ?> entries)) {
-            return QueryResult.forUnknownQueryType(query, store);
-        }
-        KeyValueIterator<Object, Object> range = range(
-                (ReadOnlyKeyValueStore<Object, Object>) entries,
-                query.getLowerBound().orElse(null),
-                query.getUpperBound().orElse(null),
-                query.resultOrder());
-        return QueryResult.forResult(new MappedEntries<>(range, ShownValues::bare));
+    private Object values(ReadOnlyKeyValueStore<Object, Object> store, RangeQuery<Object, ?> query) {
+        return new MappedEntries<>(
+                range(store, query.getLowerBound(), query.getUpperBound(), query.resultOrder()), ShownValues::bare);
     }
 
-    @SuppressWarnings("unchecked") // as above
-    private static QueryResult<?> pairs(StateStore store, TimestampedRangeQuery<?, ?> query, ShownValues shown) {
-        if (!(store instanceof TimestampedKeyValueStore<?, ?>)
-                && !(store instanceof TimestampedKeyValueStoreWithHeaders<?, ?>)) {
-            return QueryResult.forUnknownQueryType(query, store);
-        }
-        KeyValueIterator<Object, Object> range = range(
-                (ReadOnlyKeyValueStore<Object, Object>) store,
-                query.lowerBound().orElse(null),
-                query.upperBound().orElse(null),
-                query.resultOrder());
-        return QueryResult.forResult(new MappedEntries<>(range, shown::timestamped));
+    private @Nullable Object pair(ReadOnlyKeyValueStore<Object, Object> store, TimestampedKeyQuery<Object, ?> query) {
+        return (query.isSkipCache() ? shown : shown.throughCache()).timestamped(store.get(query.key()));
     }
 
-    static <V> KeyValueIterator<Object, V> range(
-            ReadOnlyKeyValueStore<Object, V> entries,
-            @Nullable Object lower,
-            @Nullable Object upper,
-            ResultOrder order) {
-        return order == ResultOrder.DESCENDING ? entries.reverseRange(lower, upper) : entries.range(lower, upper);
+    private Object pairs(ReadOnlyKeyValueStore<Object, Object> store, TimestampedRangeQuery<Object, ?> query) {
+        return new MappedEntries<>(
+                range(store, query.lowerBound(), query.upperBound(), query.resultOrder()), shown::timestamped);
     }
 
-    @SuppressWarnings("unchecked") // as above
-    private static QueryResult<?> windows(StateStore store, WindowKeyQuery<?, ?> query, ShownValues shown) {
-        if (!(store instanceof ReadOnlyWindowStore<?, ?> windows)) {
-            return QueryResult.forUnknownQueryType(query, store);
-        }
-        WindowStoreIterator<Object> found = ((ReadOnlyWindowStore<Object, Object>) windows)
-                .fetch(
-                        query.getKey(),
-                        query.getTimeFrom().orElseThrow(),
-                        query.getTimeTo().orElseThrow());
-        return QueryResult.forResult(new MappedEntries.OfWindows<>(found, shown::ofWindow));
+    private static <V> KeyValueIterator<Object, V> range(
+            ReadOnlyKeyValueStore<Object, V> store, Optional<Object> lower, Optional<Object> upper, ResultOrder order) {
+        return order == ResultOrder.DESCENDING
+                ? store.reverseRange(lower.orElse(null), upper.orElse(null))
+                : store.range(lower.orElse(null), upper.orElse(null));
     }
 
-    @SuppressWarnings("unchecked") // as above
-    private static QueryResult<?> windows(StateStore store, WindowRangeQuery<?, ?> query, ShownValues shown) {
-        if (store instanceof ReadOnlySessionStore<?, ?> sessions
-                && query.getKey().isPresent()) {
-            KeyValueIterator<Windowed<Object>, Object> found = ((ReadOnlySessionStore<Object, Object>) sessions)
-                    .fetch((Object) query.getKey().get());
-            return QueryResult.forResult(new MappedEntries<>(found, shown::ofWindow));
-        }
-        if (store instanceof ReadOnlyWindowStore<?, ?> windows && query.getKey().isEmpty()) {
-            KeyValueIterator<Windowed<Object>, Object> found = ((ReadOnlyWindowStore<Object, Object>) windows)
-                    .fetchAll(
-                            query.getTimeFrom().orElseThrow(), query.getTimeTo().orElseThrow());
-            return QueryResult.forResult(new MappedEntries<>(found, shown::ofWindow));
-        }
-        return QueryResult.forUnknownQueryType(query, store);
+    private Object windowsOfKey(ReadOnlyWindowStore<Object, Object> store, WindowKeyQuery<Object, ?> query) {
+        Instant from = query.getTimeFrom().orElseThrow();
+        Instant to = query.getTimeTo().orElseThrow();
+        return new MappedEntries.OfWindows<>(store.fetch(query.getKey(), from, to), shown::ofWindow);
     }
 
-    @SuppressWarnings("unchecked") // as above
-    private static QueryResult<?> version(StateStore store, VersionedKeyQuery<?, ?> query) {
-        if (!(store instanceof VersionedKeyValueStore<?, ?> newest)
-                || !(store instanceof VersionHistory<?, ?> history)) {
-            return QueryResult.forUnknownQueryType(query, store);
-        }
+    private Object windows(ReadOnlyWindowStore<Object, Object> store, WindowRangeQuery<Object, ?> query) {
+        Instant from = query.getTimeFrom().orElseThrow();
+        return new MappedEntries<>(store.fetchAll(from, query.getTimeTo().orElseThrow()), shown::ofWindow);
+    }
+
+    private Object sessions(ReadOnlySessionStore<Object, Object> store, WindowRangeQuery<Object, ?> query) {
+        return new MappedEntries<>(store.fetch(query.getKey().orElseThrow()), shown::ofWindow);
+    }
+
+    private @Nullable Object version(VersionedKeyValueStore<Object, Object> store, VersionedKeyQuery<Object, ?> query) {
         if (query.asOfTimestamp().isEmpty()) {
-            return QueryResult.forResult(((VersionedKeyValueStore<Object, ?>) newest).get(query.key()));
+            return store.get(query.key());
         }
         long timeMs = query.asOfTimestamp().get().toEpochMilli();
-        try (VersionedRecordIterator<?> holding =
-                ((VersionHistory<Object, ?>) history).versions(query.key(), timeMs, timeMs, true)) {
-            return QueryResult.forResult(holding.hasNext() ? holding.next() : null);
+        @SuppressWarnings("unchecked") // one store, with one type of keys
+        var history = (VersionHistory<Object, ?>) store;
+        try (VersionedRecordIterator<?> holding = history.versions(query.key(), timeMs, timeMs, true)) {
+            return holding.hasNext() ? holding.next() : null;
         }
     }
 
-    @SuppressWarnings("unchecked") // as above
-    private static QueryResult<?> versions(StateStore store, MultiVersionedKeyQuery<?, ?> query) {
-        if (!(store instanceof VersionHistory<?, ?> history)) {
-            return QueryResult.forUnknownQueryType(query, store);
-        }
-        return QueryResult.forResult(((VersionHistory<Object, ?>) history)
-                .versions(
-                        query.key(),
-                        query.fromTime().map(Instant::toEpochMilli).orElse(0L),
-                        query.toTime().map(Instant::toEpochMilli).orElse(Long.MAX_VALUE),
-                        query.resultOrder() == ResultOrder.ASCENDING));
+    private Object versions(VersionHistory<Object, ?> store, MultiVersionedKeyQuery<Object, ?> query) {
+        return store.versions(
+                query.key(),
+                query.fromTime().map(Instant::toEpochMilli).orElse(0L),
+                query.toTime().map(Instant::toEpochMilli).orElse(Long.MAX_VALUE),
+                query.resultOrder() == ResultOrder.ASCENDING);
     }
 
-    /** Executes one type of query. */
-    @FunctionalInterface
-    private interface QueryRunner {
-        QueryResult<?> execute(StateStore store, Query<?> query, ShownValues shown);
+    private @Nullable Object recordOfKey(
+            TimestampedKeyValueStoreWithHeaders<Object, Object> store,
+            TimestampedKeyWithHeadersQuery<Object, ?> query) {
+        ValueTimestampHeaders<Object> value = store.get(query.key());
+        return value == null ? null : record(query.key(), value);
+    }
+
+    private Object records(
+            TimestampedKeyValueStoreWithHeaders<Object, Object> store,
+            TimestampedRangeWithHeadersQuery<Object, ?> query) {
+        return new MappedRecords<>(
+                range(store, query.lowerBound(), query.upperBound(), query.resultOrder()), QueryExecutor::record);
+    }
+
+    private Object windowRecordsOfKey(
+            TimestampedWindowStoreWithHeaders<Object, Object> store,
+            TimestampedWindowKeyWithHeadersQuery<Object, ?> query) {
+        long fromMs = query.timeFrom().orElseThrow().toEpochMilli();
+        long toMs = query.timeTo().orElseThrow().toEpochMilli();
+        return new MappedRecords<>(store.fetch(query.key(), query.key(), fromMs, toMs), QueryExecutor::record);
+    }
+
+    private Object windowRecords(
+            TimestampedWindowStoreWithHeaders<Object, Object> store,
+            TimestampedWindowRangeWithHeadersQuery<Object, ?> query) {
+        Instant from = query.timeFrom().orElseThrow();
+        return new MappedRecords<>(store.fetchAll(from, query.timeTo().orElseThrow()), QueryExecutor::record);
+    }
+
+    private Object sessionRecords(
+            SessionStoreWithHeaders<Object, Object> store, TimestampedWindowRangeWithHeadersQuery<Object, ?> query) {
+        return new MappedRecords<>(store.fetch(query.key().orElseThrow()), QueryExecutor::session);
+    }
+
+    private static <K, V> ReadOnlyRecord<K, V> record(K key, ValueTimestampHeaders<V> value) {
+        return new Record<>(key, value.value(), value.timestamp(), readOnly(value.headers()));
+    }
+
+    private static <K, V> ReadOnlyRecord<Windowed<K>, V> session(
+            Windowed<K> session, AggregationWithHeaders<V> aggregation) {
+        return new Record<>(
+                session, aggregation.aggregation(), session.window().end(), readOnly(aggregation.headers()));
+    }
+
+    private static Headers readOnly(Headers headers) {
+        RecordHeaders copy = new RecordHeaders(headers);
+        copy.setReadOnly();
+        return copy;
+    }
+
+    @SuppressWarnings("unchecked") // A key of the wrong type fails in the serializer and yields STORE_EXCEPTION.
+    private static <S, Q> Rule rule(Class<? super Q> queryType, Class<?> storeType, Read<S, Q> read) {
+        return new Rule(
+                (store, query) -> query.getClass() == queryType && storeType.isInstance(store),
+                (Read<Object, Object>) read);
+    }
+
+    private record Rule(BiPredicate<StateStore, Query<?>> accepts, Read<Object, Object> read) {
+        Rule when(BiPredicate<StateStore, Query<?>> condition) {
+            return new Rule(accepts.and(condition), read);
+        }
+    }
+
+    /** Reads the result of one type of query from one type of store. */
+    private interface Read<S, Q> {
+        @Nullable
+        Object apply(QueryExecutor executor, S store, Q query);
     }
 }

@@ -1,4 +1,4 @@
-package io.streamwright.store.query;
+package io.streamwright.state.composite;
 
 import io.streamwright.KeyValue;
 import io.streamwright.state.KeyValueIterator;
@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * An iterator that converts the values of another iterator.
  *
- * <p>Owner: the querying thread.
+ * <p>Owner: the thread that opened it.
  *
  * @param <S> the stored value type
  * @param <V> the returned value type
