@@ -1,5 +1,6 @@
 package io.streamwright.topology;
 
+import com.google.common.collect.Maps;
 import io.streamwright.errors.TopologyException;
 import io.streamwright.state.StoreBuilder;
 import java.util.ArrayList;
@@ -88,9 +89,9 @@ final class BlueprintAssembly implements TopologyNode.Cases<TopologyNode> {
                 name,
                 new StoreNode(
                         builder,
-                        usersOf(name),
+                        Maps.filterValues(storesOf, used -> used.contains(name)).keySet(),
                         sourceAsChangelog(name),
-                        keeperOf(name),
+                        Optional.ofNullable(readOnlyKeepers.get(name)),
                         contents.getOrDefault(name, StoreContent.UNKNOWN))));
         checkRepartitionTopics();
         checkChangelogSources();
@@ -165,20 +166,6 @@ final class BlueprintAssembly implements TopologyNode.Cases<TopologyNode> {
                     "internal topic " + topic.name() + " was not declared: add it as a repartition topic");
         }
         return topic;
-    }
-
-    private Set<String> usersOf(String store) {
-        Set<String> users = new HashSet<>();
-        storesOf.forEach((processor, used) -> {
-            if (used.contains(store)) {
-                users.add(processor);
-            }
-        });
-        return users;
-    }
-
-    private Optional<String> keeperOf(String store) {
-        return Optional.ofNullable(readOnlyKeepers.get(store));
     }
 
     private Optional<TopicRef> sourceAsChangelog(String store) {

@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 import static java.util.stream.Collectors.joining;
 
 import io.streamwright.TopologyDescription;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -70,9 +69,7 @@ record DescribedTopology(
     }
 
     private static List<DescribedNode> named(List<String> names, Map<String, DescribedNode> described) {
-        List<DescribedNode> nodes = new ArrayList<>();
-        names.forEach(name -> nodes.add(requireNonNull(described.get(name))));
-        return nodes;
+        return names.stream().map(name -> requireNonNull(described.get(name))).toList();
     }
 
     @Override

@@ -124,9 +124,7 @@ public final class TopologyGraph {
     }
 
     private void checkUnmatched(TopicRef topic, SourceNode reader, SourceNode other) {
-        if (other.pattern()
-                .filter(regex -> regex.matcher(topic.name()).matches())
-                .isPresent()) {
+        if (other.matches(topic.name())) {
             Strictness strictness = isGlobal(reader.name()) ? Strictness.byDefault() : Strictness.STRICT;
             strictness.reject(
                     new TopologyException("topic " + topic.name() + " of source " + reader.name() + " matches pattern "
@@ -255,8 +253,6 @@ public final class TopologyGraph {
      */
     public void addGlobalStore(
             StoreBuilder<?> builder, SourceNode source, String processor, ProcessorSupplier<?, ?, ?, ?> supplier) {
-        checkKept(builder, source, processor, supplier);
-        checkFree(builder);
         keep(builder, source, processor, supplier);
         globalKeepers.put(builder.name(), processor);
     }
@@ -273,14 +269,12 @@ public final class TopologyGraph {
      */
     public void addReadOnlyStore(
             StoreBuilder<?> builder, SourceNode source, String processor, ProcessorSupplier<?, ?, ?, ?> supplier) {
-        checkKept(builder, source, processor, supplier);
-        checkFree(builder);
         keep(builder, source, processor, supplier);
         readOnlyKeepers.put(builder.name(), processor);
         changelogSources.put(builder.name(), source.topics().get(0).name());
     }
 
-    private void checkKept(
+    private void keep(
             StoreBuilder<?> builder, SourceNode source, String processor, ProcessorSupplier<?, ?, ?, ?> supplier) {
         checkStoreName(builder);
         checkSource(source, true);
@@ -290,18 +284,11 @@ public final class TopologyGraph {
                     + processor + ": names are unique within a topology, use another one");
         }
         checkSupplier(processor, supplier);
-    }
-
-    private void checkFree(StoreBuilder<?> builder) {
         if (stores.containsKey(builder.name())) {
             throw new TopologyException("a store with the name " + builder.name()
                     + " was already added, and a global or read-only store cannot share it: use another name"
                     + conflictWith(storeCallSites.get(builder.name())));
         }
-    }
-
-    private void keep(
-            StoreBuilder<?> builder, SourceNode source, String processor, ProcessorSupplier<?, ?, ?, ?> supplier) {
         builder.withLoggingDisabled();
         add(source);
         add(new ProcessorNode(
@@ -519,7 +506,8 @@ public final class TopologyGraph {
      *     from a topic that no source reads, or if no stream can wait for a source that is to be loaded first
      */
     public Blueprint blueprint() {
-        List<TopologyNode> all = nodesToRun();
+        List<TopologyNode> all =
+                nodes.values().stream().map(this::withAllParents).toList();
         var joins = new TableJoinAnalysis(all, repartitionTopics.keySet(), tablesByJoin, loadedFirst);
         joins.requireAwaited(callSites);
         return new BlueprintAssembly(stores, storesOf, repartitionTopics, changelogSources, readOnlyKeepers, callSites)
@@ -553,10 +541,6 @@ public final class TopologyGraph {
                 .sorted(Comparator.comparing(
                         group -> numberedLast.contains(group.get(0).name())))
                 .toList();
-    }
-
-    private List<TopologyNode> nodesToRun() {
-        return nodes.values().stream().map(this::withAllParents).toList();
     }
 
     private TopologyNode withAllParents(TopologyNode node) {
