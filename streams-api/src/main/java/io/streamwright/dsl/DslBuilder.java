@@ -1,7 +1,6 @@
 package io.streamwright.dsl;
 
 import io.streamwright.Topology;
-import io.streamwright.dsl.operator.SourceTable;
 import io.streamwright.dsl.operator.global.KeepGlobalTable;
 import io.streamwright.dsl.plan.GlobalStore;
 import io.streamwright.dsl.plan.StoreDeclaration;
@@ -73,8 +72,8 @@ public final class DslBuilder {
         String sourceName = recorder.nodeName(given == null ? null : given + "-source", "KSTREAM-SOURCE-");
         String name = recorder.nodeName(given, "KTABLE-SOURCE-");
         Materialization store = keeping.in(storeName, serdes);
-        TableSource source = recorder.add(
-                id -> new TableSource(id, name, sourceName, topic, consumption, SourceTable::of, store, false));
+        TableSource source =
+                recorder.add(id -> new TableSource(id, name, sourceName, topic, consumption, store, false));
         return new PlannedTable<>(recorder, source.id(), serdes, keeping.givenName());
     }
 

@@ -1,6 +1,7 @@
 package io.streamwright.dsl;
 
 import io.streamwright.DslStoreFormat;
+import io.streamwright.dsl.operator.foreignkey.ForeignKeyRule;
 import io.streamwright.dsl.operator.foreignkey.JoinSerdes;
 import io.streamwright.dsl.operator.foreignkey.KeepSubscription;
 import io.streamwright.dsl.operator.foreignkey.NotifySubscribers;
@@ -10,7 +11,6 @@ import io.streamwright.dsl.operator.foreignkey.ResponseDeserializer;
 import io.streamwright.dsl.operator.foreignkey.ResponseSerializer;
 import io.streamwright.dsl.operator.foreignkey.SentSubscriptions;
 import io.streamwright.dsl.operator.foreignkey.Subscribe;
-import io.streamwright.dsl.operator.foreignkey.SubscriptionResponse;
 import io.streamwright.dsl.operator.foreignkey.SubscriptionSerde;
 import io.streamwright.dsl.operator.foreignkey.TopicPartitioners;
 import io.streamwright.dsl.operator.join.TableLookup;
@@ -21,7 +21,6 @@ import io.streamwright.dsl.plan.Plan;
 import io.streamwright.dsl.rewrite.TableLookups;
 import io.streamwright.dsl.settings.SerdePair;
 import io.streamwright.kstream.ValueJoiner;
-import io.streamwright.processor.FailOnInvalidTimestamp;
 import io.streamwright.state.DefaultedStoreBuilder;
 import io.streamwright.state.DslKeyValueParams;
 import io.streamwright.state.HeadersBytesStoreSupplier;
@@ -35,14 +34,12 @@ import io.streamwright.topology.TopicRef;
 import io.streamwright.topology.TopologyGraph;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.BiFunction;
 import org.apache.kafka.common.serialization.Deserializer;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
-import org.apache.kafka.common.serialization.Serializer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,7 +54,7 @@ final class ForeignKeyLowering {
     private final TableLookup<Object, Object> right;
     private final WindowRetention leftRetention;
     private final JoinSerdes<Object, Object, Object> serdes;
-    private final SentSubscriptions sent;
+    private final ForeignKeyRule<Object, Object, Object, Object, Object> rule;
 
     ForeignKeyLowering(ForeignKeyJoin node, Plan plan, TableLookups lookups, TopologyGraph graph) {
         this.node = node;
@@ -66,13 +63,14 @@ final class ForeignKeyLowering {
         this.left = lookups.of(node.left());
         this.right = lookups.of(node.right());
         this.leftRetention = lookups.retention(node.name(), node.left(), node.id());
-        this.sent = new SentSubscriptions(left);
         SerdePair<?, ?> leftSerdes = node.relation().leftSerdes();
         this.serdes = new JoinSerdes<>(
                 node.names().registration().topic(),
                 untyped(leftSerdes.key()),
                 untyped(leftSerdes.value()),
                 untyped(node.relation().rightSerdes().key()));
+        this.rule = new ForeignKeyRule<>(
+                node.relation().type().keepsLeft(), foreignKey(), joiner(), serdes, new SentSubscriptions(left));
     }
 
     /**
@@ -90,8 +88,7 @@ final class ForeignKeyLowering {
         TopicRef topic = addTopic(names.topic());
         graph.addProcessor(
                 names.subscribe(),
-                Subscribe.<Object, Object, Object>by(
-                        foreignKey(), node.relation().type().keepsLeft(), serdes, sent),
+                Subscribe.by(rule),
                 List.of(plan.node(node.left()).name()));
         Serde<?> keys = serdes.foreignKey();
         SubscriptionSerde subscriptions = new SubscriptionSerde();
@@ -99,7 +96,7 @@ final class ForeignKeyLowering {
                 names.sink(),
                 List.of(names.subscribe()),
                 new SinkNode.FixedTopic(topic),
-                keys == null ? null : keys.serializer(),
+                Lowering.serializer(keys),
                 subscriptions.serializer(),
                 TopicPartitioners.ofSubscriptions(node.options().otherPartitioner())));
         addSource(names.source(), topic, keys, subscriptions.deserializer());
@@ -144,20 +141,15 @@ final class ForeignKeyLowering {
                 names.sink(),
                 List.of(responder.one(), responder.all()),
                 new SinkNode.FixedTopic(topic),
-                keys == null ? null : keys.serializer(),
-                responseSerializer(values),
+                Lowering.serializer(keys),
+                new ResponseSerializer<>(Lowering.serializer(values)),
                 TopicPartitioners.ofResponses(node.options().partitioner())));
-        addSource(names.source(), topic, keys, responseDeserializer(values));
+        addSource(names.source(), topic, keys, new ResponseDeserializer<>(Lowering.deserializer(values)));
         copartition(names.source(), node.left());
         graph.addProcessor(
                 names.resolve(),
                 ResolveResponse.with(
-                        new ResolveResponse.Relation<>(relation.type().keepsLeft(), foreignKey(), joiner()),
-                        left,
-                        leftRetention,
-                        serdes,
-                        sent,
-                        new ResolveResponse.Children(names.result(), registration.sink())),
+                        rule, left, leftRetention, new ResolveResponse.Children(names.result(), registration.sink())),
                 List.of(names.source()));
         graph.connect(names.resolve(), left.stores());
         graph.addUnshownParent(registration.sink(), names.resolve());
@@ -170,14 +162,7 @@ final class ForeignKeyLowering {
     }
 
     private void addSource(String name, TopicRef topic, @Nullable Serde<?> keys, Deserializer<?> values) {
-        graph.addSource(new SourceNode(
-                name,
-                List.of(topic),
-                Optional.empty(),
-                keys == null ? null : keys.deserializer(),
-                values,
-                new FailOnInvalidTimestamp(),
-                null));
+        graph.addSource(SourceNode.ofRepartitionTopic(name, topic, Lowering.deserializer(keys), values));
     }
 
     /**
@@ -189,14 +174,6 @@ final class ForeignKeyLowering {
         Set<String> sources = new HashSet<>(plan.sourceNames(table));
         sources.add(source);
         graph.copartition(sources);
-    }
-
-    private static <T> Serializer<SubscriptionResponse<T>> responseSerializer(@Nullable Serde<T> values) {
-        return new ResponseSerializer<>(values == null ? null : values.serializer());
-    }
-
-    private static <T> Deserializer<SubscriptionResponse<T>> responseDeserializer(@Nullable Serde<T> values) {
-        return new ResponseDeserializer<>(values == null ? null : values.deserializer());
     }
 
     @SuppressWarnings("unchecked") // types were checked at the DSL call

@@ -56,7 +56,6 @@ import io.streamwright.dsl.settings.StreamJoinStores;
 import io.streamwright.kstream.ValueJoiner;
 import io.streamwright.kstream.ValueJoinerWithKey;
 import io.streamwright.kstream.WindowedSerializer;
-import io.streamwright.processor.FailOnInvalidTimestamp;
 import io.streamwright.processor.api.ProcessorSupplier;
 import io.streamwright.state.RecordBufferSpec;
 import io.streamwright.state.StoreBuilder;
@@ -150,7 +149,7 @@ final class Lowering implements PlanNode.Cases {
     @Override
     public void tableSource(TableSource node) {
         addSource(node.sourceName(), List.of(node.topic()), Optional.empty(), node.consumption());
-        boolean kept = addTable(node, node.operation(), List.of(node.sourceName()));
+        boolean kept = addTable(node, SourceTable::of, List.of(node.sourceName()));
         if (kept && node.topicIsChangelog()) {
             graph.useSourceAsChangelog(node.store().storeName(), node.topic());
             graph.restoreThrough(node.store().storeName(), node.name());
@@ -206,7 +205,7 @@ final class Lowering implements PlanNode.Cases {
 
     @Override
     public void streamTable(StreamTable node) {
-        addTable(node, node.operation(), plan.parentNames(node));
+        addTable(node, SourceTable::of, plan.parentNames(node));
     }
 
     @Override
@@ -251,11 +250,11 @@ final class Lowering implements PlanNode.Cases {
         TableJoin.Names names = node.names();
         graph.addProcessor(
                 names.left(),
-                JoinTables.left(rule, right, lookups.retention(names.left(), node.right(), node.left())),
+                JoinTables.side(rule, true, right, lookups.retention(names.left(), node.right(), node.left())),
                 List.of(plan.node(node.left()).name()));
         graph.addProcessor(
                 names.right(),
-                JoinTables.right(rule, left, lookups.retention(names.right(), node.left(), node.right())),
+                JoinTables.side(rule, false, left, lookups.retention(names.right(), node.left(), node.right())),
                 List.of(plan.node(node.right()).name()));
         graph.connect(names.left(), right.stores());
         graph.connect(names.right(), left.stores());
@@ -360,9 +359,8 @@ final class Lowering implements PlanNode.Cases {
     /** Adds a table's processor and its store, if any. Returns whether the table is materialized. */
     private boolean addTable(TableNode node, TableOperation operation, List<String> parents) {
         Optional<Materialization> store = roles.storeOf(node);
-        List<StoreBuilder<?>> builders = store.<List<StoreBuilder<?>>>map(
-                        kept -> List.of(kept.builder().get()))
-                .orElse(List.of());
+        List<? extends StoreBuilder<?>> builders =
+                store.stream().map(kept -> kept.builder().get()).toList();
         addStored(node.name(), operation.inRole(roles.roleOf(node)), builders, parents);
         return store.isPresent();
     }
@@ -417,21 +415,14 @@ final class Lowering implements PlanNode.Cases {
             key = Serdes.ByteArray();
             deserializer = sinks.valuesOf(node);
         }
-        graph.addSource(new SourceNode(
-                node.route().source(),
-                List.of(topic),
-                Optional.empty(),
-                deserializer(key),
-                deserializer,
-                new FailOnInvalidTimestamp(),
-                null));
+        graph.addSource(SourceNode.ofRepartitionTopic(node.route().source(), topic, deserializer(key), deserializer));
     }
 
-    private static <T> @Nullable Serializer<T> serializer(@Nullable Serde<T> serde) {
+    static <T> @Nullable Serializer<T> serializer(@Nullable Serde<T> serde) {
         return serde == null ? null : serde.serializer();
     }
 
-    private static <T> @Nullable Deserializer<T> deserializer(@Nullable Serde<T> serde) {
+    static <T> @Nullable Deserializer<T> deserializer(@Nullable Serde<T> serde) {
         return serde == null ? null : serde.deserializer();
     }
 }

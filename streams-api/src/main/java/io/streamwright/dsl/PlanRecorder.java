@@ -1,14 +1,18 @@
 package io.streamwright.dsl;
 
+import io.streamwright.dsl.plan.Effect;
 import io.streamwright.dsl.plan.Plan;
 import io.streamwright.dsl.plan.PlanNode;
 import io.streamwright.dsl.plan.Repartition;
 import io.streamwright.dsl.plan.RepartitionRoute;
+import io.streamwright.dsl.plan.StepWork;
+import io.streamwright.dsl.plan.StreamStep;
 import io.streamwright.topology.CallSite;
 import io.streamwright.topology.GeneratedNames;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -69,6 +73,11 @@ final class PlanRecorder {
         CallSite.here().ifPresent(site -> callSitesById.put(made.id(), site));
         located(made.name());
         return made;
+    }
+
+    /** Records a stream operator that has only the stores that its supplier declares. */
+    StreamStep step(String name, List<Integer> parents, Effect effect, StepWork work) {
+        return add(id -> new StreamStep(id, name, parents, effect, work, List.of()));
     }
 
     /** Records that another operator reads a repartition topic, and returns the updated plan node. */

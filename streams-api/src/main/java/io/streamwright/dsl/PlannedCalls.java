@@ -41,8 +41,7 @@ record PlannedCalls<K extends @Nullable Object, V extends @Nullable Object>(
         SerdePair<K, V> serdes = new SerdePair<>(options.keySerde(), options.valueSerde()).or(stream.serdes());
         StepWork work = new StepWork.FreeKey(
                 new CallOperator<>(node, store, serdes.key(), serdes.value(), options, caller, size, wait));
-        StreamStep step =
-                recorder.add(id -> new StreamStep(id, node, List.of(stream.origin()), Effect.OPAQUE, work, List.of()));
+        StreamStep step = recorder.step(node, List.of(stream.origin()), Effect.OPAQUE, work);
         return stream.after(step, new SerdePair<K, R>(serdes.key(), null), stream.rekeyed());
     }
 }

@@ -10,7 +10,6 @@ import io.streamwright.dsl.plan.Cogroup;
 import io.streamwright.dsl.plan.Effect;
 import io.streamwright.dsl.plan.Repartition;
 import io.streamwright.dsl.plan.StepWork;
-import io.streamwright.dsl.plan.StreamStep;
 import io.streamwright.dsl.settings.Materialization;
 import io.streamwright.dsl.settings.MaterializedSettings;
 import io.streamwright.dsl.settings.NamedSettings;
@@ -65,7 +64,8 @@ final class PlannedCogroup<K extends @Nullable Object, VOut extends @Nullable Ob
             KGroupedStream<K, V> groupedStream, Aggregator<? super K, ? super V, VOut> aggregator) {
         requireNonNull(groupedStream, "grouped stream cannot be null");
         requireNonNull(aggregator, "aggregator cannot be null");
-        if (!(groupedStream instanceof PlannedGroupedStream<K, V> planned) || planned.recorder() != recorder) {
+        if (!(groupedStream instanceof PlannedGroupedStream<K, V> planned)
+                || planned.ungrouped().recorder() != recorder) {
             throw new IllegalArgumentException("only grouped streams of the same StreamsBuilder can be aggregated"
                     + " together, not " + groupedStream + ": it belongs to another topology");
         }
@@ -79,8 +79,7 @@ final class PlannedCogroup<K extends @Nullable Object, VOut extends @Nullable Ob
             Named named,
             Materialized<K, VOut, KeyValueStore<Bytes, byte[]>> materialized) {
         requireNonNull(initializer, "initializer cannot be null");
-        MaterializedSettings<K, VOut> settings =
-                new MaterializedSettings<>(requireNonNull(materialized, "materialized cannot be null"));
+        MaterializedSettings<K, VOut> settings = new MaterializedSettings<>(materialized);
         return aggregate(
                 named,
                 settings.givenName(),
@@ -122,7 +121,7 @@ final class PlannedCogroup<K extends @Nullable Object, VOut extends @Nullable Ob
             SerdePair<KR, VOut> known,
             Optional<WindowClosing> closing,
             BiFunction<Aggregator<? super K, Object, VOut>, TableRole, ProcessorSupplier<?, ?, ?, ?>> work) {
-        String given = new NamedSettings(requireNonNull(named, "named cannot be null")).name();
+        String given = NamedSettings.nameOf(named);
         String storeName = givenStore != null ? givenStore : recorder.storeName(AGGREGATE);
         Materialization store = keeping.apply(storeName);
         List<Integer> origins = new ArrayList<>();
@@ -134,8 +133,7 @@ final class PlannedCogroup<K extends @Nullable Object, VOut extends @Nullable Ob
             String name = recorder.nodeName(NamedSettings.suffixed(given, "-cogroup-agg-" + index), AGGREGATE);
             StepWork step = new StepWork.Cogrouped(role -> work.apply(aggregator, role), store);
             List<Integer> parent = List.of(origins.get(index));
-            steps.add(recorder.add(id -> new StreamStep(id, name, parent, Effect.OPAQUE, step, List.of()))
-                    .id());
+            steps.add(recorder.step(name, parent, Effect.OPAQUE, step).id());
         }
         String merge = recorder.nodeName(NamedSettings.suffixed(given, "-cogroup-merge"), MERGE);
         Cogroup table = recorder.add(id -> new Cogroup(id, merge, steps, store, closing));
@@ -148,15 +146,16 @@ final class PlannedCogroup<K extends @Nullable Object, VOut extends @Nullable Ob
      * the index.
      */
     private String topicPrefix(String storeName, int index) {
-        boolean isTaken =
-                streams.keySet().stream().limit(index).anyMatch(stream -> stream.isRekeyed() && !stream.isNamed());
+        boolean isTaken = streams.keySet().stream()
+                .limit(index)
+                .anyMatch(stream -> stream.ungrouped().rekeyed() && !stream.isNamed());
         return isTaken ? storeName + "-" + index : storeName;
     }
 
     /** Returns the id of the node that supplies the stream partitioned by key, repartitioning if necessary. */
     private int origin(PlannedGroupedStream<K, ?> stream, String topicPrefix) {
-        if (!stream.isRekeyed()) {
-            return stream.origin();
+        if (!stream.ungrouped().rekeyed()) {
+            return stream.ungrouped().origin();
         }
         Repartition before = repartitions.get(stream);
         Repartition step = stream.repartition(topicPrefix, before);

@@ -33,8 +33,7 @@ record PlannedCogroupWindows<K extends @Nullable Object, V extends @Nullable Obj
         return streams.aggregate(
                 named,
                 settings.givenName(),
-                storeName -> settings.in(storeName, known, PlannedTimeWindows.span(windowing), emission)
-                        .inWindows(windowing.definition()),
+                storeName -> settings.in(storeName, known, windowing, emission).inWindows(windowing.definition()),
                 new SerdePair<>(PlannedTimeWindows.windowed(known.key(), windowing), known.value()),
                 Optional.of(PlannedTimeWindows.closing(windowing, emission)),
                 (aggregator, role) -> AggregateWindows.aggregating(

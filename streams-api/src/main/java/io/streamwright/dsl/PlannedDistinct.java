@@ -60,7 +60,7 @@ record PlannedDistinct<K extends @Nullable Object, V extends @Nullable Object>(
             Serde<byte[]> values) {
         requireNonNull(identities, "identity cannot be null");
         PlanRecorder recorder = stream.recorder();
-        String given = new NamedSettings(requireNonNull(named, "named cannot be null")).name();
+        String given = NamedSettings.nameOf(named);
         String store = settings.givenName() != null ? settings.givenName() : recorder.storeName(PREFIX);
         Distinctness distinctness = settings.distinctness(store, windowMs);
         int parent = stream.rekeyed()
@@ -72,7 +72,7 @@ record PlannedDistinct<K extends @Nullable Object, V extends @Nullable Object>(
         StoreBuilder<?> builder = settings.builder(store, distinctness, serde, values);
         StepWork work = new StepWork.FreeKey(
                 StoredSupplier.of(DistinctRecords.by(store, distinctness, identities), List.of(builder)));
-        StreamStep step = recorder.add(id -> new StreamStep(id, node, List.of(parent), Effect.OPAQUE, work, List.of()));
+        StreamStep step = recorder.step(node, List.of(parent), Effect.OPAQUE, work);
         return stream.after(step, stream.serdes(), false);
     }
 }

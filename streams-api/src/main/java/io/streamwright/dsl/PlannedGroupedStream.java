@@ -69,7 +69,6 @@ final class PlannedGroupedStream<K extends @Nullable Object, V extends @Nullable
 
     @Override
     public KTable<K, Long> count(Named named, Materialized<K, Long, KeyValueStore<Bytes, byte[]>> materialized) {
-        requireNonNull(materialized, "materialized cannot be null");
         if (new MaterializedSettings<>(materialized).givenName() == null) {
             takeNumber();
         }
@@ -136,8 +135,7 @@ final class PlannedGroupedStream<K extends @Nullable Object, V extends @Nullable
             SerdePair<K, A> fallback,
             TableOperation operation,
             Optional<Combiner> combiner) {
-        MaterializedSettings<K, A> settings =
-                new MaterializedSettings<>(requireNonNull(materialized, "materialized cannot be null"));
+        MaterializedSettings<K, A> settings = new MaterializedSettings<>(materialized);
         SerdePair<K, A> known = settings.serdes().or(fallback);
         Optional<Combining> combining = combiner.map(functions -> new Combining(
                 functions, Optional.empty(), known.value(), role -> AggregateStream.adding(functions.merging(), role)));
@@ -168,11 +166,11 @@ final class PlannedGroupedStream<K extends @Nullable Object, V extends @Nullable
             SerdePair<KR, A> known,
             TableOperation operation,
             Optional<Combining> combining) {
-        String givenName = new NamedSettings(requireNonNull(named, "named cannot be null")).name();
+        String givenName = NamedSettings.nameOf(named);
         String storeName = givenStore != null ? givenStore : recorder.storeName(prefix);
         String node = recorder.nodeName(givenName, prefix);
         Materialization store = keeping.apply(storeName);
-        int parent = stream.rekeyed() ? repartition(storeName) : stream.origin();
+        int parent = stream.rekeyed() ? repartition(storeName, null).id() : stream.origin();
         Aggregation aggregation =
                 recorder.add(id -> new Aggregation(id, node, List.of(parent), operation, store, combining));
         return new PlannedTable<>(recorder, aggregation.id(), known, givenStore);
@@ -204,11 +202,6 @@ final class PlannedGroupedStream<K extends @Nullable Object, V extends @Nullable
         return new PlannedCogroup<K, VOut>(recorder).cogroup(this, aggregator);
     }
 
-    /** Repartitions the stream, and returns the id of the repartition node. */
-    private int repartition(String storeName) {
-        return repartition(storeName, null).id();
-    }
-
     /**
      * Returns the node that repartitions this stream for an aggregation. A node is added unless {@code before} is given
      * or this grouping is named and already has one.
@@ -229,22 +222,13 @@ final class PlannedGroupedStream<K extends @Nullable Object, V extends @Nullable
         return step;
     }
 
-    PlanRecorder recorder() {
-        return recorder;
-    }
-
-    /** Returns whether keys may have changed, so that repartitioning is required. */
-    boolean isRekeyed() {
-        return stream.rekeyed();
+    /** Returns the stream being grouped. */
+    PlannedStream<K, V> ungrouped() {
+        return stream;
     }
 
     /** Returns whether the user named the grouping. */
     boolean isNamed() {
         return name != null;
-    }
-
-    /** Returns the id of the logical plan node that produces the stream being grouped. */
-    int origin() {
-        return stream.origin();
     }
 }

@@ -98,9 +98,8 @@ final class PlannedGroupedTable<K extends @Nullable Object, V extends @Nullable 
             Materialized<K, A, KeyValueStore<Bytes, byte[]>> materialized,
             SerdePair<K, A> fallback,
             TableOperation operation) {
-        String givenName = new NamedSettings(requireNonNull(named, "named cannot be null")).name();
-        MaterializedSettings<K, A> settings =
-                new MaterializedSettings<>(requireNonNull(materialized, "materialized cannot be null"));
+        String givenName = NamedSettings.nameOf(named);
+        MaterializedSettings<K, A> settings = new MaterializedSettings<>(materialized);
         // Unlike for streams, reduce() uses the same store prefix as aggregate().
         String storeName = PlannedTable.storeName(recorder, settings, AGGREGATE);
         RepartitionRoute route = route(givenName, storeName);

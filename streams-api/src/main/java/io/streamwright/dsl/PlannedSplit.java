@@ -51,7 +51,7 @@ final class PlannedSplit<K extends @Nullable Object, V extends @Nullable Object>
     @Override
     public BranchedKStream<K, V> branch(Predicate<? super K, ? super V> predicate, Branched<K, V> branched) {
         requireNonNull(predicate, "predicate cannot be null");
-        BranchedSettings<K, V> settings = new BranchedSettings<>(requireNonNull(branched, "branched cannot be null"));
+        BranchedSettings<K, V> settings = new BranchedSettings<>(branched);
         String child = childName(settings, branches.size() + 1);
         branches.add(new Branch<>(child, predicate));
         record(child, settings);
@@ -65,7 +65,7 @@ final class PlannedSplit<K extends @Nullable Object, V extends @Nullable Object>
 
     @Override
     public Map<String, KStream<K, V>> defaultBranch(Branched<K, V> branched) {
-        BranchedSettings<K, V> settings = new BranchedSettings<>(requireNonNull(branched, "branched cannot be null"));
+        BranchedSettings<K, V> settings = new BranchedSettings<>(branched);
         String child = childName(settings, 0);
         defaultChild = Optional.of(child);
         record(child, settings);

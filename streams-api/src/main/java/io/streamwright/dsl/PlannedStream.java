@@ -1,10 +1,10 @@
 package io.streamwright.dsl;
 
+import static io.streamwright.dsl.settings.NamedSettings.nameOf;
 import static java.util.Objects.requireNonNull;
 
 import io.streamwright.KeyValue;
 import io.streamwright.dsl.operator.DelayOperator;
-import io.streamwright.dsl.operator.SourceTable;
 import io.streamwright.dsl.operator.async.Caller;
 import io.streamwright.dsl.operator.global.JoinStreamGlobalTable;
 import io.streamwright.dsl.operator.join.GracePeriod;
@@ -26,7 +26,6 @@ import io.streamwright.dsl.settings.GroupedSettings;
 import io.streamwright.dsl.settings.JoinedSettings;
 import io.streamwright.dsl.settings.Materialization;
 import io.streamwright.dsl.settings.MaterializedSettings;
-import io.streamwright.dsl.settings.NamedSettings;
 import io.streamwright.dsl.settings.PrintedSettings;
 import io.streamwright.dsl.settings.ProducedSettings;
 import io.streamwright.dsl.settings.RepartitionedSettings;
@@ -153,7 +152,7 @@ record PlannedStream<K extends @Nullable Object, V extends @Nullable Object>(
 
     @Override
     public void print(Printed<K, V> printed) {
-        PrintedSettings<K, V> settings = new PrintedSettings<>(requireNonNull(printed, "printed cannot be null"));
+        PrintedSettings<K, V> settings = new PrintedSettings<>(printed);
         String node = recorder.nodeName(settings.name(), "KSTREAM-PRINTER-");
         step(node, Effect.NONE, RecordSteps.visit(settings.printer(name)));
     }
@@ -175,8 +174,7 @@ record PlannedStream<K extends @Nullable Object, V extends @Nullable Object>(
     @Override
     public KStream<K, V> distinct(
             Duration window, Named named, Materialized<K, byte[], WindowStore<Bytes, byte[]>> materialized) {
-        DistinctSettings<K> settings =
-                new DistinctSettings<>(requireNonNull(materialized, "materialized cannot be null"));
+        DistinctSettings<K> settings = new DistinctSettings<>(materialized);
         KeyValueMapper<K, V, K> key = (recordKey, value) -> recordKey;
         return PlannedDistinct.of(this, window).by(key, named, settings, serdes.key(), Serdes.ByteArray());
     }
@@ -187,8 +185,7 @@ record PlannedStream<K extends @Nullable Object, V extends @Nullable Object>(
             KeyValueMapper<? super K, ? super V, ? extends I> identity,
             Named named,
             Materialized<I, byte[], WindowStore<Bytes, byte[]>> materialized) {
-        DistinctSettings<I> settings =
-                new DistinctSettings<>(requireNonNull(materialized, "materialized cannot be null"));
+        DistinctSettings<I> settings = new DistinctSettings<>(materialized);
         return PlannedDistinct.of(this, window).by(identity, named, settings, null, OperatorRows.Kind.IDS);
     }
 
@@ -206,8 +203,7 @@ record PlannedStream<K extends @Nullable Object, V extends @Nullable Object>(
         }
         String node = recorder.nodeName(nameOf(named), "KSTREAM-MERGE-");
         List<Integer> parents = Stream.of(origin, other.origin).distinct().toList();
-        StreamStep step = recorder.add(id ->
-                new StreamStep(id, node, parents, Effect.MERGES, new StepWork.FreeKey(RecordSteps.pass()), List.of()));
+        StreamStep step = recorder.step(node, parents, Effect.MERGES, new StepWork.FreeKey(RecordSteps.pass()));
         return after(step, new SerdePair<>(null, null), rekeyed || other.rekeyed);
     }
 
@@ -291,7 +287,7 @@ record PlannedStream<K extends @Nullable Object, V extends @Nullable Object>(
     }
 
     private void sink(SinkNode.Target target, Produced<K, V> produced) {
-        ProducedSettings<K, V> settings = new ProducedSettings<>(requireNonNull(produced, "produced cannot be null"));
+        ProducedSettings<K, V> settings = new ProducedSettings<>(produced);
         String node = recorder.nodeName(settings.name(), "KSTREAM-SINK-");
         recorder.add(id -> new StreamSink(
                 id, node, List.of(origin), target, settings.serdes().or(serdes), settings.partitioner()));
@@ -300,14 +296,13 @@ record PlannedStream<K extends @Nullable Object, V extends @Nullable Object>(
     @Override
     public KTable<K, V> toTable(Named named, Materialized<K, V, KeyValueStore<Bytes, byte[]>> materialized) {
         String givenName = nameOf(named);
-        MaterializedSettings<K, V> settings =
-                new MaterializedSettings<>(requireNonNull(materialized, "materialized cannot be null"));
+        MaterializedSettings<K, V> settings = new MaterializedSettings<>(materialized);
         String node = recorder.nodeName(givenName, "KSTREAM-TOTABLE-");
         String storeName = PlannedTable.storeName(recorder, settings, "KSTREAM-TOTABLE-");
         SerdePair<K, V> known = settings.serdes().or(serdes);
         int parent = rekeyed ? byKey(recorder.route(node), known).id() : origin;
         Materialization store = settings.in(storeName, known);
-        StreamTable table = recorder.add(id -> new StreamTable(id, node, List.of(parent), SourceTable::of, store));
+        StreamTable table = recorder.add(id -> new StreamTable(id, node, List.of(parent), store));
         return new PlannedTable<>(recorder, table.id(), known, settings.givenName());
     }
 
@@ -335,7 +330,7 @@ record PlannedStream<K extends @Nullable Object, V extends @Nullable Object>(
             Joined<K, V, VTable> joined) {
         PlannedTable<K, VTable> rows = PlannedTable.of(recorder, table);
         requireNonNull(joiner, "joiner cannot be null");
-        JoinedSettings<K, V, VTable> settings = new JoinedSettings<>(requireNonNull(joined, "joined cannot be null"));
+        JoinedSettings<K, V, VTable> settings = new JoinedSettings<>(joined);
         String given = settings.name();
         OptionalLong graceMs = settings.graceMs(TableVersions.historyRetentionMs(recorder.plan()::node, rows.origin()));
         SerdePair<K, V> known = settings.serdes().or(serdes);
@@ -355,9 +350,7 @@ record PlannedStream<K extends @Nullable Object, V extends @Nullable Object>(
             ValueJoinerWithKey<? super K, ? super V, ? super VRight, ? extends VOut> joiner,
             JoinWindows windows,
             StreamJoined<K, V, VRight> streamJoined) {
-        requireNonNull(joiner, "joiner cannot be null");
-        return PlannedStreamJoin.of(JoinType.INNER, this, otherStream, windows, streamJoined)
-                .with(joiner);
+        return PlannedStreamJoin.add(JoinType.INNER, this, otherStream, joiner, windows, streamJoined);
     }
 
     @Override
@@ -366,9 +359,7 @@ record PlannedStream<K extends @Nullable Object, V extends @Nullable Object>(
             ValueJoinerWithKey<? super K, ? super V, ? super @Nullable VRight, ? extends VOut> joiner,
             JoinWindows windows,
             StreamJoined<K, V, VRight> streamJoined) {
-        requireNonNull(joiner, "joiner cannot be null");
-        return PlannedStreamJoin.of(JoinType.LEFT, this, otherStream, windows, streamJoined)
-                .with(joiner);
+        return PlannedStreamJoin.add(JoinType.LEFT, this, otherStream, joiner, windows, streamJoined);
     }
 
     @Override
@@ -377,9 +368,7 @@ record PlannedStream<K extends @Nullable Object, V extends @Nullable Object>(
             ValueJoinerWithKey<? super K, ? super @Nullable V, ? super @Nullable VRight, ? extends VOut> joiner,
             JoinWindows windows,
             StreamJoined<K, V, VRight> streamJoined) {
-        requireNonNull(joiner, "joiner cannot be null");
-        return PlannedStreamJoin.of(JoinType.OUTER, this, otherStream, windows, streamJoined)
-                .with(joiner);
+        return PlannedStreamJoin.add(JoinType.OUTER, this, otherStream, joiner, windows, streamJoined);
     }
 
     /**
@@ -474,8 +463,7 @@ record PlannedStream<K extends @Nullable Object, V extends @Nullable Object>(
 
     @Override
     public KGroupedStream<K, V> groupByKey(Grouped<K, V> grouped) {
-        return new PlannedGroupedStream<>(
-                this, new GroupedSettings<>(requireNonNull(grouped, "grouped cannot be null")));
+        return new PlannedGroupedStream<>(this, new GroupedSettings<>(grouped));
     }
 
     @Override
@@ -488,7 +476,7 @@ record PlannedStream<K extends @Nullable Object, V extends @Nullable Object>(
     public <KOut extends @Nullable Object> KGroupedStream<KOut, V> groupBy(
             KeyValueMapper<? super K, ? super V, KOut> keySelector, Grouped<KOut, V> grouped) {
         requireNonNull(keySelector, "key selector cannot be null");
-        GroupedSettings<KOut, V> settings = new GroupedSettings<>(requireNonNull(grouped, "grouped cannot be null"));
+        GroupedSettings<KOut, V> settings = new GroupedSettings<>(grouped);
         String node = recorder.nodeName(settings.name(), "KSTREAM-KEY-SELECT-");
         StreamStep step = step(node, Effect.CHANGES_KEYS, RecordSteps.selectKey(keySelector));
         PlannedStream<KOut, V> selected = after(step, settings.serdes(), true);
@@ -546,7 +534,7 @@ record PlannedStream<K extends @Nullable Object, V extends @Nullable Object>(
     }
 
     private StreamStep step(String node, Effect effect, StepWork work) {
-        return recorder.add(id -> new StreamStep(id, node, List.of(origin), effect, work, List.of()));
+        return recorder.step(node, List.of(origin), effect, work);
     }
 
     private StreamStep step(Named named, String prefix, Effect effect, ProcessorSupplier<?, ?, ?, ?> work) {
@@ -555,10 +543,6 @@ record PlannedStream<K extends @Nullable Object, V extends @Nullable Object>(
 
     private StreamStep step(Named named, String prefix, Effect effect, FixedKeyProcessorSupplier<?, ?, ?> work) {
         return step(recorder.nodeName(nameOf(named), prefix), effect, new StepWork.FixedKey(work));
-    }
-
-    private static @Nullable String nameOf(Named named) {
-        return new NamedSettings(requireNonNull(named, "named cannot be null")).name();
     }
 
     /**

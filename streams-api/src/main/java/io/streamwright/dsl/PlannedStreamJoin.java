@@ -10,7 +10,6 @@ import io.streamwright.dsl.plan.Effect;
 import io.streamwright.dsl.plan.StepWork;
 import io.streamwright.dsl.plan.StreamJoin;
 import io.streamwright.dsl.plan.StreamStep;
-import io.streamwright.dsl.settings.JoinWindowsSettings;
 import io.streamwright.dsl.settings.Materialization;
 import io.streamwright.dsl.settings.NamedSettings;
 import io.streamwright.dsl.settings.SerdePair;
@@ -21,43 +20,37 @@ import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.StreamJoined;
 import io.streamwright.kstream.ValueJoinerWithKey;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Adds a windowed stream-stream join, with its stores and repartition topics, to the DSL's logical plan. */
-final class PlannedStreamJoin<K extends @Nullable Object, V1 extends @Nullable Object, V2 extends @Nullable Object> {
-    private final PlanRecorder recorder;
-    private final PlannedStream<K, V1> left;
-    private final PlannedStream<K, V2> right;
-    private final JoinBounds bounds;
-    private final StreamJoinedSettings<K, V1, V2> settings;
-
-    private PlannedStreamJoin(
-            PlannedStream<K, V1> left,
-            PlannedStream<K, V2> right,
-            JoinBounds bounds,
-            StreamJoinedSettings<K, V1, V2> settings) {
-        this.recorder = left.recorder();
-        this.left = left;
-        this.right = right;
-        this.bounds = bounds;
-        this.settings = settings;
-    }
+record PlannedStreamJoin<K extends @Nullable Object, V1 extends @Nullable Object, V2 extends @Nullable Object>(
+        PlanRecorder recorder,
+        PlannedStream<K, V1> left,
+        PlannedStream<K, V2> right,
+        JoinBounds bounds,
+        StreamJoinedSettings<K, V1, V2> settings) {
 
     /**
-     * Validates the arguments of a stream-stream join and returns the join, which {@code with} then adds to the logical
-     * plan.
+     * Validates the arguments of a stream-stream join adds it to the logical plan and returns its results.
      *
      * @throws IllegalArgumentException if the other stream belongs to another builder
      * @throws io.streamwright.errors.TopologyException if the store suppliers or names are invalid
      */
-    static <K extends @Nullable Object, V1 extends @Nullable Object, V2 extends @Nullable Object>
-            PlannedStreamJoin<K, V1, V2> of(
+    static <
+                    K extends @Nullable Object,
+                    V1 extends @Nullable Object,
+                    V2 extends @Nullable Object,
+                    VOut extends @Nullable Object>
+            KStream<K, VOut> add(
                     JoinType type,
                     PlannedStream<K, V1> left,
                     KStream<K, V2> otherStream,
+                    ValueJoinerWithKey<?, ?, ?, ?> joiner,
                     JoinWindows windows,
                     StreamJoined<K, V1, V2> streamJoined) {
+        requireNonNull(joiner, "joiner cannot be null");
         if (!(requireNonNull(otherStream, "other stream cannot be null") instanceof PlannedStream<K, V2> right)
                 || right.recorder() != left.recorder()) {
             throw new IllegalArgumentException("stream " + left.name()
@@ -66,13 +59,13 @@ final class PlannedStreamJoin<K extends @Nullable Object, V1 extends @Nullable O
         JoinBounds bounds = new JoinBounds(type, requireNonNull(windows, "windows cannot be null"));
         StreamJoinedSettings<K, V1, V2> settings =
                 new StreamJoinedSettings<>(requireNonNull(streamJoined, "stream joined cannot be null"), windows);
-        return new PlannedStreamJoin<>(left, right, bounds, settings);
+        return new PlannedStreamJoin<>(left.recorder(), left, right, bounds, settings).with(joiner);
     }
 
     /**
      * Adds the join's nodes and stores to the logical plan, and returns the stream of the results of {@code joiner}.
      */
-    <VOut extends @Nullable Object> KStream<K, VOut> with(ValueJoinerWithKey<?, ?, ?, ?> joiner) {
+    private <VOut extends @Nullable Object> KStream<K, VOut> with(ValueJoinerWithKey<?, ?, ?, ?> joiner) {
         String given = settings.name();
         SerdePair<K, V1> leftSerdes = settings.leftSerdes().or(left.serdes());
         SerdePair<K, V2> rightSerdes = settings.rightSerdes().or(right.serdes());
@@ -88,16 +81,15 @@ final class PlannedStreamJoin<K extends @Nullable Object, V1 extends @Nullable O
         String generatedRight =
                 recorder.nodeName(bounds.type().keepsLeft() ? "KSTREAM-OUTEROTHER-" : "KSTREAM-JOINOTHER-");
         StreamJoin.Names names = new StreamJoin.Names(
-                orElse(NamedSettings.suffixed(given, leftSuffix), generatedLeft),
-                orElse(NamedSettings.suffixed(given, rightSuffix), generatedRight),
+                Objects.requireNonNullElse(NamedSettings.suffixed(given, leftSuffix), generatedLeft),
+                Objects.requireNonNullElse(NamedSettings.suffixed(given, rightSuffix), generatedRight),
                 recorder.nodeName(NamedSettings.suffixed(given, "-merge"), "KSTREAM-MERGE-"));
 
-        long retentionMs = bounds.retentionMs();
         // The unmatched records of both sides share one key serde.
         SerdePair<K, V1> unmatchedLeft = leftSerdes.or(new SerdePair<K, V1>(rightSerdes.key(), null));
         StreamJoinStores stores = new StreamJoinStores(
-                settings.leftStore(generatedLeft, leftSuffix, leftSerdes, bounds.windows(), retentionMs),
-                settings.rightStore(generatedRight, rightSuffix, rightSerdes, bounds.windows(), retentionMs),
+                settings.windowStore(true, generatedLeft, leftSuffix, leftSerdes, bounds),
+                settings.windowStore(false, generatedRight, rightSuffix, rightSerdes, bounds),
                 pendingStore(generatedLeft, unmatchedLeft, rightSerdes));
         StreamJoinWork<?, ?, ?, ?> work = work(joiner, stores, unmatchedLeft, rightSerdes);
         StreamStep keepingLeft = keep(keepLeft, leftParent, stores.left());
@@ -106,10 +98,6 @@ final class PlannedStreamJoin<K extends @Nullable Object, V1 extends @Nullable O
                 id, names, keepingLeft.id(), keepingRight.id(), bounds.type().keepsLeft(), work, stores));
         return new PlannedStream<>(
                 recorder, join.id(), join.name(), new SerdePair<K, VOut>(leftSerdes.key(), null), false);
-    }
-
-    private static String orElse(@Nullable String given, String generated) {
-        return given != null ? given : generated;
     }
 
     private Optional<Materialization> pendingStore(
@@ -143,6 +131,18 @@ final class PlannedStreamJoin<K extends @Nullable Object, V1 extends @Nullable O
 
     private StreamStep keep(String node, int parent, Materialization store) {
         StepWork work = new StepWork.FreeKey(KeepRecords.in(store.storeName()));
-        return recorder.add(id -> new StreamStep(id, node, List.of(parent), Effect.NONE, work, List.of()));
+        return recorder.step(node, List.of(parent), Effect.NONE, work);
+    }
+
+    /** Exposes the protected settings of {@link JoinWindows}. */
+    private static final class JoinWindowsSettings extends JoinWindows {
+        JoinWindowsSettings(JoinWindows windows) {
+            super(windows);
+        }
+
+        /** Returns whether unmatched records wait for their window to close. */
+        boolean buffersUnmatched() {
+            return enableSpuriousResultFix;
+        }
     }
 }

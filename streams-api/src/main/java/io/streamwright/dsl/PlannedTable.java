@@ -1,5 +1,6 @@
 package io.streamwright.dsl;
 
+import static io.streamwright.dsl.settings.NamedSettings.nameOf;
 import static java.util.Objects.requireNonNull;
 
 import io.streamwright.KeyValue;
@@ -115,7 +116,7 @@ final class PlannedTable<K extends @Nullable Object, V extends @Nullable Object>
 
     @Override
     public KTable<K, V> filter(Predicate<? super K, ? super V> predicate, Named named) {
-        return filter(predicate, true, requireNonNull(named, "named cannot be null"), null);
+        return filter(predicate, true, nameOf(named), null);
     }
 
     @Override
@@ -123,11 +124,7 @@ final class PlannedTable<K extends @Nullable Object, V extends @Nullable Object>
             Predicate<? super K, ? super V> predicate,
             Named named,
             Materialized<K, V, KeyValueStore<Bytes, byte[]>> materialized) {
-        return filter(
-                predicate,
-                true,
-                requireNonNull(named, "named cannot be null"),
-                requireNonNull(materialized, "materialized cannot be null"));
+        return filter(predicate, true, nameOf(named), new MaterializedSettings<>(materialized));
     }
 
     @Override
@@ -137,7 +134,7 @@ final class PlannedTable<K extends @Nullable Object, V extends @Nullable Object>
 
     @Override
     public KTable<K, V> filterNot(Predicate<? super K, ? super V> predicate, Named named) {
-        return filter(predicate, false, requireNonNull(named, "named cannot be null"), null);
+        return filter(predicate, false, nameOf(named), null);
     }
 
     @Override
@@ -145,26 +142,22 @@ final class PlannedTable<K extends @Nullable Object, V extends @Nullable Object>
             Predicate<? super K, ? super V> predicate,
             Named named,
             Materialized<K, V, KeyValueStore<Bytes, byte[]>> materialized) {
-        return filter(
-                predicate,
-                false,
-                requireNonNull(named, "named cannot be null"),
-                requireNonNull(materialized, "materialized cannot be null"));
+        return filter(predicate, false, nameOf(named), new MaterializedSettings<>(materialized));
     }
 
     private KTable<K, V> filter(
             Predicate<? super K, ? super V> predicate,
             boolean accepted,
-            @Nullable Named named,
-            @Nullable Materialized<K, V, KeyValueStore<Bytes, byte[]>> materialized) {
+            @Nullable String givenName,
+            @Nullable MaterializedSettings<K, V> settings) {
         requireNonNull(predicate, "predicate cannot be null");
         TableOperation operation = role -> FilterTable.where(predicate, accepted, role);
         ValueMapperWithKey<K, V, @Nullable V> rows =
                 (key, value) -> predicate.test(key, value) == accepted ? value : null;
         return transform(
                 FILTER,
-                named,
-                materialized,
+                givenName,
+                settings,
                 serdes,
                 new RowWork(operation, RowOperation.of(rows), OldValueDemand.WELCOME, List.of()));
     }
@@ -172,7 +165,7 @@ final class PlannedTable<K extends @Nullable Object, V extends @Nullable Object>
     @Override
     public <VR extends @Nullable Object> KTable<K, VR> mapValues(
             ValueMapperWithKey<? super K, ? super V, ? extends VR> mapper, Named named) {
-        return mapValuesIn(mapper, requireNonNull(named, "named cannot be null"), null);
+        return mapValuesIn(mapper, nameOf(named), null);
     }
 
     @Override
@@ -180,23 +173,20 @@ final class PlannedTable<K extends @Nullable Object, V extends @Nullable Object>
             ValueMapperWithKey<? super K, ? super V, ? extends VR> mapper,
             Named named,
             Materialized<K, VR, KeyValueStore<Bytes, byte[]>> materialized) {
-        return mapValuesIn(
-                mapper,
-                requireNonNull(named, "named cannot be null"),
-                requireNonNull(materialized, "materialized cannot be null"));
+        return mapValuesIn(mapper, nameOf(named), new MaterializedSettings<>(materialized));
     }
 
     private <VR extends @Nullable Object> KTable<K, VR> mapValuesIn(
             ValueMapperWithKey<? super K, ? super V, ? extends VR> mapper,
-            Named named,
-            @Nullable Materialized<K, VR, KeyValueStore<Bytes, byte[]>> materialized) {
+            @Nullable String givenName,
+            @Nullable MaterializedSettings<K, VR> settings) {
         requireNonNull(mapper, "mapper cannot be null");
         TableOperation operation = role -> MapTableValues.with(mapper, role);
         SerdePair<K, VR> fallback = new SerdePair<>(serdes.key(), null);
         return transform(
                 MAP_VALUES,
-                named,
-                materialized,
+                givenName,
+                settings,
                 fallback,
                 new RowWork(operation, RowOperation.of(mapper), OldValueDemand.NONE, List.of()));
     }
@@ -206,8 +196,7 @@ final class PlannedTable<K extends @Nullable Object, V extends @Nullable Object>
             ValueTransformerWithKeySupplier<? super K, ? super V, ? extends VR> transformerSupplier,
             Named named,
             String... stateStoreNames) {
-        return transformValuesIn(
-                transformerSupplier, requireNonNull(named, "named cannot be null"), null, stateStoreNames);
+        return transformValuesIn(transformerSupplier, nameOf(named), null, stateStoreNames);
     }
 
     @Override
@@ -216,15 +205,14 @@ final class PlannedTable<K extends @Nullable Object, V extends @Nullable Object>
             Materialized<K, VR, KeyValueStore<Bytes, byte[]>> materialized,
             Named named,
             String... stateStoreNames) {
-        requireNonNull(materialized, "materialized cannot be null");
-        return transformValuesIn(
-                transformerSupplier, requireNonNull(named, "named cannot be null"), materialized, stateStoreNames);
+        var settings = new MaterializedSettings<K, VR>(materialized);
+        return transformValuesIn(transformerSupplier, nameOf(named), settings, stateStoreNames);
     }
 
     private <VR extends @Nullable Object> KTable<K, VR> transformValuesIn(
             ValueTransformerWithKeySupplier<? super K, ? super V, ? extends VR> supplier,
-            Named named,
-            @Nullable Materialized<K, VR, KeyValueStore<Bytes, byte[]>> materialized,
+            @Nullable String givenName,
+            @Nullable MaterializedSettings<K, VR> settings,
             String... stateStoreNames) {
         requireNonNull(supplier, "transformer supplier cannot be null");
         List<String> connected = List.of(requireNonNull(stateStoreNames, "names of state stores cannot be null"));
@@ -233,24 +221,22 @@ final class PlannedTable<K extends @Nullable Object, V extends @Nullable Object>
         RowOperation<K, V, VR> rows = new TransformRows<>(supplier, connected);
         return transform(
                 TRANSFORM_VALUES,
-                named,
-                materialized,
+                givenName,
+                settings,
                 fallback,
                 new RowWork(operation, rows, OldValueDemand.NONE, connected));
     }
 
     private <VR extends @Nullable Object> KTable<K, VR> transform(
             String prefix,
-            @Nullable Named named,
-            @Nullable Materialized<K, VR, KeyValueStore<Bytes, byte[]>> materialized,
+            @Nullable String givenName,
+            @Nullable MaterializedSettings<K, VR> settings,
             SerdePair<K, VR> fallback,
             RowWork work) {
-        String givenName = named == null ? null : new NamedSettings(named).name();
         SerdePair<K, VR> known = fallback;
         String queryable = null;
         Optional<Materialization> store = Optional.empty();
-        if (materialized != null) {
-            MaterializedSettings<K, VR> settings = new MaterializedSettings<>(materialized);
+        if (settings != null) {
             known = settings.serdes().or(fallback);
             queryable = settings.givenName();
             if (queryable != null) {
@@ -292,7 +278,7 @@ final class PlannedTable<K extends @Nullable Object, V extends @Nullable Object>
             ValueJoiner<? super V, ? super VO, ? extends VR> joiner,
             Named named,
             Materialized<K, VR, KeyValueStore<Bytes, byte[]>> materialized) {
-        return join(JoinType.INNER, other, joiner, named, requireNonNull(materialized, "materialized cannot be null"));
+        return join(JoinType.INNER, other, joiner, named, new MaterializedSettings<>(materialized));
     }
 
     @Override
@@ -307,7 +293,7 @@ final class PlannedTable<K extends @Nullable Object, V extends @Nullable Object>
             ValueJoiner<? super V, ? super @Nullable VO, ? extends VR> joiner,
             Named named,
             Materialized<K, VR, KeyValueStore<Bytes, byte[]>> materialized) {
-        return join(JoinType.LEFT, other, joiner, named, requireNonNull(materialized, "materialized cannot be null"));
+        return join(JoinType.LEFT, other, joiner, named, new MaterializedSettings<>(materialized));
     }
 
     @Override
@@ -324,7 +310,7 @@ final class PlannedTable<K extends @Nullable Object, V extends @Nullable Object>
             ValueJoiner<? super @Nullable V, ? super @Nullable VO, ? extends VR> joiner,
             Named named,
             Materialized<K, VR, KeyValueStore<Bytes, byte[]>> materialized) {
-        return join(JoinType.OUTER, other, joiner, named, requireNonNull(materialized, "materialized cannot be null"));
+        return join(JoinType.OUTER, other, joiner, named, new MaterializedSettings<>(materialized));
     }
 
     private <VO extends @Nullable Object, VR extends @Nullable Object> KTable<K, VR> join(
@@ -332,16 +318,15 @@ final class PlannedTable<K extends @Nullable Object, V extends @Nullable Object>
             KTable<K, VO> otherTable,
             ValueJoiner<? super V, ? super VO, ? extends VR> joiner,
             Named named,
-            @Nullable Materialized<K, VR, KeyValueStore<Bytes, byte[]>> materialized) {
+            @Nullable MaterializedSettings<K, VR> settings) {
         requireNonNull(joiner, "joiner cannot be null");
         PlannedTable<K, VO> other = of(recorder, otherTable);
-        String given = new NamedSettings(requireNonNull(named, "named cannot be null")).name();
+        String given = nameOf(named);
         SerdePair<K, VR> fallback = new SerdePair<>(serdes.key(), null);
         SerdePair<K, VR> known = fallback;
         String storeName = null;
         Optional<Materialization> store = Optional.empty();
-        if (materialized != null) {
-            MaterializedSettings<K, VR> settings = new MaterializedSettings<>(materialized);
+        if (settings != null) {
             known = settings.serdes().or(fallback);
             storeName = storeName(recorder, settings, MERGE);
             store = Optional.of(settings.in(storeName, known));
@@ -362,7 +347,6 @@ final class PlannedTable<K extends @Nullable Object, V extends @Nullable Object>
             ValueJoiner<? super V, ? super VO, ? extends VR> joiner,
             TableJoined<K, KO> tableJoined,
             Materialized<K, VR, KeyValueStore<Bytes, byte[]>> materialized) {
-        requireNonNull(joiner, "joiner cannot be null");
         return joinByForeignKey(JoinType.INNER, other, foreignKeyExtractor, joiner, tableJoined, materialized);
     }
 
@@ -374,7 +358,6 @@ final class PlannedTable<K extends @Nullable Object, V extends @Nullable Object>
                     ValueJoiner<? super V, ? super @Nullable VO, ? extends VR> joiner,
                     TableJoined<K, KO> tableJoined,
                     Materialized<K, VR, KeyValueStore<Bytes, byte[]>> materialized) {
-        requireNonNull(joiner, "joiner cannot be null");
         return joinByForeignKey(JoinType.LEFT, other, foreignKeyExtractor, joiner, tableJoined, materialized);
     }
 
@@ -386,12 +369,11 @@ final class PlannedTable<K extends @Nullable Object, V extends @Nullable Object>
                     ValueJoiner<?, ?, ? extends VR> joiner,
                     TableJoined<K, KO> tableJoined,
                     Materialized<K, VR, KeyValueStore<Bytes, byte[]>> materialized) {
+        requireNonNull(joiner, "joiner cannot be null");
         requireNonNull(foreignKeyExtractor, "foreignKeyExtractor cannot be null");
         PlannedTable<KO, VO> other = of(recorder, otherTable);
-        TableJoinedSettings<K, KO> options =
-                new TableJoinedSettings<>(requireNonNull(tableJoined, "tableJoined cannot be null"));
-        MaterializedSettings<K, VR> keeping =
-                new MaterializedSettings<>(requireNonNull(materialized, "materialized cannot be null"));
+        TableJoinedSettings<K, KO> options = new TableJoinedSettings<>(tableJoined);
+        MaterializedSettings<K, VR> keeping = new MaterializedSettings<>(materialized);
         ForeignKeyJoin.Names names = ForeignKeyNames.of(recorder, options.name());
         SerdePair<K, VR> known = keeping.serdes().or(new SerdePair<>(serdes.key(), null));
         Materialization store = keeping.in(storeName(recorder, keeping, ForeignKeyNames.RESULT), known);
@@ -446,13 +428,11 @@ final class PlannedTable<K extends @Nullable Object, V extends @Nullable Object>
 
     @Override
     public KStream<K, V> toStream(Named named) {
-        String node = recorder.nodeName(
-                new NamedSettings(requireNonNull(named, "named cannot be null")).name(), "KTABLE-TOSTREAM-");
+        String node = recorder.nodeName(nameOf(named), "KTABLE-TOSTREAM-");
         ValueMapperWithKey<K, Change<V>, @Nullable V> newest = (key, change) -> change.newValue();
         FixedKeyProcessorSupplier<K, Change<V>, @Nullable V> work =
                 RecordSteps.<K, Change<V>, @Nullable V>mapValues(newest);
-        StreamStep step = recorder.add(
-                id -> new StreamStep(id, node, List.of(origin), Effect.NONE, new StepWork.FixedKey(work), List.of()));
+        StreamStep step = recorder.step(node, List.of(origin), Effect.NONE, new StepWork.FixedKey(work));
         return new PlannedStream<>(recorder, step.id(), node, serdes, false);
     }
 
@@ -461,7 +441,7 @@ final class PlannedTable<K extends @Nullable Object, V extends @Nullable Object>
             KeyValueMapper<? super K, ? super V, ? extends KeyValue<? extends KR, ? extends VR>> selector,
             Grouped<KR, VR> grouped) {
         requireNonNull(selector, "selector cannot be null");
-        GroupedSettings<KR, VR> settings = new GroupedSettings<>(requireNonNull(grouped, "grouped cannot be null"));
+        GroupedSettings<KR, VR> settings = new GroupedSettings<>(grouped);
         String node = recorder.nodeName(settings.name(), "KTABLE-SELECT-");
         Regrouping step = recorder.add(id -> new Regrouping(id, node, List.of(origin), RegroupTable.by(selector)));
         return new PlannedGroupedTable<>(recorder, step.id(), settings);

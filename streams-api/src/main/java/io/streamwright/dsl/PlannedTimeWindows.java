@@ -12,7 +12,6 @@ import io.streamwright.dsl.operator.window.Windowing;
 import io.streamwright.dsl.operator.window.WindowingDeserializer;
 import io.streamwright.dsl.plan.Combining;
 import io.streamwright.dsl.settings.SerdePair;
-import io.streamwright.dsl.settings.WindowSpan;
 import io.streamwright.dsl.settings.WindowedSettings;
 import io.streamwright.kstream.Aggregator;
 import io.streamwright.kstream.EmitStrategy;
@@ -99,8 +98,7 @@ record PlannedTimeWindows<K extends @Nullable Object, V extends @Nullable Object
                 prefix,
                 named,
                 settings.givenName(),
-                storeName ->
-                        settings.in(storeName, known, span(windowing), emission).inWindows(windowing.definition()),
+                storeName -> settings.in(storeName, known, windowing, emission).inWindows(windowing.definition()),
                 new SerdePair<>(windowed(known.key(), windowing), known.value()),
                 operation(adding),
                 combiner.flatMap(functions -> windowing
@@ -120,12 +118,6 @@ record PlannedTimeWindows<K extends @Nullable Object, V extends @Nullable Object
                 windowing.isSliding(),
                 emission.type() == EmitStrategy.StrategyType.ON_WINDOW_CLOSE,
                 windowing::firstStartEndingAfter);
-    }
-
-    /** Returns the window size and retention requirements. */
-    static WindowSpan span(Windowing windowing) {
-        return new WindowSpan(
-                windowing.sizeMs(), windowing.leastRetentionMs(), windowing.neededRetentionMs(), windowing.isSliding());
     }
 
     /** Wraps a key serde, or the default one if null, in a time-windowed serde. */

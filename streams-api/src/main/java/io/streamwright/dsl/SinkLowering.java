@@ -21,7 +21,6 @@ import io.streamwright.dsl.plan.TableTransform;
 import io.streamwright.dsl.rewrite.TableLookups;
 import io.streamwright.dsl.rewrite.TableRoles;
 import io.streamwright.dsl.settings.Materialization;
-import io.streamwright.processor.FailOnInvalidTimestamp;
 import io.streamwright.sink.MirrorSink;
 import io.streamwright.sink.SinkSystem;
 import io.streamwright.topology.RepartitionTopic;
@@ -191,14 +190,7 @@ final class SinkLowering {
         }
         String reader = shared.name() + "-reader";
         Deserializer<byte[]> bytes = Serdes.ByteArray().deserializer();
-        graph.addSource(new SourceNode(
-                reader,
-                List.of(topic),
-                Optional.empty(),
-                bytes,
-                new SinkValues(shared.sinks()),
-                new FailOnInvalidTimestamp(),
-                null));
+        graph.addSource(SourceNode.ofRepartitionTopic(reader, topic, bytes, new SinkValues(shared.sinks())));
         graph.numberLast(reader);
         graph.addProcessor(shared.name(), new SinkOperator(() -> shared), List.of(reader));
     }

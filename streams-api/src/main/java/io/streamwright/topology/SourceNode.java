@@ -1,6 +1,7 @@
 package io.streamwright.topology;
 
 import io.streamwright.AutoOffsetReset;
+import io.streamwright.processor.FailOnInvalidTimestamp;
 import io.streamwright.processor.TimestampExtractor;
 import java.util.List;
 import java.util.Optional;
@@ -68,5 +69,11 @@ public record SourceNode(
     @Override
     public <R> R match(Cases<R> cases) {
         return cases.source(this);
+    }
+
+    /** Returns the source of an internal topic, whose records keep their timestamps. */
+    public static SourceNode ofRepartitionTopic(
+            String name, TopicRef topic, @Nullable Deserializer<?> keys, @Nullable Deserializer<?> values) {
+        return new SourceNode(name, List.of(topic), Optional.empty(), keys, values, new FailOnInvalidTimestamp(), null);
     }
 }

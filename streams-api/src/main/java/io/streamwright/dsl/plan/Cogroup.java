@@ -21,11 +21,6 @@ public record Cogroup(
     }
 
     @Override
-    public Cogroup withParents(List<Integer> newParents) {
-        return new Cogroup(id, name, newParents, store, closing);
-    }
-
-    @Override
     public Optional<Materialization> keptIn() {
         return Optional.of(store);
     }

@@ -86,11 +86,6 @@ public record ForeignKeyJoin(
     }
 
     @Override
-    public ForeignKeyJoin withParents(List<Integer> newParents) {
-        throw new IllegalStateException("join " + name() + " of tables cannot get parents " + newParents);
-    }
-
-    @Override
     public Optional<Materialization> keptIn() {
         return store.queryable() ? Optional.of(store) : Optional.empty();
     }

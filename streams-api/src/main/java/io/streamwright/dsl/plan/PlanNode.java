@@ -41,8 +41,10 @@ public sealed interface PlanNode
         return parents().isEmpty() || this instanceof Repartition || this instanceof ForeignKeyJoin;
     }
 
-    /** Returns a copy with the given parents. */
-    PlanNode withParents(List<Integer> newParents);
+    /** Returns a copy with the given parents. Rewrites move only the nodes that read a stream directly. */
+    default PlanNode withParents(List<Integer> newParents) {
+        throw new IllegalStateException(name() + " cannot get parents " + newParents);
+    }
 
     /** Calls the method of the visitor {@code cases} that corresponds to this node's type. */
     void match(Cases cases);

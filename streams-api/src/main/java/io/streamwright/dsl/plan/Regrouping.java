@@ -12,11 +12,6 @@ public record Regrouping(int id, String name, List<Integer> parents, ProcessorSu
     }
 
     @Override
-    public Regrouping withParents(List<Integer> newParents) {
-        return new Regrouping(id, name, newParents, supplier);
-    }
-
-    @Override
     public OldValueDemand demand() {
         return OldValueDemand.REQUIRED;
     }

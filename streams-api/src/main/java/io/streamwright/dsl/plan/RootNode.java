@@ -8,9 +8,4 @@ sealed interface RootNode extends PlanNode permits StreamSource, TableSource, Gl
     default List<Integer> parents() {
         return List.of();
     }
-
-    @Override
-    default PlanNode withParents(List<Integer> newParents) {
-        throw new IllegalStateException(name() + " cannot get parents " + newParents);
-    }
 }

@@ -37,11 +37,6 @@ public record StreamJoin(
         return Stream.of(left, right).distinct().toList();
     }
 
-    @Override
-    public StreamJoin withParents(List<Integer> newParents) {
-        throw new IllegalStateException("join " + name() + " of streams cannot get parents " + newParents);
-    }
-
     /** Returns a copy for a self-join, in which both sides share the left window store and the node that writes it. */
     public StreamJoin withOneStore() {
         return new StreamJoin(id, names, left, left, keepsUnmatched, work, stores);

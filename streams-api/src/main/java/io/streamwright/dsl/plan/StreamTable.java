@@ -1,6 +1,5 @@
 package io.streamwright.dsl.plan;
 
-import io.streamwright.dsl.operator.TableOperation;
 import io.streamwright.dsl.settings.Materialization;
 import java.util.List;
 import java.util.Optional;
@@ -10,8 +9,7 @@ import java.util.Optional;
  *
  * @param store used only if it is named, has a time to live or is needed downstream
  */
-public record StreamTable(int id, String name, List<Integer> parents, TableOperation operation, Materialization store)
-        implements TableNode {
+public record StreamTable(int id, String name, List<Integer> parents, Materialization store) implements TableNode {
 
     public StreamTable {
         parents = List.copyOf(parents);
@@ -19,12 +17,7 @@ public record StreamTable(int id, String name, List<Integer> parents, TableOpera
 
     @Override
     public StreamTable withParents(List<Integer> newParents) {
-        return new StreamTable(id, name, newParents, operation, store);
-    }
-
-    @Override
-    public Optional<Materialization> keptIn() {
-        return store.isKept() ? Optional.of(store) : Optional.empty();
+        return new StreamTable(id, name, newParents, store);
     }
 
     @Override

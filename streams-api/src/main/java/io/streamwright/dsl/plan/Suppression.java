@@ -1,10 +1,8 @@
 package io.streamwright.dsl.plan;
 
 import io.streamwright.dsl.operator.suppress.SuppressTable;
-import io.streamwright.dsl.settings.Materialization;
 import io.streamwright.state.StoreBuilder;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -25,11 +23,6 @@ public record Suppression(
         return rule.node();
     }
 
-    @Override
-    public Suppression withParents(List<Integer> newParents) {
-        return new Suppression(id, newParents, rule, buffer);
-    }
-
     /**
      * Requires the parent table to send old values, from which the suppression learns a key's last emitted value when
      * it buffers an update.
@@ -37,11 +30,6 @@ public record Suppression(
     @Override
     public OldValueDemand demand() {
         return OldValueDemand.REQUIRED;
-    }
-
-    @Override
-    public Optional<Materialization> keptIn() {
-        return Optional.empty();
     }
 
     @Override

@@ -36,11 +36,6 @@ public record TableJoin(
     }
 
     @Override
-    public TableJoin withParents(List<Integer> newParents) {
-        throw new IllegalStateException("join " + name() + " of tables cannot get parents " + newParents);
-    }
-
-    @Override
     public Optional<Materialization> keptIn() {
         return store;
     }

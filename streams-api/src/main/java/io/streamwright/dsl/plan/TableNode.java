@@ -9,7 +9,9 @@ public sealed interface TableNode extends PlanNode
         permits TableSource, StreamTable, Aggregation, Cogroup, TableTransform, TableJoin, ForeignKeyJoin, Suppression {
 
     /** Returns the store if the table is materialized regardless of downstream operators. */
-    Optional<Materialization> keptIn();
+    default Optional<Materialization> keptIn() {
+        return keepableIn().filter(Materialization::isKept);
+    }
 
     /**
      * Returns the store to use if a downstream operator needs one; empty if the parent must be materialized instead.

@@ -1,6 +1,5 @@
 package io.streamwright.dsl.plan;
 
-import io.streamwright.dsl.operator.TableOperation;
 import io.streamwright.dsl.settings.Consumption;
 import io.streamwright.dsl.settings.Materialization;
 import java.util.Optional;
@@ -17,19 +16,14 @@ public record TableSource(
         String sourceName,
         String topic,
         Consumption consumption,
-        TableOperation operation,
+
         Materialization store,
         boolean topicIsChangelog)
         implements TableNode, RootNode {
 
     /** Returns a copy that uses the source topic as its changelog. */
     public TableSource withTopicAsChangelog() {
-        return new TableSource(id, name, sourceName, topic, consumption, operation, store, true);
-    }
-
-    @Override
-    public Optional<Materialization> keptIn() {
-        return store.isKept() ? Optional.of(store) : Optional.empty();
+        return new TableSource(id, name, sourceName, topic, consumption, store, true);
     }
 
     @Override

@@ -31,11 +31,6 @@ public record TableTransform(
     }
 
     @Override
-    public TableTransform withParents(List<Integer> newParents) {
-        return new TableTransform(id, name, newParents, operation, rows, store, demand, connected);
-    }
-
-    @Override
     public Optional<Materialization> keptIn() {
         return store;
     }

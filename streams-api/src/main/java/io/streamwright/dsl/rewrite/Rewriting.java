@@ -21,18 +21,10 @@ public final class Rewriting {
     private Rewriting() {}
 
     /**
-     * Merges duplicate sources, then applies the enabled optimizations.
-     *
-     * @throws io.streamwright.errors.TopologyException if sources conflict
-     */
-    public static Plan rewrite(Plan plan, Set<Optimization> optimizations) {
-        return rewrite(plan, optimizations, node -> Optional.empty());
-    }
-
-    /**
      * Returns the logical plan with duplicate sources merged and the enabled optimizations applied.
      *
      * @param callSites finds the location in user code that created a node, for errors about conflicting sources
+     * @throws io.streamwright.errors.TopologyException if sources conflict
      */
     public static Plan rewrite(
             Plan plan, Set<Optimization> optimizations, Function<PlanNode, Optional<CallSite>> callSites) {

@@ -1,5 +1,7 @@
 package io.streamwright.dsl.settings;
 
+import static java.util.Objects.requireNonNull;
+
 import io.streamwright.kstream.Branched;
 import io.streamwright.kstream.KStream;
 import java.util.Optional;
@@ -9,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 public final class BranchedSettings<K extends @Nullable Object, V extends @Nullable Object> extends Branched<K, V> {
 
     public BranchedSettings(Branched<K, V> branched) {
-        super(branched);
+        super(requireNonNull(branched, "branched cannot be null"));
     }
 
     /** Returns the default settings of a branch: no name, function or consumer. */

@@ -8,7 +8,6 @@ import io.streamwright.state.DefaultedStoreBuilder;
 import io.streamwright.state.DslWindowParams;
 import io.streamwright.state.StoreBuilder;
 import io.streamwright.state.Stores;
-import io.streamwright.state.TimestampedWindowStore;
 import io.streamwright.state.WindowBytesStoreSupplier;
 import io.streamwright.state.WindowStore;
 import java.time.Duration;
@@ -18,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Interprets the {@link Materialized} of a {@code distinct} operator. */
 public final class DistinctSettings<I extends @Nullable Object>
-        extends Materialized<I, byte[], WindowStore<Bytes, byte[]>> {
+        extends StoreSettings<I, byte[], WindowStore<Bytes, byte[]>> {
 
     /**
      * Copies the settings.
@@ -31,12 +30,6 @@ public final class DistinctSettings<I extends @Nullable Object>
             throw new IllegalArgumentException("the store of a distinct stream cannot have a time to live ("
                     + timeToLive + "): its records expire by retention, so set withRetention");
         }
-    }
-
-    /** Returns the user-provided store name, or null. */
-    @Nullable
-    public String givenName() {
-        return storeSupplier != null ? storeSupplier.name() : storeName;
     }
 
     /**
@@ -80,16 +73,12 @@ public final class DistinctSettings<I extends @Nullable Object>
     public StoreBuilder<?> builder(
             String name, Distinctness distinctness, @Nullable Serde<I> serde, Serde<byte[]> values) {
         StoreBuilder<?> builder = storeSupplier instanceof WindowBytesStoreSupplier given
-                ? builder(given, serde, values)
+                ? Stores.timestampedWindowStoreBuilder(given, serde, values)
                 : DefaultedStoreBuilder.of(
                         dslStoreSuppliers,
-                        kind -> builder(kind.windowStore(params(name, distinctness)), serde, values));
-        return loggingEnabled ? builder.withLoggingEnabled(topicConfig) : builder.withLoggingDisabled();
-    }
-
-    private StoreBuilder<TimestampedWindowStore<I, byte[]>> builder(
-            WindowBytesStoreSupplier supplier, @Nullable Serde<I> serde, Serde<byte[]> values) {
-        return Stores.timestampedWindowStoreBuilder(supplier, serde, values);
+                        kind -> Stores.timestampedWindowStoreBuilder(
+                                kind.windowStore(params(name, distinctness)), serde, values));
+        return withLogging(builder, loggingEnabled, topicConfig);
     }
 
     private static DslWindowParams params(String name, Distinctness distinctness) {

@@ -1,5 +1,7 @@
 package io.streamwright.dsl.settings;
 
+import static java.util.Objects.requireNonNull;
+
 import io.streamwright.kstream.Grouped;
 import org.jspecify.annotations.Nullable;
 
@@ -7,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 public final class GroupedSettings<K extends @Nullable Object, V extends @Nullable Object> extends Grouped<K, V> {
 
     public GroupedSettings(Grouped<K, V> grouped) {
-        super(grouped);
+        super(requireNonNull(grouped, "grouped cannot be null"));
     }
 
     /** Returns the user-provided name, or null. */

@@ -1,5 +1,7 @@
 package io.streamwright.dsl.settings;
 
+import static java.util.Objects.requireNonNull;
+
 import io.streamwright.Strictness;
 import io.streamwright.kstream.Joined;
 import java.time.Duration;
@@ -12,7 +14,7 @@ public final class JoinedSettings<
         extends Joined<K, VLeft, VRight> {
 
     public JoinedSettings(Joined<K, VLeft, VRight> joined) {
-        super(joined);
+        super(requireNonNull(joined, "joined cannot be null"));
     }
 
     /**

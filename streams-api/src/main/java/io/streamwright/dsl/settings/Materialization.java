@@ -24,20 +24,10 @@ public record Materialization(
         OptionalLong timeToLiveMs,
         Optional<String> windows) {
 
-    /** Describes a store without a time to live. */
-    public Materialization(
-            String storeName,
-            boolean queryable,
-            boolean cached,
-            Supplier<? extends StoreBuilder<?>> builder,
-            OptionalLong historyRetentionMs) {
-        this(storeName, queryable, cached, builder, historyRetentionMs, OptionalLong.empty(), Optional.empty());
-    }
-
     /** Describes an unversioned store without a time to live. */
     public Materialization(
             String storeName, boolean queryable, boolean cached, Supplier<? extends StoreBuilder<?>> builder) {
-        this(storeName, queryable, cached, builder, OptionalLong.empty());
+        this(storeName, queryable, cached, builder, OptionalLong.empty(), OptionalLong.empty(), Optional.empty());
     }
 
     /**

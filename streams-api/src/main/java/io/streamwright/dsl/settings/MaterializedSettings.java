@@ -16,6 +16,7 @@ import io.streamwright.state.StoreBuilder;
 import io.streamwright.state.Stores;
 import io.streamwright.state.VersionedBytesStoreSupplier;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.UnaryOperator;
@@ -24,25 +25,15 @@ import org.jspecify.annotations.Nullable;
 
 /** Interprets the {@link Materialized} of a key-value table. */
 public final class MaterializedSettings<K extends @Nullable Object, V extends @Nullable Object>
-        extends Materialized<K, V, KeyValueStore<Bytes, byte[]>> {
+        extends StoreSettings<K, V, KeyValueStore<Bytes, byte[]>> {
 
     public MaterializedSettings(Materialized<K, V, KeyValueStore<Bytes, byte[]>> materialized) {
         super(materialized);
     }
 
-    /** Returns the user-provided store name, or null. */
-    @Nullable
-    public String givenName() {
-        return storeSupplier != null ? storeSupplier.name() : storeName;
-    }
-
     /** Returns whether a store name or a time to live forces materialization. */
     public boolean isKept() {
         return givenName() != null || timeToLive != null;
-    }
-
-    public SerdePair<K, V> serdes() {
-        return new SerdePair<>(keySerde, valueSerde);
     }
 
     /**
@@ -54,16 +45,22 @@ public final class MaterializedSettings<K extends @Nullable Object, V extends @N
         if (storeSupplier instanceof VersionedBytesStoreSupplier versions) {
             refuseTimeToLiveOfVersions(name);
             OptionalLong historyRetentionMs = OptionalLong.of(versions.historyRetentionMs());
-            return new Materialization(name, true, false, () -> versioned(versions, serdes), historyRetentionMs);
+            return new Materialization(
+                    name,
+                    true,
+                    false,
+                    () -> versioned(versions, serdes),
+                    historyRetentionMs,
+                    OptionalLong.empty(),
+                    Optional.empty());
         }
         boolean queryable = givenName() != null;
         if (timeToLive == null) {
             return new Materialization(name, queryable, cachingEnabled, () -> builder(name, serdes, given -> given));
         }
         Duration life = timeToLive;
-        byTime(
-                supplier(name, kindOr(BuiltInDslStoreSuppliers.ROCKS_DB), DslStoreFormat.TIMESTAMPED),
-                life); // fail early if the store does not support it
+        DslStoreSuppliers kind = Objects.requireNonNullElse(dslStoreSuppliers, BuiltInDslStoreSuppliers.ROCKS_DB);
+        byTime(supplier(name, kind, DslStoreFormat.TIMESTAMPED), life); // fail early if the store does not support it
         return new Materialization(
                 name,
                 queryable,
@@ -125,16 +122,8 @@ public final class MaterializedSettings<K extends @Nullable Object, V extends @N
         StoreBuilder<?> builder = supplier instanceof HeadersBytesStoreSupplier
                 ? Stores.timestampedKeyValueStoreWithHeadersBuilder(supplier, serdes.key(), serdes.value())
                 : Stores.timestampedKeyValueStoreBuilder(supplier, serdes.key(), serdes.value());
-        setLogging(builder);
+        withLogging(builder, loggingEnabled, topicConfig);
         return cachingEnabled ? builder.withCachingEnabled() : builder.withCachingDisabled();
-    }
-
-    private void setLogging(StoreBuilder<?> builder) {
-        if (loggingEnabled) {
-            builder.withLoggingEnabled(topicConfig);
-        } else {
-            builder.withLoggingDisabled();
-        }
     }
 
     /**
@@ -142,12 +131,7 @@ public final class MaterializedSettings<K extends @Nullable Object, V extends @N
      */
     private StoreBuilder<?> versioned(VersionedBytesStoreSupplier versions, SerdePair<K, V> serdes) {
         StoreBuilder<?> builder = Stores.versionedKeyValueStoreBuilder(versions, serdes.key(), serdes.value());
-        setLogging(builder);
-        return builder;
-    }
-
-    private DslStoreSuppliers kindOr(DslStoreSuppliers other) {
-        return dslStoreSuppliers != null ? dslStoreSuppliers : other;
+        return withLogging(builder, loggingEnabled, topicConfig);
     }
 
     private KeyValueBytesStoreSupplier supplier(String name, DslStoreSuppliers kind, DslStoreFormat format) {

@@ -1,12 +1,14 @@
 package io.streamwright.dsl.settings;
 
+import static java.util.Objects.requireNonNull;
+
 import io.streamwright.kstream.Named;
 import org.jspecify.annotations.Nullable;
 
 /** Gives the DSL read access to a {@link Named}. */
 public final class NamedSettings extends Named {
 
-    public NamedSettings(Named named) {
+    private NamedSettings(Named named) {
         super(named);
     }
 
@@ -20,7 +22,7 @@ public final class NamedSettings extends Named {
      * @throws io.streamwright.errors.TopologyException if the name cannot be part of a topic name
      */
     public static @Nullable String checked(@Nullable String name) {
-        return new NamedSettings(name).name();
+        return new NamedSettings(name).name;
     }
 
     /** Returns a given name with a suffix; null if none was given. */
@@ -29,8 +31,7 @@ public final class NamedSettings extends Named {
     }
 
     /** Returns the user-provided name, or null. */
-    @Nullable
-    public String name() {
-        return name;
+    public static @Nullable String nameOf(Named named) {
+        return new NamedSettings(requireNonNull(named, "named cannot be null")).name;
     }
 }

@@ -1,5 +1,7 @@
 package io.streamwright.dsl.settings;
 
+import static java.util.Objects.requireNonNull;
+
 import io.streamwright.dsl.operator.stateless.PrintRecords;
 import io.streamwright.kstream.Printed;
 import org.jspecify.annotations.Nullable;
@@ -8,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 public final class PrintedSettings<K extends @Nullable Object, V extends @Nullable Object> extends Printed<K, V> {
 
     public PrintedSettings(Printed<K, V> printed) {
-        super(printed);
+        super(requireNonNull(printed, "printed cannot be null"));
     }
 
     /** Returns the user-provided name, or null. */

@@ -1,5 +1,7 @@
 package io.streamwright.dsl.settings;
 
+import static java.util.Objects.requireNonNull;
+
 import io.streamwright.kstream.Produced;
 import io.streamwright.processor.StreamPartitioner;
 import org.jspecify.annotations.Nullable;
@@ -8,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 public final class ProducedSettings<K extends @Nullable Object, V extends @Nullable Object> extends Produced<K, V> {
 
     public ProducedSettings(Produced<K, V> produced) {
-        super(produced);
+        super(requireNonNull(produced, "produced cannot be null"));
     }
 
     /** Returns the user-provided name, or null. */

@@ -1,6 +1,7 @@
 package io.streamwright.dsl.settings;
 
 import io.streamwright.DslStoreFormat;
+import io.streamwright.dsl.operator.streamjoin.JoinBounds;
 import io.streamwright.errors.TopologyException;
 import io.streamwright.kstream.EmitStrategy;
 import io.streamwright.kstream.JoinWindows;
@@ -19,6 +20,8 @@ import io.streamwright.state.StoreLocation;
 import io.streamwright.state.Stores;
 import io.streamwright.state.WindowBytesStoreSupplier;
 import java.time.Duration;
+import java.util.Objects;
+import java.util.function.BiFunction;
 import org.apache.kafka.common.serialization.Serdes;
 import org.jspecify.annotations.Nullable;
 
@@ -80,59 +83,34 @@ public final class StreamJoinedSettings<
     }
 
     /**
-     * Returns the definition of the window store for the join's left stream.
+     * Returns the definition of the window store for one of the join's streams.
      *
      * @param generated the name prefix to use if the user set no store name
      * @param suffix the suffix for a user-provided store name
      */
-    public Materialization leftStore(
-            String generated, String suffix, SerdePair<K, V1> serdes, JoinWindows windows, long retentionMs) {
-        return window(thisStoreSupplier, storeName(generated, suffix), serdes, windows, retentionMs);
-    }
-
-    /**
-     * Returns the definition of the window store for the join's right stream.
-     *
-     * @param generated the name prefix to use if the user set no store name
-     * @param suffix the suffix for a user-provided store name
-     */
-    public Materialization rightStore(
-            String generated, String suffix, SerdePair<K, V2> serdes, JoinWindows windows, long retentionMs) {
-        return window(otherStoreSupplier, storeName(generated, suffix), serdes, windows, retentionMs);
-    }
-
-    private String storeName(String generated, String suffix) {
-        String given = NamedSettings.suffixed(storeName, suffix);
-        return (given != null ? given : generated) + "-store";
-    }
-
-    private <V extends @Nullable Object> Materialization window(
-            @Nullable WindowBytesStoreSupplier given,
-            String generatedName,
-            SerdePair<K, V> serdes,
-            JoinWindows windows,
-            long retentionMs) {
+    public <V extends @Nullable Object> Materialization windowStore(
+            boolean isLeft, String generated, String suffix, SerdePair<K, V> serdes, JoinBounds bounds) {
+        String name = storeName(storeName, generated, suffix);
+        WindowBytesStoreSupplier given = isLeft ? thisStoreSupplier : otherStoreSupplier;
         if (given != null) {
-            WindowBytesStoreSupplier kept = keeping(given, retentionMs);
+            WindowBytesStoreSupplier kept = keeping(given, bounds.retentionMs());
             return new Materialization(given.name(), false, false, () -> logged(builder(kept, serdes)));
         }
+        Duration retention = Duration.ofMillis(bounds.retentionMs());
+        Duration size = Duration.ofMillis(bounds.windows().size());
+        BiFunction<DslStoreSuppliers, DslStoreFormat, StoreBuilder<?>> maker = (kind, format) -> {
+            var params = new DslWindowParams(name, retention, size, true, EmitStrategy.onWindowUpdate(), false, format);
+            return builder(kind.windowStore(params), serdes);
+        };
         return new Materialization(
-                generatedName,
+                name,
                 false,
                 false,
-                () -> logged(DefaultedStoreBuilder.of(
-                        dslStoreSuppliers,
-                        DslStoreFormat.PLAIN,
-                        (kind, format) -> builder(
-                                kind.windowStore(new DslWindowParams(
-                                        generatedName,
-                                        Duration.ofMillis(retentionMs),
-                                        Duration.ofMillis(windows.size()),
-                                        true,
-                                        EmitStrategy.onWindowUpdate(),
-                                        false,
-                                        format)),
-                                serdes))));
+                () -> logged(DefaultedStoreBuilder.of(dslStoreSuppliers, DslStoreFormat.PLAIN, maker)));
+    }
+
+    private static String storeName(@Nullable String given, String generated, String suffix) {
+        return Objects.requireNonNullElse(NamedSettings.suffixed(given, suffix), generated) + "-store";
     }
 
     private static <K extends @Nullable Object, V extends @Nullable Object> StoreBuilder<?> builder(
@@ -171,8 +149,7 @@ public final class StreamJoinedSettings<
     public Materialization pendingStore(
             String generated, String suffix, SerdePair<K, V1> left, SerdePair<K, V2> right) {
         String start = thisStoreSupplier != null ? thisStoreSupplier.name() : storeName;
-        String given = NamedSettings.suffixed(start, suffix);
-        String name = (given != null ? given : generated) + "-store";
+        String name = storeName(start, generated, suffix);
         return new Materialization(
                 name,
                 false,
@@ -199,13 +176,7 @@ public final class StreamJoinedSettings<
         return dslStoreSuppliers;
     }
 
-    private <B extends StoreBuilder<?>> B logged(B builder) {
-        builder.withCachingDisabled();
-        if (loggingEnabled) {
-            builder.withLoggingEnabled(topicConfig);
-        } else {
-            builder.withLoggingDisabled();
-        }
-        return builder;
+    private StoreBuilder<?> logged(StoreBuilder<?> builder) {
+        return StoreSettings.withLogging(builder.withCachingDisabled(), loggingEnabled, topicConfig);
     }
 }

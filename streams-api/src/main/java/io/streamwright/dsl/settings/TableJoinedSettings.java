@@ -1,5 +1,7 @@
 package io.streamwright.dsl.settings;
 
+import static java.util.Objects.requireNonNull;
+
 import io.streamwright.kstream.TableJoined;
 import io.streamwright.processor.StreamPartitioner;
 import org.jspecify.annotations.Nullable;
@@ -9,7 +11,7 @@ public final class TableJoinedSettings<K extends @Nullable Object, KO extends @N
         extends TableJoined<K, KO> {
 
     public TableJoinedSettings(TableJoined<K, KO> tableJoined) {
-        super(tableJoined);
+        super(requireNonNull(tableJoined, "tableJoined cannot be null"));
     }
 
     /** Returns the user-provided name, or null. */

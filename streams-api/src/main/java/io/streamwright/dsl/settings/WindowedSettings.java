@@ -1,9 +1,8 @@
 package io.streamwright.dsl.settings;
 
-import static java.util.Objects.requireNonNull;
-
 import com.google.common.math.LongMath;
 import io.streamwright.DslStoreFormat;
+import io.streamwright.dsl.operator.window.Windowing;
 import io.streamwright.kstream.EmitStrategy;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.SessionWindows;
@@ -31,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param <S> the type of the bytes store
  */
 public final class WindowedSettings<K extends @Nullable Object, V extends @Nullable Object, S extends StateStore>
-        extends Materialized<K, V, S> {
+        extends StoreSettings<K, V, S> {
 
     /** Extra retention: with only gap plus grace, a session would expire just before it closes. */
     private static final long BEHIND_CLOSE_MS = 1;
@@ -40,7 +39,7 @@ public final class WindowedSettings<K extends @Nullable Object, V extends @Nulla
     private final String contents;
 
     private WindowedSettings(Materialized<K, V, S> materialized, String contents) {
-        super(requireNonNull(materialized, "materialized cannot be null"));
+        super(materialized);
         this.contents = contents;
         if (timeToLive != null) {
             throw new IllegalArgumentException("store " + (givenName() == null ? "without a name" : givenName())
@@ -65,29 +64,19 @@ public final class WindowedSettings<K extends @Nullable Object, V extends @Nulla
         return new WindowedSettings<>(materialized, "sessions");
     }
 
-    /** Returns the user-provided store name, or null. */
-    @Nullable
-    public String givenName() {
-        return storeSupplier != null ? storeSupplier.name() : storeName;
-    }
-
-    public SerdePair<K, V> serdes() {
-        return new SerdePair<>(keySerde, valueSerde);
-    }
-
     /**
      * Returns the materialization of a window store. Caching is off if only final results are emitted.
      *
      * @throws IllegalArgumentException if the retention would expire windows before they close
      */
-    public Materialization in(String name, SerdePair<K, V> serdes, WindowSpan span, EmitStrategy emission) {
+    public Materialization in(String name, SerdePair<K, V> serdes, Windowing windowing, EmitStrategy emission) {
         if (storeSupplier instanceof WindowBytesStoreSupplier given) {
             return supplied(name, emission, () -> builder(given, serdes));
         }
-        Duration kept = retention(name, span.leastRetentionMs(), span.neededRetentionMs());
-        Duration size = Duration.ofMillis(span.sizeMs());
+        Duration kept = retention(name, windowing.leastRetentionMs(), windowing.neededRetentionMs());
+        Duration size = Duration.ofMillis(windowing.sizeMs());
         return defaulted(name, emission, DslStoreFormat.TIMESTAMPED, (kind, format) -> {
-            var params = new DslWindowParams(name, kept, size, false, emission, span.isSliding(), format);
+            var params = new DslWindowParams(name, kept, size, false, emission, windowing.isSliding(), format);
             return builder(kind.windowStore(params), serdes);
         });
     }
@@ -144,11 +133,7 @@ public final class WindowedSettings<K extends @Nullable Object, V extends @Nulla
     }
 
     private StoreBuilder<?> configured(StoreBuilder<?> builder, EmitStrategy emission) {
-        if (loggingEnabled) {
-            builder.withLoggingEnabled(topicConfig);
-        } else {
-            builder.withLoggingDisabled();
-        }
+        withLogging(builder, loggingEnabled, topicConfig);
         return isCached(emission) ? builder.withCachingEnabled() : builder.withCachingDisabled();
     }
 

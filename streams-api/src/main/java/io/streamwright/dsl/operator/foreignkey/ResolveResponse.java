@@ -3,7 +3,6 @@ package io.streamwright.dsl.operator.foreignkey;
 import io.streamwright.dsl.operator.foreignkey.Subscription.Request;
 import io.streamwright.dsl.operator.join.TableLookup;
 import io.streamwright.dsl.operator.join.WindowRetention;
-import io.streamwright.kstream.ValueJoiner;
 import io.streamwright.processor.api.ContextualProcessor;
 import io.streamwright.processor.api.EmitOnCommit;
 import io.streamwright.processor.api.ProcessorContext;
@@ -17,7 +16,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.BiFunction;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
@@ -49,11 +47,9 @@ public final class ResolveResponse<K, V, KO, VO, VOut>
         implements EmitOnCommit {
     private static final Logger logger = LoggerFactory.getLogger(ResolveResponse.class);
 
-    private final Relation<K, V, KO, VO, VOut> relation;
+    private final ForeignKeyRule<K, V, KO, VO, VOut> rule;
     private final TableLookup<K, V> left;
     private final WindowRetention retention;
-    private final JoinSerdes<K, V, KO> serdes;
-    private final SentSubscriptions sent;
     private final Children children;
 
     /**
@@ -69,17 +65,13 @@ public final class ResolveResponse<K, V, KO, VO, VOut>
     private @Nullable SubscriptionFactory<K, V, KO> asking;
 
     private ResolveResponse(
-            Relation<K, V, KO, VO, VOut> relation,
+            ForeignKeyRule<K, V, KO, VO, VOut> rule,
             TableLookup<K, V> left,
             WindowRetention retention,
-            JoinSerdes<K, V, KO> serdes,
-            SentSubscriptions sent,
             Children children) {
-        this.relation = relation;
+        this.rule = rule;
         this.left = left;
         this.retention = retention;
-        this.serdes = serdes;
-        this.sent = sent;
         this.children = children;
     }
 
@@ -87,30 +79,15 @@ public final class ResolveResponse<K, V, KO, VO, VOut>
      * Returns the supplier of the processor that joins foreign-key subscription responses with the left table's rows.
      *
      * @param retention keeps the windows of a windowed left table from expiring while responses may refer to them
-     * @param sent the recently sent subscriptions, shared by the processors of the join
      */
     public static <K, V, KO, VO, VOut>
             ProcessorSupplier<K, SubscriptionResponse<VO>, @Nullable Object, @Nullable Object> with(
-                    Relation<K, V, KO, VO, VOut> relation,
+                    ForeignKeyRule<K, V, KO, VO, VOut> rule,
                     TableLookup<K, V> left,
                     WindowRetention retention,
-                    JoinSerdes<K, V, KO> serdes,
-                    SentSubscriptions sent,
                     Children children) {
-        return () -> new ResolveResponse<>(relation, left, retention, serdes, sent, children);
+        return () -> new ResolveResponse<>(rule, left, retention, children);
     }
-
-    /**
-     * The join's type and functions.
-     *
-     * @param keepsUnmatched whether this is a left join
-     * @param foreignKey extracts the foreign key, which may be null, from a left row
-     * @param joiner receives null for a missing right row
-     */
-    public record Relation<K, V, KO, VO, VOut>(
-            boolean keepsUnmatched,
-            BiFunction<? super K, ? super V, ? extends @Nullable KO> foreignKey,
-            ValueJoiner<V, @Nullable VO, @Nullable VOut> joiner) {}
 
     /**
      * The names of the two nodes that the processor forwards to.
@@ -125,7 +102,7 @@ public final class ResolveResponse<K, V, KO, VO, VOut>
         super.init(context);
         rows = left.open(context, TableLookup.Moment.FORWARDED);
         retention.update(context);
-        asking = new SubscriptionFactory<>(relation.foreignKey(), serdes, sent, context);
+        asking = new SubscriptionFactory<>(rule, context);
     }
 
     @Override
@@ -133,17 +110,14 @@ public final class ResolveResponse<K, V, KO, VO, VOut>
         ValueAndTimestamp<V> row = find(record.key());
         V value = ValueAndTimestamp.getValueOrNull(row);
         VO foreignValue = record.value().foreignValue();
-        boolean deletes = foreignValue == null && !relation.keepsUnmatched();
+        boolean deletes = foreignValue == null && !rule.keepsUnmatched();
         Renewal renewal = takeRenewal(record);
         if (isCurrent(renewal, record, value)
                 || Objects.equals(record.value().rowHash(), asking().hash(record.headers(), value))) {
             if (!unresolved.isEmpty()) {
                 unresolved.remove(asking().keyBytes(record.headers(), record.key()));
             }
-            send(
-                    record,
-                    row,
-                    deletes || value == null ? null : relation.joiner().apply(value, foreignValue));
+            send(record, row, deletes || value == null ? null : rule.joiner().apply(value, foreignValue));
         } else if ((deletes || renewal != null) && !canHaveResult(record.key(), value)) {
             send(record, row, null);
         } else {
@@ -175,7 +149,7 @@ public final class ResolveResponse<K, V, KO, VO, VOut>
     }
 
     private boolean canHaveResult(K key, @Nullable V value) {
-        return relation.keepsUnmatched() ? value != null : asking().foreignKey(key, value) != null;
+        return rule.keepsUnmatched() ? value != null : asking().foreignKey(key, value) != null;
     }
 
     private void drop(Record<K, SubscriptionResponse<VO>> record, @Nullable V value, boolean mayDelete) {

@@ -1,11 +1,8 @@
 package io.streamwright.dsl.operator.foreignkey;
 
-import io.streamwright.topology.DefaultSerdesAware;
+import io.streamwright.topology.WrappingSerializer;
 import java.nio.ByteBuffer;
-import org.apache.kafka.common.config.ConfigException;
-import org.apache.kafka.common.errors.SerializationException;
 import org.apache.kafka.common.header.Headers;
-import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serializer;
 import org.jspecify.annotations.Nullable;
 
@@ -20,26 +17,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Confined to the task's thread.
  */
-public final class ResponseSerializer<V> implements Serializer<SubscriptionResponse<V>>, DefaultSerdesAware {
+public final class ResponseSerializer<V> extends WrappingSerializer<SubscriptionResponse<V>, V> {
     static final byte VERSION = 0;
-    private @Nullable Serializer<V> values;
 
     /** Wraps a value serializer; null selects the configured default. */
     public ResponseSerializer(@Nullable Serializer<V> values) {
-        this.values = values;
-    }
-
-    @Override
-    @SuppressWarnings("unchecked") // the user must configure a default serde of the right type
-    public void useDefaults(@Nullable Serde<?> keySerde, @Nullable Serde<?> valueSerde) {
-        if (values == null && valueSerde != null) {
-            values = (Serializer<V>) valueSerde.serializer();
-        }
-    }
-
-    @Override
-    public boolean needsDefault() {
-        return values == null;
+        super(values);
     }
 
     @Override
@@ -49,7 +32,7 @@ public final class ResponseSerializer<V> implements Serializer<SubscriptionRespo
 
     @Override
     public byte[] serialize(String topic, Headers headers, SubscriptionResponse<V> response) {
-        byte[] value = value(topic, headers, response.foreignValue());
+        byte[] value = response.foreignValue() == null ? new byte[0] : bytes(topic, headers, response.foreignValue());
         RowHash hash = response.rowHash();
         ByteBuffer buffer = ByteBuffer.allocate(1 + (hash == null ? 0 : RowHash.BYTES) + value.length);
         if (hash == null) {
@@ -61,27 +44,9 @@ public final class ResponseSerializer<V> implements Serializer<SubscriptionRespo
         return buffer.put(value).array();
     }
 
-    private byte[] value(String topic, Headers headers, @Nullable V value) {
-        if (value == null) {
-            return new byte[0];
-        }
-        if (values == null) {
-            throw new ConfigException("no value serde for the right table of the foreign-key join that writes topic "
-                    + topic + ": give the table one, or configure default.value.serde");
-        }
-        byte[] data = values.serialize(topic, headers, value);
-        if (data == null) {
-            throw new SerializationException("serializer " + values.getClass().getName()
-                    + " returned null for a value of " + value.getClass().getName() + " for topic " + topic
-                    + ": only null may be serialized as null");
-        }
-        return data;
-    }
-
     @Override
-    public void close() {
-        if (values != null) {
-            values.close();
-        }
+    protected String missingSerde(String topic) {
+        return "no value serde for the right table of the foreign-key join that writes topic " + topic
+                + ": give the table one, or configure default.value.serde";
     }
 }

@@ -7,9 +7,7 @@ import io.streamwright.processor.api.ContextualProcessor;
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.ProcessorSupplier;
 import io.streamwright.processor.api.Record;
-import java.util.Arrays;
 import java.util.Objects;
-import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,44 +27,23 @@ import org.slf4j.LoggerFactory;
 public final class Subscribe<K, V, KO> extends ContextualProcessor<K, Change<V>, @Nullable KO, Subscription> {
     private static final Logger logger = LoggerFactory.getLogger(Subscribe.class);
 
-    private final BiFunction<? super K, ? super V, ? extends @Nullable KO> foreignKey;
-    private final boolean keepsUnmatched;
-    private final JoinSerdes<K, V, KO> serdes;
-    private final SentSubscriptions sent;
+    private final ForeignKeyRule<K, V, KO, ?, ?> rule;
     private @Nullable SubscriptionFactory<K, V, KO> asking;
-    private JoinSerdes.@Nullable Part<KO> foreignKeys;
 
-    private Subscribe(
-            BiFunction<? super K, ? super V, ? extends @Nullable KO> foreignKey,
-            boolean keepsUnmatched,
-            JoinSerdes<K, V, KO> serdes,
-            SentSubscriptions sent) {
-        this.foreignKey = foreignKey;
-        this.keepsUnmatched = keepsUnmatched;
-        this.serdes = serdes;
-        this.sent = sent;
+    private Subscribe(ForeignKeyRule<K, V, KO, ?, ?> rule) {
+        this.rule = rule;
     }
 
-    /**
-     * Returns the supplier of the processor that turns the left table's updates into foreign-key subscriptions.
-     *
-     * @param foreignKey extracts the foreign key, which may be null
-     * @param keepsUnmatched whether this is a left join
-     * @param sent the recently sent subscriptions, shared by the processors of the join
-     */
+    /** Returns the supplier of the processor that turns the left table's updates into foreign-key subscriptions. */
     public static <K, V, KO> ProcessorSupplier<K, Change<V>, @Nullable KO, Subscription> by(
-            BiFunction<? super K, ? super V, ? extends @Nullable KO> foreignKey,
-            boolean keepsUnmatched,
-            JoinSerdes<K, V, KO> serdes,
-            SentSubscriptions sent) {
-        return () -> new Subscribe<>(foreignKey, keepsUnmatched, serdes, sent);
+            ForeignKeyRule<K, V, KO, ?, ?> rule) {
+        return () -> new Subscribe<>(rule);
     }
 
     @Override
     public void init(ProcessorContext<@Nullable KO, Subscription> context) {
         super.init(context);
-        asking = new SubscriptionFactory<>(foreignKey, serdes, sent, context);
-        foreignKeys = serdes.foreignKeys(context);
+        asking = new SubscriptionFactory<>(rule, context);
     }
 
     @Override
@@ -83,8 +60,8 @@ public final class Subscribe<K, V, KO> extends ContextualProcessor<K, Change<V>,
         }
         KO before = asking().foreignKey(update.key(), oldValue);
         KO now = asking().foreignKey(update.key(), newValue);
-        if (keepsUnmatched) {
-            if (before != null && !isSame(update, before, now)) {
+        if (rule.keepsUnmatched()) {
+            if (before != null && !asking().isSame(update.headers(), before, now)) {
                 send(update, before, Request.LEAVE);
             }
             send(update, now, Request.TELL);
@@ -101,17 +78,12 @@ public final class Subscribe<K, V, KO> extends ContextualProcessor<K, Change<V>,
             if (before != null) {
                 send(update, before, Request.LEAVE_AND_CLEAR);
             }
-        } else if (before == null || isSame(update, before, now)) {
+        } else if (before == null || asking().isSame(update.headers(), before, now)) {
             send(update, now, Request.TELL_IF_FOUND);
         } else {
             send(update, before, Request.LEAVE);
             send(update, now, Request.TELL);
         }
-    }
-
-    private boolean isSame(Record<K, Change<V>> update, KO before, @Nullable KO now) {
-        JoinSerdes.Part<KO> keys = Objects.requireNonNull(foreignKeys, "serde of foreign keys");
-        return now != null && Arrays.equals(keys.bytes(update.headers(), before), keys.bytes(update.headers(), now));
     }
 
     @SuppressWarnings("NullAway") // NullAway misses the nullable type arguments of the superclass

@@ -2,6 +2,7 @@ package io.streamwright.dsl.operator.foreignkey;
 
 import io.streamwright.dsl.operator.foreignkey.Subscription.Request;
 import io.streamwright.processor.api.ProcessingContext;
+import java.util.Arrays;
 import java.util.function.BiFunction;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.utils.Bytes;
@@ -22,17 +23,13 @@ final class SubscriptionFactory<K, V, KO> {
     private final int partition;
     private final SentSubscriptions.Recent sent;
 
-    SubscriptionFactory(
-            BiFunction<? super K, ? super V, ? extends @Nullable KO> foreignKey,
-            JoinSerdes<K, V, KO> serdes,
-            SentSubscriptions sent,
-            ProcessingContext context) {
-        this.foreignKey = foreignKey;
-        this.primaryKeys = serdes.primaryKeys(context);
-        this.values = serdes.values(context);
-        this.foreignKeys = serdes.foreignKeys(context);
+    SubscriptionFactory(ForeignKeyRule<K, V, KO, ?, ?> rule, ProcessingContext context) {
+        this.foreignKey = rule.foreignKey();
+        this.primaryKeys = rule.serdes().primaryKeys(context);
+        this.values = rule.serdes().values(context);
+        this.foreignKeys = rule.serdes().foreignKeys(context);
         this.partition = context.taskId().partition();
-        this.sent = sent.reset(context);
+        this.sent = rule.sent().reset(context);
     }
 
     /** Returns the key that a row refers to; null if there is no row, or if it refers to none. */
@@ -82,5 +79,10 @@ final class SubscriptionFactory<K, V, KO> {
     Bytes foreignKeyBytes(Headers headers, K key, @Nullable V value) {
         KO referred = foreignKey(key, value);
         return referred == null ? null : Bytes.wrap(foreignKeys.bytes(headers, referred));
+    }
+
+    /** Returns whether two foreign keys have the same bytes. */
+    boolean isSame(Headers headers, KO one, @Nullable KO other) {
+        return other != null && Arrays.equals(foreignKeys.bytes(headers, one), foreignKeys.bytes(headers, other));
     }
 }

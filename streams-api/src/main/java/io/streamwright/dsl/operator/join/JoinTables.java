@@ -41,16 +41,10 @@ public final class JoinTables extends ContextualProcessor<Object, Change<Object>
         this.retention = retention;
     }
 
-    /** Returns the supplier of the processor that joins the left table's updates with rows of the right table. */
-    public static ProcessorSupplier<Object, Change<Object>, Object, Object> left(
-            Rule rule, TableLookup<Object, Object> right, WindowRetention retention) {
-        return () -> new JoinTables(rule, true, right, retention);
-    }
-
-    /** Returns the supplier of the processor that joins the right table's updates with rows of the left table. */
-    public static ProcessorSupplier<Object, Change<Object>, Object, Object> right(
-            Rule rule, TableLookup<Object, Object> left, WindowRetention retention) {
-        return () -> new JoinTables(rule, false, left, retention);
+    /** Returns the supplier of the processor that joins one table's updates with rows of the other. */
+    public static ProcessorSupplier<Object, Change<Object>, Object, Object> side(
+            Rule rule, boolean isLeft, TableLookup<Object, Object> other, WindowRetention retention) {
+        return () -> new JoinTables(rule, isLeft, other, retention);
     }
 
     @Override

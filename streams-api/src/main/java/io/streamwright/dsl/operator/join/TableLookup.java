@@ -1,5 +1,7 @@
 package io.streamwright.dsl.operator.join;
 
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Sets;
 import io.streamwright.dsl.operator.RowOperation;
 import io.streamwright.dsl.operator.StoredTable;
 import io.streamwright.dsl.operator.TableStores;
@@ -12,7 +14,6 @@ import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.state.ValueAndTimestamp;
 import io.streamwright.topology.TableStore;
 import io.streamwright.topology.TimeOrderedBuffer;
-import java.util.LinkedHashSet;
 import java.util.OptionalLong;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -100,7 +101,7 @@ public final class TableLookup<K extends @Nullable Object, V> {
     private final Opening<K, V> opening;
 
     private TableLookup(Set<String> stores, Opening<K, V> opening) {
-        this.stores = stores;
+        this.stores = ImmutableSet.copyOf(stores);
         this.opening = opening;
     }
 
@@ -143,15 +144,9 @@ public final class TableLookup<K extends @Nullable Object, V> {
 
     /** Returns the lookup for a row-by-row transformation of this table. */
     public <VOut> TableLookup<K, VOut> through(RowOperation<K, V, VOut> operation) {
-        return new TableLookup<>(union(stores, operation.stores()), (context, moment) -> {
+        return new TableLookup<>(Sets.union(stores, operation.stores()), (context, moment) -> {
             return new Made<K, V, VOut>(opening.open(context, moment), operation.open(context));
         });
-    }
-
-    private static Set<String> union(Set<String> some, Set<String> others) {
-        Set<String> all = new LinkedHashSet<>(some);
-        all.addAll(others);
-        return all;
     }
 
     /**
@@ -161,7 +156,7 @@ public final class TableLookup<K extends @Nullable Object, V> {
      * @param buffer the store name of the suppression buffer
      */
     public TableLookup<K, V> unforwardedIn(String buffer) {
-        return new TableLookup<>(union(stores, Set.of(buffer)), (context, moment) -> {
+        return new TableLookup<>(Sets.union(stores, Set.of(buffer)), (context, moment) -> {
             @SuppressWarnings("unchecked") // the buffer was built for this table
             var waiting = (TimeOrderedBuffer<K, V>) TableStores.upstream(context, buffer);
             // Cached updates have not reached the buffer yet, so they are hidden for either Moment.
@@ -179,7 +174,7 @@ public final class TableLookup<K extends @Nullable Object, V> {
             TableLookup<K, VOther> other,
             JoinType type,
             ValueJoiner<@Nullable V, @Nullable VOther, @Nullable VOut> joiner) {
-        return new TableLookup<>(union(stores, other.stores), (context, moment) -> {
+        return new TableLookup<>(Sets.union(stores, other.stores), (context, moment) -> {
             Rows<K, V> leftRows = opening.open(context, moment);
             Rows<K, VOther> rightRows = other.opening.open(context, moment);
             Rows<K, VOut> finding = key -> {

@@ -2,12 +2,10 @@ package io.streamwright.dsl.operator.regroup;
 
 import io.streamwright.bytes.Varints;
 import io.streamwright.dsl.operator.Change;
-import io.streamwright.topology.DefaultSerdesAware;
+import io.streamwright.topology.WrappingSerializer;
 import java.nio.ByteBuffer;
-import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.errors.SerializationException;
 import org.apache.kafka.common.header.Headers;
-import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serializer;
 import org.jspecify.annotations.Nullable;
 
@@ -24,31 +22,17 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <V> the values
  */
-public final class ChangeSerializer<V> implements Serializer<Change<V>>, DefaultSerdesAware {
+public final class ChangeSerializer<V> extends WrappingSerializer<Change<V>, V> {
     static final byte OLD_ONLY = 0;
     static final byte NEW_ONLY = 1;
     static final byte BOTH = 2;
 
     private final String repartitionTopic;
-    private @Nullable Serializer<V> values;
 
     /** Wraps a value serializer; null selects the configured default. The topic name is for error messages. */
     public ChangeSerializer(String repartitionTopic, @Nullable Serializer<V> values) {
+        super(values);
         this.repartitionTopic = repartitionTopic;
-        this.values = values;
-    }
-
-    @Override
-    @SuppressWarnings("unchecked") // the user must configure a default serde of the right type
-    public void useDefaults(@Nullable Serde<?> keySerde, @Nullable Serde<?> valueSerde) {
-        if (values == null && valueSerde != null) {
-            values = (Serializer<V>) valueSerde.serializer();
-        }
-    }
-
-    @Override
-    public boolean needsDefault() {
-        return values == null;
     }
 
     @Override
@@ -58,8 +42,8 @@ public final class ChangeSerializer<V> implements Serializer<Change<V>>, Default
 
     @Override
     public byte[] serialize(String topic, Headers headers, Change<V> change) {
-        byte[] newData = bytes(topic, headers, change.newValue());
-        byte[] oldData = bytes(topic, headers, change.oldValue());
+        byte[] newData = change.newValue() == null ? null : bytes(topic, headers, change.newValue());
+        byte[] oldData = change.oldValue() == null ? null : bytes(topic, headers, change.oldValue());
         if (newData != null && oldData != null) {
             return both(newData, oldData);
         }
@@ -73,21 +57,10 @@ public final class ChangeSerializer<V> implements Serializer<Change<V>>, Default
                 "update for topic " + topic + " has neither an old nor a new value: a table operator upstream made it");
     }
 
-    private byte @Nullable [] bytes(String topic, Headers headers, @Nullable V value) {
-        if (value == null) {
-            return null;
-        }
-        if (values == null) {
-            throw new ConfigException("no value serde for repartition topic " + repartitionTopic
-                    + ": pass one with Grouped, or configure default.value.serde");
-        }
-        byte[] data = values.serialize(topic, headers, value);
-        if (data == null) {
-            throw new SerializationException("serializer " + values.getClass().getName()
-                    + " returned null for a value of " + value.getClass().getName() + " for topic " + topic
-                    + ": only null may be serialized as null");
-        }
-        return data;
+    @Override
+    protected String missingSerde(String topic) {
+        return "no value serde for repartition topic " + repartitionTopic
+                + ": pass one with Grouped, or configure default.value.serde";
     }
 
     private static byte[] both(byte[] newData, byte[] oldData) {
@@ -103,12 +76,5 @@ public final class ChangeSerializer<V> implements Serializer<Change<V>>, Default
 
     private static byte[] flagged(byte[] data, byte flag) {
         return ByteBuffer.allocate(data.length + 1).put(data).put(flag).array();
-    }
-
-    @Override
-    public void close() {
-        if (values != null) {
-            values.close();
-        }
     }
 }

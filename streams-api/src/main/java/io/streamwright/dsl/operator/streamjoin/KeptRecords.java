@@ -1,6 +1,5 @@
 package io.streamwright.dsl.operator.streamjoin;
 
-import io.streamwright.KeyValue;
 import io.streamwright.processor.StateStore;
 import io.streamwright.processor.api.ProcessingContext;
 import io.streamwright.processor.api.Record;
@@ -8,6 +7,7 @@ import io.streamwright.state.TimestampedWindowStoreWithHeaders;
 import io.streamwright.state.ValueTimestampHeaders;
 import io.streamwright.state.WindowStore;
 import io.streamwright.state.WindowStoreIterator;
+import io.streamwright.state.composite.MappedEntries;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.jspecify.annotations.Nullable;
 
@@ -63,31 +63,8 @@ interface KeptRecords<K, V> {
 
         @Override
         public WindowStoreIterator<V> find(K key, long fromMs, long toMs) {
-            return new Values<>(store.fetch(key, fromMs, toMs));
-        }
-    }
-
-    /** An iterator that strips timestamps and headers from the values. */
-    record Values<V>(WindowStoreIterator<ValueTimestampHeaders<V>> kept) implements WindowStoreIterator<V> {
-        @Override
-        public boolean hasNext() {
-            return kept.hasNext();
-        }
-
-        @Override
-        public KeyValue<Long, V> next() {
-            KeyValue<Long, ValueTimestampHeaders<V>> entry = kept.next();
-            return KeyValue.pair(entry.key, entry.value.value());
-        }
-
-        @Override
-        public Long peekNextKey() {
-            return kept.peekNextKey();
-        }
-
-        @Override
-        public void close() {
-            kept.close();
+            return new MappedEntries.OfWindows<ValueTimestampHeaders<V>, V>(
+                    store.fetch(key, fromMs, toMs), ValueTimestampHeaders::value);
         }
     }
 }

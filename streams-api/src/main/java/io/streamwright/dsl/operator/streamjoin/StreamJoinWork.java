@@ -6,25 +6,12 @@ import org.apache.kafka.common.serialization.Serde;
 import org.jspecify.annotations.Nullable;
 
 /** Creates the processors of one stream-stream join. Immutable except for the shared {@link EarliestCloses}. */
-public final class StreamJoinWork<K, V1, V2, VOut extends @Nullable Object> {
-    private final JoinBounds bounds;
-    private final ValueJoinerWithKey<@Nullable K, @Nullable V1, @Nullable V2, VOut> joiner;
-    private final String leftStore;
-    private final String rightStore;
-    private final @Nullable PendingStore<K, V1, V2> pending;
-
-    private StreamJoinWork(
-            JoinBounds bounds,
-            ValueJoinerWithKey<@Nullable K, @Nullable V1, @Nullable V2, VOut> joiner,
-            String leftStore,
-            String rightStore,
-            @Nullable PendingStore<K, V1, V2> pending) {
-        this.bounds = bounds;
-        this.joiner = joiner;
-        this.leftStore = leftStore;
-        this.rightStore = rightStore;
-        this.pending = pending;
-    }
+public record StreamJoinWork<K, V1, V2, VOut extends @Nullable Object>(
+        JoinBounds bounds,
+        ValueJoinerWithKey<@Nullable K, @Nullable V1, @Nullable V2, VOut> joiner,
+        String leftStore,
+        String rightStore,
+        @Nullable PendingStore<K, V1, V2> pending) {
 
     /** Creates a join without a store for unmatched records. */
     public static <K, V1, V2, VOut extends @Nullable Object> StreamJoinWork<K, V1, V2, VOut> of(
@@ -63,20 +50,7 @@ public final class StreamJoinWork<K, V1, V2, VOut extends @Nullable Object> {
         return () -> new JoinWithSelf<>(bounds, ofOneStream, leftStore);
     }
 
-    JoinBounds bounds() {
-        return bounds;
-    }
-
-    ValueJoinerWithKey<@Nullable K, @Nullable V1, @Nullable V2, VOut> joiner() {
-        return joiner;
-    }
-
     String store(JoinSide side) {
         return side == JoinSide.LEFT ? leftStore : rightStore;
-    }
-
-    @Nullable
-    PendingStore<K, V1, V2> pending() {
-        return pending;
     }
 }

@@ -146,7 +146,7 @@ record SlidingWindowing(SlidingWindows windows) implements Windowing {
             long leftMs = timestamp - sizeMs();
             ValueAndTimestamp<A> before = null;
             try (WindowStoreIterator<ValueAndTimestamp<A>> found =
-                    rows.latestFirst(record.key(), Math.max(0, leftMs - sizeMs()), timestamp + 1)) {
+                    rows.store().backwardFetch(record.key(), Math.max(0, leftMs - sizeMs()), timestamp + 1)) {
                 while (found.hasNext() && before == null) {
                     KeyValue<Long, ValueAndTimestamp<A>> window = found.next();
                     starts.add(window.key);
@@ -174,7 +174,7 @@ record SlidingWindowing(SlidingWindows windows) implements Windowing {
 
         void addNearEpoch() {
             ValueAndTimestamp<A> first = null;
-            try (WindowStoreIterator<ValueAndTimestamp<A>> found = rows.earliestFirst(record.key(), 0, timestamp + 1)) {
+            try (WindowStoreIterator<ValueAndTimestamp<A>> found = rows.store().fetch(record.key(), 0, timestamp + 1)) {
                 while (found.hasNext()) {
                     KeyValue<Long, ValueAndTimestamp<A>> window = found.next();
                     starts.add(window.key);

@@ -14,7 +14,6 @@ import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.Record;
 import io.streamwright.state.TimestampedWindowStore;
 import io.streamwright.state.ValueAndTimestamp;
-import io.streamwright.state.WindowStoreIterator;
 import io.streamwright.topology.StoredRow;
 import io.streamwright.topology.TableStore;
 import org.jspecify.annotations.Nullable;
@@ -56,16 +55,6 @@ final class WindowRows<K, V extends @Nullable Object, A> {
 
     TimestampedWindowStore<K, A> store() {
         return store;
-    }
-
-    /** Returns a key's windows that start in {@code [fromMs, toMs]}, latest first. */
-    WindowStoreIterator<ValueAndTimestamp<A>> latestFirst(K key, long fromMs, long toMs) {
-        return store.backwardFetch(key, fromMs, toMs);
-    }
-
-    /** Returns a key's windows that start in {@code [fromMs, toMs]}, earliest first. */
-    WindowStoreIterator<ValueAndTimestamp<A>> earliestFirst(K key, long fromMs, long toMs) {
-        return store.fetch(key, fromMs, toMs);
     }
 
     /** Adds a record to its key's aggregate in {@code window}, which the aggregator may modify. */
