@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.streamwright.errors.ProducerUnusableException;
 import io.streamwright.log.CommitResult;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.TransactionalWriter;
@@ -172,7 +173,7 @@ class FaultyWriterTest {
         assertThatThrownBy(() -> get(writer.commit())).isInstanceOf(TimeoutException.class);
         // then
         assertThat(setup.committed()).containsExactly("first");
-        assertThatThrownBy(() -> get(writer.abort())).isInstanceOf(ProducerFencedException.class);
+        assertThatThrownBy(() -> get(writer.abort())).isInstanceOf(ProducerUnusableException.class).isInstanceOf(ProducerFencedException.class);
         assertThatThrownBy(() -> get(writer.commit())).isInstanceOf(ProducerFencedException.class);
         assertThatThrownBy(writer::begin).isInstanceOf(IllegalStateException.class);
         assertThatThrownBy(() -> append(writer, "second")).isInstanceOf(IllegalStateException.class);

@@ -42,8 +42,9 @@ record LedgerCost(
      * Rates per second in the measured interval.
      *
      * @param requests by kind
+     * @param jitCores the part of the cores that the JIT compilers of application and broker take
      */
-    record Load(double commits, Map<String, Double> requests, double appCores, double brokerCores) {
+    record Load(double commits, Map<String, Double> requests, double appCores, double brokerCores, double jitCores) {
         double requestsButHeartbeats() {
             return requests.values().stream().mapToDouble(Double::doubleValue).sum()
                     - requests.getOrDefault("Heartbeat", 0.0);

@@ -330,6 +330,7 @@ final class Suite {
                 .spread(p99)
                 .median("app cores", "%.2f", run -> run.load().appCores())
                 .median("broker cores", "%.2f", run -> run.load().brokerCores())
+                .median("of both in JIT", "%.2f", run -> run.load().jitCores())
                 .median("late %", "%.1f", LedgerCost::droppedPercent)
                 .ratio("start vs ks", Engine::isKafkaStreams, LedgerCost::startSeconds)
                 .ratio("heap vs ks", Engine::isKafkaStreams, heap)
