@@ -24,10 +24,18 @@ import org.apache.kafka.common.MetricName;
 import org.apache.kafka.common.TopicPartition;
 
 /** Injects faults into a client and into the readers, writers and memberships that it opens. */
-record FaultyLogClient(LogClient log, Faults faults) implements LogClient {
+final class FaultyLogClient implements LogClient {
+    private final LogClient log;
+    private final Faults faults;
+
+    FaultyLogClient(LogClient log, Faults faults) {
+        this.log = log;
+        this.faults = faults;
+    }
+
     @Override
     public LogTopics topics() {
-        return FaultyTopics.over(log.topics(), faults);
+        return new FaultyTopics(log.topics(), faults);
     }
 
     @Override

@@ -1,72 +1,251 @@
 package io.streamwright.testing;
 
-import com.google.common.reflect.Reflection;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.OffsetQuery;
 import io.streamwright.log.TopicSpec;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Method;
+import io.streamwright.log.TransactionListing;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
-import org.jspecify.annotations.Nullable;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.resource.ResourceType;
 
-/** Injects faults into topic and offset requests. Requests that no {@link LogCall} names go straight to the log. */
-record FaultyTopics(LogTopics topics, Faults faults) implements InvocationHandler {
-    static LogTopics over(LogTopics topics, Faults faults) {
-        return Reflection.newProxy(LogTopics.class, new FaultyTopics(topics, faults));
+/** Injects faults into topic and offset requests. */
+final class FaultyTopics implements LogTopics {
+    private final LogTopics topics;
+    private final Faults faults;
+
+    FaultyTopics(LogTopics topics, Faults faults) {
+        this.topics = topics;
+        this.faults = faults;
     }
 
     @Override
-    public @Nullable Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
-        if (isComposite(method)) {
-            return InvocationHandler.invokeDefault(proxy, method, arguments);
+    public boolean areMadeByOthers() {
+        return topics.areMadeByOthers();
+    }
+
+    @Override
+    public void demand(String topic, Duration maxWait) {
+        topics.demand(topic, maxWait);
+    }
+
+    @Override
+    public Set<String> names() {
+        return faults.get(Invocation.of(LogCall.TOPIC_NAMES), topics::names);
+    }
+
+    @Override
+    public Optional<TopicSpec> describe(String topic) {
+        return faults.get(Invocation.onTopics(LogCall.DESCRIBE_TOPIC, List.of(topic)), () -> topics.describe(topic));
+    }
+
+    @Override
+    public void create(TopicSpec spec) {
+        faults.run(Invocation.onTopics(LogCall.CREATE_TOPIC, List.of(spec.name())), () -> topics.create(spec));
+    }
+
+    @Override
+    public Map<TopicPartition, Long> startOffsets(Collection<TopicPartition> partitions) {
+        return faults.get(
+                Invocation.onPartitions(LogCall.START_OFFSETS, partitions), () -> topics.startOffsets(partitions));
+    }
+
+    @Override
+    public Map<TopicPartition, Long> stableOffsets(Collection<TopicPartition> partitions) {
+        return faults.get(
+                Invocation.onPartitions(LogCall.STABLE_OFFSETS, partitions), () -> topics.stableOffsets(partitions));
+    }
+
+    @Override
+    public Map<TopicPartition, Long> endOffsets(Collection<TopicPartition> partitions) {
+        return faults.get(
+                Invocation.onPartitions(LogCall.STABLE_OFFSETS, partitions), () -> topics.endOffsets(partitions));
+    }
+
+    @Override
+    public Map<TopicPartition, CompletableFuture<Long>> requestOffsets(
+            Collection<TopicPartition> partitions, OffsetQuery query) {
+        if (query.kind() == OffsetQuery.Kind.TIMESTAMP) {
+            return topics.requestOffsets(partitions, query);
         }
-        Optional<Invocation> call = callOf(method, arguments);
-        call.ifPresent(faults::before);
-        Object result;
-        try {
-            result = method.invoke(topics, arguments);
-        } catch (InvocationTargetException failure) {
-            throw Objects.requireNonNull(failure.getCause());
-        }
-        call.ifPresent(faults::after);
-        return result;
+        LogCall call = query.kind() == OffsetQuery.Kind.START ? LogCall.START_OFFSETS : LogCall.STABLE_OFFSETS;
+        return faults.get(Invocation.onPartitions(call, partitions), () -> topics.requestOffsets(partitions, query));
     }
 
-    /** Returns whether a method is made of other requests, whose faults must apply to it. */
-    private static boolean isComposite(Method method) {
-        return method.getName().equals("partitionCounts") || method.getName().equals("createIfMissing");
+    @Override
+    public Map<String, Uuid> topicIds(Collection<String> names) {
+        return topics.topicIds(names);
     }
 
-    private static Optional<Invocation> callOf(Method method, Object[] arguments) {
-        return Optional.ofNullable(
-                switch (method.getName()) {
-                    case "names" -> Invocation.of(LogCall.TOPIC_NAMES);
-                    case "describe" -> Invocation.onTopics(LogCall.DESCRIBE_TOPIC, List.of((String) arguments[0]));
-                    case "create" ->
-                        Invocation.onTopics(LogCall.CREATE_TOPIC, List.of(((TopicSpec) arguments[0]).name()));
-                    case "startOffsets" -> onPartitions(LogCall.START_OFFSETS, arguments[0]);
-                    case "stableOffsets", "endOffsets" -> onPartitions(LogCall.STABLE_OFFSETS, arguments[0]);
-                    case "requestOffsets" ->
-                        switch (((OffsetQuery) arguments[1]).kind()) {
-                            case START -> onPartitions(LogCall.START_OFFSETS, arguments[0]);
-                            case STABLE, END -> onPartitions(LogCall.STABLE_OFFSETS, arguments[0]);
-                            case TIMESTAMP -> null;
-                        };
-                    case "committedOffsets" -> onPartitions(LogCall.COMMITTED_OFFSETS, arguments[1]);
-                    case "deleteRecordsBefore" ->
-                        onPartitions(LogCall.DELETE_RECORDS, ((Map<?, ?>) arguments[0]).keySet());
-                    default -> null;
-                });
+    @Override
+    public OptionalLong tombstoneRetentionMs(String topic) {
+        return topics.tombstoneRetentionMs(topic);
     }
 
-    @SuppressWarnings("unchecked") // the type of the parameter in LogTopics
-    private static Invocation onPartitions(LogCall call, Object partitions) {
-        return Invocation.onPartitions(call, (Collection<TopicPartition>) partitions);
+    @Override
+    public OptionalLong wallClockCompactionLagMs(String topic) {
+        return topics.wallClockCompactionLagMs(topic);
+    }
+
+    @Override
+    public OptionalLong wallClockRetentionMs(String topic) {
+        return topics.wallClockRetentionMs(topic);
+    }
+
+    @Override
+    public OptionalInt maxOffsetMetadataLength() {
+        return topics.maxOffsetMetadataLength();
+    }
+
+    @Override
+    public boolean expiresOffsets() {
+        return topics.expiresOffsets();
+    }
+
+    @Override
+    public Optional<Set<AclOperation>> authorizedOperations(ResourceType type, String name) {
+        return topics.authorizedOperations(type, name);
+    }
+
+    @Override
+    public Optional<Map<String, String>> ownConfig(String topic) {
+        return topics.ownConfig(topic);
+    }
+
+    @Override
+    public Optional<Map<String, String>> effectiveConfig(String topic) {
+        return topics.effectiveConfig(topic);
+    }
+
+    @Override
+    public void checkCreation(TopicSpec spec) {
+        topics.checkCreation(spec);
+    }
+
+    @Override
+    public void checkWriter(String transactionalId) {
+        topics.checkWriter(transactionalId);
+    }
+
+    @Override
+    public boolean listsAllGroups() {
+        return topics.listsAllGroups();
+    }
+
+    @Override
+    public Map<TopicPartition, OffsetAndMetadata> committedOffsets(
+            String groupId, Collection<TopicPartition> partitions) {
+        return faults.get(
+                Invocation.onPartitions(LogCall.COMMITTED_OFFSETS, partitions),
+                () -> topics.committedOffsets(groupId, partitions));
+    }
+
+    @Override
+    public Map<TopicPartition, Set<String>> racks(Collection<TopicPartition> partitions) {
+        return topics.racks(partitions);
+    }
+
+    @Override
+    public Map<TopicPartition, Long> offsetsAt(Collection<TopicPartition> partitions, long timestampMs) {
+        return topics.offsetsAt(partitions, timestampMs);
+    }
+
+    @Override
+    public int replicationFactor(String topic) {
+        return topics.replicationFactor(topic);
+    }
+
+    @Override
+    public boolean canDelete() {
+        return topics.canDelete();
+    }
+
+    @Override
+    public void delete(String topic) {
+        topics.delete(topic);
+    }
+
+    @Override
+    public Map<TopicPartition, OffsetAndMetadata> lastCommittedOffsets(String groupId) {
+        return topics.lastCommittedOffsets(groupId);
+    }
+
+    @Override
+    public Set<String> groupIds() {
+        return topics.groupIds();
+    }
+
+    @Override
+    public void deleteRecordsBefore(Map<TopicPartition, Long> offsets) {
+        faults.run(
+                Invocation.onPartitions(LogCall.DELETE_RECORDS, offsets.keySet()),
+                () -> topics.deleteRecordsBefore(offsets));
+    }
+
+    @Override
+    public void growTo(String topic, int count) {
+        topics.growTo(topic, count);
+    }
+
+    @Override
+    public void checkGrowth(String topic, int count) {
+        topics.checkGrowth(topic, count);
+    }
+
+    @Override
+    public void alterConfig(String topic, Map<String, String> set, Set<String> remove) {
+        topics.alterConfig(topic, set, remove);
+    }
+
+    @Override
+    public Map<String, String> unconfirmedConfig(String topic) {
+        return topics.unconfirmedConfig(topic);
+    }
+
+    @Override
+    public void confirmConfig(String topic) {
+        topics.confirmConfig(topic);
+    }
+
+    @Override
+    public Map<TopicPartition, Long> tombstoneHorizons(Collection<TopicPartition> partitions) {
+        return topics.tombstoneHorizons(partitions);
+    }
+
+    @Override
+    public List<TransactionListing> transactions() {
+        return topics.transactions();
+    }
+
+    @Override
+    public void backup(Path target) {
+        topics.backup(target);
+    }
+
+    @Override
+    public boolean describesTransactions(String transactionalId) {
+        return topics.describesTransactions(transactionalId);
+    }
+
+    @Override
+    public Map<TopicPartition, String> skippedMarkers() {
+        return topics.skippedMarkers();
+    }
+
+    @Override
+    public boolean repairMarkers(String topic, boolean abortsUnknown, Consumer<String> report) {
+        return topics.repairMarkers(topic, abortsUnknown, report);
     }
 }
