@@ -173,7 +173,9 @@ class FaultyWriterTest {
         assertThatThrownBy(() -> get(writer.commit())).isInstanceOf(TimeoutException.class);
         // then
         assertThat(setup.committed()).containsExactly("first");
-        assertThatThrownBy(() -> get(writer.abort())).isInstanceOf(ProducerUnusableException.class).isInstanceOf(ProducerFencedException.class);
+        assertThatThrownBy(() -> get(writer.abort()))
+                .isInstanceOf(ProducerUnusableException.class)
+                .isInstanceOf(ProducerFencedException.class);
         assertThatThrownBy(() -> get(writer.commit())).isInstanceOf(ProducerFencedException.class);
         assertThatThrownBy(writer::begin).isInstanceOf(IllegalStateException.class);
         assertThatThrownBy(() -> append(writer, "second")).isInstanceOf(IllegalStateException.class);

@@ -143,7 +143,11 @@ final class LedgerRun {
 
     private Sample sample(TrialProcess process, BrokerMeter meter) throws IOException {
         return new Sample(
-                meter.read(), System.nanoTime(), Throughput.cpuOf(process.pid()), Throughput.cpuOf(trial.brokerPid()), CompilerThreads.cpuSeconds(process.pid()) + CompilerThreads.cpuSeconds(trial.brokerPid()));
+                meter.read(),
+                System.nanoTime(),
+                Throughput.cpuOf(process.pid()),
+                Throughput.cpuOf(trial.brokerPid()),
+                CompilerThreads.cpuSeconds(process.pid()) + CompilerThreads.cpuSeconds(trial.brokerPid()));
     }
 
     /** Kafka Streams commits the totals together with the last balances. Streamwright waits for the watermark. */
@@ -179,7 +183,12 @@ final class LedgerRun {
         }
     }
 
-    private record Sample(BrokerMeter.Counts counts, long nanos, double appCpuSeconds, double brokerCpuSeconds, double jitCpuSeconds) {
+    private record Sample(
+            BrokerMeter.Counts counts,
+            long nanos,
+            double appCpuSeconds,
+            double brokerCpuSeconds,
+            double jitCpuSeconds) {
         LedgerCost.Load since(Sample first) {
             double seconds = (nanos - first.nanos) / 1e9;
             Map<String, Double> requests = new TreeMap<>();
@@ -191,7 +200,8 @@ final class LedgerRun {
                     (counts.transactions() - first.counts.transactions()) / seconds,
                     requests,
                     (appCpuSeconds - first.appCpuSeconds) / seconds,
-                    (brokerCpuSeconds - first.brokerCpuSeconds) / seconds, (jitCpuSeconds - first.jitCpuSeconds) / seconds);
+                    (brokerCpuSeconds - first.brokerCpuSeconds) / seconds,
+                    (jitCpuSeconds - first.jitCpuSeconds) / seconds);
         }
     }
 }

@@ -76,7 +76,8 @@ public record RecordPath(List<String> methods, SortedMap<String, Long> methodsBy
         Map<String, Object> committed = new TreeMap<>(client);
         committed.putAll(Map.of("isolation.level", "read_committed", "auto.offset.reset", "earliest"));
         AutoCloseable application = start(program, input, output, settings);
-        try (application; var producer = new KafkaProducer<>(client, new StringSerializer(), new StringSerializer());
+        try (application;
+                var producer = new KafkaProducer<>(client, new StringSerializer(), new StringSerializer());
                 var consumer = new KafkaConsumer<>(committed, new StringDeserializer(), new StringDeserializer())) {
             consumer.assign(List.of(new TopicPartition(output, 0)));
             return medianPath(input, producer, consumer);
