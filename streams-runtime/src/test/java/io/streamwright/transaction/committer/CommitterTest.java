@@ -347,6 +347,7 @@ class CommitterTest {
     }
 
     @Test
+    @SuppressWarnings("FutureReturnValueIgnored") // the proxy returns it to the committer
     void writerAsksToCommitWhileTheTransactionIsGivenUp_isRefused() {
         var mayCommit = new AtomicReference<BooleanSupplier>();
         var decision = new CompletableFuture<Boolean>();
