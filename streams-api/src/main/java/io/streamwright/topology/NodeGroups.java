@@ -1,8 +1,9 @@
 package io.streamwright.topology;
 
+import com.google.common.collect.Sets;
 import com.google.common.graph.GraphBuilder;
-import com.google.common.graph.Graphs;
 import com.google.common.graph.MutableGraph;
+import com.google.common.graph.Traverser;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -39,7 +40,7 @@ final class NodeGroups {
         Set<String> placed = new HashSet<>();
         for (TopologyNode first : nodes) {
             if (!placed.contains(first.name())) {
-                Set<String> linked = Graphs.reachableNodes(links, first.name());
+                Set<String> linked = Sets.newHashSet(Traverser.forGraph(links).breadthFirst(first.name()));
                 placed.addAll(linked);
                 groups.add(nodes.stream()
                         .filter(node -> linked.contains(node.name()))

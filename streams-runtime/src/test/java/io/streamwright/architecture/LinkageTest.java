@@ -86,7 +86,10 @@ final class LinkageTest {
                 ? Arrays.stream(owner.getDeclaredConstructors())
                 : Stream.<Class<?>>concat(Stream.of(Object.class), TypeToken.of(owner).getTypes().rawTypes().stream())
                         .flatMap(type -> Arrays.stream(type.getDeclaredMethods()))
-                        .filter(method -> method.getName().equals(call.getName()));
+                        .filter(method -> method.getName().equals(call.getName()))
+                        .filter(method -> method.getReturnType()
+                                .getName()
+                                .equals(call.getRawReturnType().getName()));
         List<String> parameters =
                 call.getRawParameterTypes().stream().map(JavaClass::getName).toList();
         return candidates.anyMatch(candidate -> Arrays.stream(candidate.getParameterTypes())

@@ -41,16 +41,18 @@ enum Affected {
     private static final Row OTHER = new Row(ONE_COMMIT, SLOW_COMMITS, ALL, ALL);
 
     /** The errors that say more than their category. The first entry that matches applies. */
-    private static final ImmutableMap<Class<? extends Throwable>, Row> BY_CLASS = ImmutableMap.of(
-            RebalanceInProgressException.class, REBALANCE,
-            ProducerFencedException.class, OF_MEMBER,
-            InvalidProducerEpochException.class, OF_MEMBER,
-            InvalidPidMappingException.class, OF_MEMBER,
-            CommitFailedException.class, OF_MEMBER,
-            FencedInstanceIdException.class, OF_MEMBER,
-            AuthenticationException.class, OF_MEMBER,
-            TopicAuthorizationException.class, OTHER,
-            AuthorizationException.class, OF_MEMBER);
+    private static final ImmutableMap<Class<? extends Throwable>, Row> BY_CLASS =
+            ImmutableMap.<Class<? extends Throwable>, Row>builder()
+                    .put(RebalanceInProgressException.class, REBALANCE)
+                    .put(ProducerFencedException.class, OF_MEMBER)
+                    .put(InvalidProducerEpochException.class, OF_MEMBER)
+                    .put(InvalidPidMappingException.class, OF_MEMBER)
+                    .put(CommitFailedException.class, OF_MEMBER)
+                    .put(FencedInstanceIdException.class, OF_MEMBER)
+                    .put(AuthenticationException.class, OF_MEMBER)
+                    .put(TopicAuthorizationException.class, OTHER)
+                    .put(AuthorizationException.class, OF_MEMBER)
+                    .build();
 
     static Affected by(Throwable error, Stage stage) {
         Row row = rowOf(error);
