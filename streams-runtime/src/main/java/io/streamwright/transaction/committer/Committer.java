@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
  * attempt tests that: it waits twice as long, and writes to the silent partitions first. If they respond and it still
  * times out, it is too large. A broker that throttles the producer says so itself, and that needs no test.
  *
- * <p>Likewise, a task hears of a failure only if it is {@link Affected}.
+ * <p>A failure is reported only to the tasks that it concerns, according to {@link Affected}.
  *
  * <p>Confined to its thread, which a step may block, except for {@link #mayCommit}. Locks are taken in the order attempt,
  * queue, commit. Times are milliseconds of a monotonic clock.
@@ -600,7 +600,10 @@ final class Committer implements SteppedLoop {
         SETTLING
     }
 
-    /** One transaction for a bundle. Its lock decides whether it is given up or committed, and guards the three fields for that. */
+    /**
+     * One transaction for a bundle. It is either given up or committed, and that is decided under its lock. The lock
+     * guards {@code writtenMs}, {@code isGivenUp} and {@code commitDeadlineMs}.
+     */
     private static final class Attempt {
         private final Bundle bundle;
         private final long expiryMs;
