@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * more numerous.
  *
  * <p>Two committers are enough while all goes well: one sends while the other checks its last transaction. The others open their
- * producers at the first sign of trouble, and keep them.
+ * producers at the first sign of trouble, which includes work that neither of the two takes, and keep them.
  *
  * <p>Thread-safe: one lock, under which nothing blocks. Times are milliseconds of a monotonic clock.
  */
@@ -54,7 +54,8 @@ final class CommitQueue {
 
     private final List<TaskCommit> held = new ArrayList<>();
 
-    private boolean needsAll;
+    /** From when all committers are needed. While work waits and none is idle, that is soon. */
+    private long allNeededFromMs = SteppedLoop.NEVER;
 
     /**
      * Creates an empty queue.
@@ -73,12 +74,21 @@ final class CommitQueue {
 
     /** Returns how many of the committers, from the first, should have a producer. */
     synchronized int neededCommitters() {
-        return needsAll ? committers.size() : USUAL_COMMITTERS;
+        return allNeededFromMs <= clockMs.getAsLong() ? committers.size() : USUAL_COMMITTERS;
+    }
+
+    /** Returns from when a committer should have a producer, unless it is woken. */
+    synchronized long neededFromMs(int committer) {
+        return committer < USUAL_COMMITTERS ? SteppedLoop.AT_ONCE : allNeededFromMs;
     }
 
     synchronized void needAllCommitters() {
-        if (!needsAll) {
-            needsAll = true;
+        needAllCommittersFrom(SteppedLoop.AT_ONCE);
+    }
+
+    private void needAllCommittersFrom(long timeMs) {
+        if (timeMs < allNeededFromMs) {
+            allNeededFromMs = timeMs;
             committers.forEach(Signal::raise);
         }
     }
@@ -139,7 +149,9 @@ final class CommitQueue {
     }
 
     private void wakeCommitter() {
-        if (!idle.isEmpty()) {
+        if (idle.isEmpty()) {
+            needAllCommittersFrom(clockMs.getAsLong() + StallLimit.MIN_MS);
+        } else {
             committers.get(idle.first()).raise();
         }
     }
@@ -150,6 +162,9 @@ final class CommitQueue {
 
     /** Returns the next bundle for an idle committer; null if there is none, or another committer should send it. */
     synchronized @Nullable Bundle take(int committer, long nowMs) {
+        if (nowMs < allNeededFromMs) {
+            allNeededFromMs = SteppedLoop.NEVER;
+        }
         boolean isNew = idle.add(committer);
         if (committer != idle.first()) {
             if (isNew) {

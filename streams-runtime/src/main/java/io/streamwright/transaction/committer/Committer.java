@@ -122,7 +122,7 @@ final class Committer implements SteppedLoop {
         }
         return switch (state) {
             case IDLE -> queue.nextDueMs(number);
-            case CLOSED -> producers.isNeeded() ? dueMs : NEVER;
+            case CLOSED -> Math.max(dueMs, producers.neededFromMs());
             case SETTLING -> dueMs;
             case PROBING, SENDING_OFFSETS, COMMITTING, COMMIT_BACKOFF, ABORTING -> call.isDone() ? AT_ONCE : dueMs;
         };
@@ -134,7 +134,7 @@ final class Committer implements SteppedLoop {
         }
         try {
             producers.closeTransactions();
-            if (!producers.isNeeded()) {
+            if (nowMs < producers.neededFromMs()) {
                 return;
             }
             writer = producers.open();
@@ -246,8 +246,8 @@ final class Committer implements SteppedLoop {
     private void watch(State next, CompletableFuture<?> started) {
         Attempt current = attempt();
         long nowMs = shared.nowMs();
-        synchronized (current) {
-            current.writtenMs = Math.min(current.writtenMs, nowMs);
+        if (current.writtenMs == NEVER) {
+            current.writtenMs = nowMs;
         }
         current.unacknowledged = null;
         current.silentSinceMs = nowMs;
@@ -279,9 +279,12 @@ final class Committer implements SteppedLoop {
         current.silentSinceMs = nowMs;
         Set<TopicPartition> silent = unacknowledged.keySet();
         queue.stalled(current.bundle, silent);
+        if (!(hasExpired || holdsUpACommit(silent)) || !current.giveUpUnlessDecided()) {
+            return;
+        }
         if (hasExpired) {
             expire(unacknowledged);
-        } else if (holdsUpACommit(silent)) {
+        } else {
             LOG.warn("{} sets apart the tasks that wait for {}", this, describe(silent));
             current.bundle.commits.forEach(TaskCommit::stalled);
             closeWriter(); // an abort would wait for the same partitions
@@ -297,7 +300,12 @@ final class Committer implements SteppedLoop {
     private boolean holdsUpACommit(Set<TopicPartition> silent) {
         Bundle bundle = attempt().bundle;
         if (silent.isEmpty()) {
-            return deletedInputs.areFoundIn(bundle);
+            try {
+                return deletedInputs.areFoundIn(bundle);
+            } catch (RuntimeException e) { // it must not pass for the response to a commit that is decided meanwhile
+                LOG.warn("{} waits for its offsets, and cannot look up their topics: {}", this, e.toString());
+                return false;
+            }
         }
         return bundle.waitingFor(silent).size() < bundle.commits.size()
                 || (state == State.COMMITTING && bundle.writesBeside(silent));
@@ -358,28 +366,21 @@ final class Committer implements SteppedLoop {
 
     private void awaitCommit(long nowMs) {
         Attempt current = attempt();
-        synchronized (current) { // keeps the writer from committing while the transaction is given up
-            boolean isDone = call.isDone();
-            if (isDone && current.isGivenUp) {
-                abort(this::sendAgain);
-            } else if (isDone) {
-                CommitResult result = (CommitResult) requireNonNull(resultOf(call));
-                for (TaskCommit commit : current.bundle.commits) {
-                    commit.committed(result);
-                }
-                finish(List.of());
-            } else if (current.commitDeadlineMs == NEVER) {
-                try {
-                    checkProgress(nowMs);
-                } catch (RuntimeException e) {
-                    current.giveUpUnlessDecided(); // or a failed lookup could pass for the response to a commit
-                    throw e;
-                }
-            } else if (nowMs < current.commitDeadlineMs) {
-                dueMs = current.commitDeadlineMs;
-            } else {
-                throw new TimeoutException("no response to a commit within request.timeout.ms=" + requestTimeoutMs);
+        boolean isDone = call.isDone(); // first: the decision precedes the response
+        if (isDone && current.isGivenUp) {
+            abort(this::sendAgain);
+        } else if (isDone) {
+            CommitResult result = (CommitResult) requireNonNull(resultOf(call));
+            for (TaskCommit commit : current.bundle.commits) {
+                commit.committed(result);
             }
+            finish(List.of());
+        } else if (current.commitDeadlineMs == NEVER) {
+            checkProgress(nowMs);
+        } else if (nowMs < current.commitDeadlineMs) {
+            dueMs = current.commitDeadlineMs;
+        } else {
+            throw new TimeoutException("no response to a commit within request.timeout.ms=" + requestTimeoutMs);
         }
     }
 
@@ -601,8 +602,8 @@ final class Committer implements SteppedLoop {
     }
 
     /**
-     * One transaction for a bundle. It is either given up or committed, and that is decided under its lock. The lock
-     * guards {@code writtenMs}, {@code isGivenUp} and {@code commitDeadlineMs}.
+     * One transaction for a bundle. It is either given up or committed, and that is decided under its lock. Its
+     * volatile fields are shared with the thread that calls {@link #mayCommit}.
      */
     private static final class Attempt {
         private final Bundle bundle;
@@ -615,19 +616,23 @@ final class Committer implements SteppedLoop {
         private Runnable afterAbort = () -> {};
         private Runnable endRebalanceDelay = () -> {};
 
-        private long writtenMs = NEVER;
-        private boolean isGivenUp;
+        private volatile long writtenMs = NEVER;
+        private volatile boolean isGivenUp;
 
         /** Set when the commit is first requested. */
-        private long commitDeadlineMs = NEVER;
+        private volatile long commitDeadlineMs = NEVER;
 
         Attempt(Bundle bundle, long expiryMs) {
             this.bundle = bundle;
             this.expiryMs = expiryMs;
         }
 
-        synchronized void giveUpUnlessDecided() {
-            isGivenUp |= commitDeadlineMs == NEVER;
+        /** Returns whether the transaction is given up, and so will never commit. */
+        synchronized boolean giveUpUnlessDecided() {
+            if (commitDeadlineMs == NEVER) {
+                isGivenUp = true;
+            }
+            return isGivenUp;
         }
 
         synchronized Stage stage(long nowMs) {

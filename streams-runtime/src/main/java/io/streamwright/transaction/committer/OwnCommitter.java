@@ -124,8 +124,8 @@ final class OwnCommitter implements CommitRoute, SteppedLoop {
         }
 
         @Override
-        public boolean isNeeded() {
-            return isUnsettled || openings.hasRequests() || queue.hasCommits();
+        public long neededFromMs() {
+            return isUnsettled || openings.hasRequests() || queue.hasCommits() ? AT_ONCE : NEVER;
         }
 
         @Override

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.slf4j.Logger;
@@ -45,7 +46,7 @@ final class ParkedIds implements SteppedLoop {
         this.wake = wake;
     }
 
-    /** Returns the producers of a committer, which takes the first of its ids that is not parked. */
+    /** Returns the producers of a committer, which keeps its id until that is parked, and then takes the first one that is not. */
     Sequence sequence(int committer, List<String> ids) {
         return new Sequence(committer, ids);
     }
@@ -132,8 +133,8 @@ final class ParkedIds implements SteppedLoop {
         }
 
         @Override
-        public boolean isNeeded() {
-            return committer < queue.neededCommitters();
+        public long neededFromMs() {
+            return queue.neededFromMs(committer);
         }
 
         /** Returns whether the transactions of an earlier run are closed or parked. */
@@ -143,6 +144,10 @@ final class ParkedIds implements SteppedLoop {
 
         @Override
         public void closeTransactions() {
+            boolean isNeeded = committer < queue.neededCommitters();
+            if (hasCheckedAll && !isNeeded) {
+                return;
+            }
             // At first any of the ids may have a transaction of an earlier run, and later only the last one used.
             Set<String> checked = Sets.difference(
                             hasCheckedAll ? Set.of(current) : Set.copyOf(ids),
@@ -151,7 +156,7 @@ final class ParkedIds implements SteppedLoop {
             if (!checked.isEmpty()) {
                 update(checked, shared.settle(checked, like));
             }
-            if (!hasCheckedAll && !isNeeded() && !snapshot().containsKey(current)) {
+            if (!isNeeded && !snapshot().containsKey(current)) {
                 // In place of opening the id: settling ends nothing on a log that describes no transactions.
                 shared.support().fence(Set.of(current), shared.settings().transactionTimeout());
             }
@@ -161,7 +166,8 @@ final class ParkedIds implements SteppedLoop {
         @Override
         public GroupCommitSupport.Writer open() {
             Map<String, Set<TopicPartition>> unusable = snapshot();
-            current = ids.stream()
+            // Opening the same id fences the last producer, whose requests may still be on their way.
+            current = Stream.concat(Stream.of(current), ids.stream())
                     .filter(id -> !unusable.containsKey(id))
                     .findFirst()
                     .orElseThrow(() -> notSettled(unusable));

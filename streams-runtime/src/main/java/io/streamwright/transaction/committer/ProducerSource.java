@@ -4,8 +4,8 @@ import io.streamwright.log.GroupCommitSupport;
 
 /** Opens the producers of one committer. Confined to its thread, which it may block. */
 interface ProducerSource {
-    /** Returns whether the committer should have a producer now. */
-    boolean isNeeded();
+    /** Returns the monotonic time from which the committer should have a producer; {@link SteppedLoop#NEVER} until it is woken. */
+    long neededFromMs();
 
     /** Closes what earlier producers have left open. Called whenever the committer has no producer, whether it needs one or not. */
     default void closeTransactions() {}

@@ -2,6 +2,7 @@ package io.streamwright.transaction.committer;
 
 import static io.streamwright.log.simulated.Partition.Availability.AVAILABLE;
 import static io.streamwright.log.simulated.Partition.Availability.NO_LEADER;
+import static io.streamwright.log.simulated.Partition.Availability.TOO_FEW_REPLICAS;
 import static io.streamwright.transaction.committer.SteppedCommitters.TRANSACTION_TIMEOUT_MS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -13,11 +14,15 @@ import io.streamwright.log.GroupCommitSupport;
 import io.streamwright.log.GroupCommitSupport.Writer;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogRecord;
+import io.streamwright.log.LogTopics;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.WriterLoad;
 import io.streamwright.log.WriterOptions;
 import io.streamwright.log.client.CommitterIds;
+import io.streamwright.log.simulated.Network.Fault;
+import io.streamwright.log.simulated.Network.Loss;
+import io.streamwright.log.simulated.Network.Request;
 import io.streamwright.log.simulated.Partition;
 import io.streamwright.log.simulated.Partition.Availability;
 import io.streamwright.log.simulated.Proxies;
@@ -375,6 +380,59 @@ class CommitterTest {
     }
 
     @Test
+    void commitIsDecidedDuringALookupOfItsInputs_doesNotWaitForIt_andOutlivesItsFailure() {
+        var lookingUp = new AtomicBoolean();
+        var isDecided = new AtomicBoolean();
+        var mayCommit = new AtomicReference<BooleanSupplier>();
+        var reply = new CompletableFuture<CommitResult>();
+        SteppedCommitters instance = joinWith(
+                writersWith((method, arguments, call) -> {
+                    if (!method.equals("commitIf")) {
+                        return method.equals("unacknowledged") ? Map.of() : call.get();
+                    }
+                    mayCommit.set((BooleanSupplier) arguments[0]);
+                    return reply.copy();
+                }),
+                topics -> Proxies.around(LogTopics.class, topics, (method, arguments, call) -> {
+                    var asking = new Thread(() -> isDecided.set(mayCommit.get().getAsBoolean()));
+                    asking.start();
+                    while (asking.isAlive() && asking.getState() != Thread.State.BLOCKED) {
+                        Thread.onSpinWait();
+                    }
+                    lookingUp.set(true);
+                    throw new TimeoutException("no response to " + method);
+                }));
+
+        CompletableFuture<?> commit = sealed(instance, 0).commit();
+        runUntil(lookingUp::get, instance);
+        assertThat(isDecided).isTrue();
+        reply.complete(CommitResult.NOTHING_WRITTEN);
+        runUntil(commit::isDone, instance);
+
+        assertThat(commit).isCompleted();
+    }
+
+    @Test
+    void producerOfASpareIdIsDiscarded_itsLateRequestOpensNoTransaction() {
+        SteppedCommitters instance = join(0);
+        run(instance);
+        set(SIDE, TOO_FEW_REPLICAS);
+        CompletableFuture<?> parking = retried(sealed(instance, 0, "in", List.of(OUTPUT, SIDE)));
+        run(instance);
+        set(SIDE, AVAILABLE);
+        runUntil(parking::isDone, instance);
+        run(instance);
+        long lateMs = TRANSACTION_TIMEOUT_MS + 500;
+        cluster.network().onNext(Request.PRODUCE, sent -> new Fault(Loss.NOTHING, lateMs, 0));
+
+        runUntil(retried(sealed(instance, 1))::isDone, instance);
+        run(instance);
+
+        Partition output = cluster.partition(OUTPUT);
+        assertThat(output.stableOffset()).isEqualTo(output.endOffset());
+    }
+
+    @Test
     void commitIsDecidedButUnanswered_isNotSentAgain_andItsOutcomeIsUnknown() {
         SteppedCommitters instance = joinWithWriters((method, arguments, call) -> {
             Object result = call.get();
@@ -421,12 +479,20 @@ class CommitterTest {
     }
 
     private SteppedCommitters joinWithWriters(Proxies.Interceptor calls) {
+        return joinWith(writersWith(calls));
+    }
+
+    private static UnaryOperator<GroupCommitSupport> writersWith(Proxies.Interceptor calls) {
         UnaryOperator<Writer> change = writer -> Proxies.around(Writer.class, writer, calls);
-        return joinWith(support -> Proxies.mapping(GroupCommitSupport.class, support, "openSharedWriter", change));
+        return support -> Proxies.mapping(GroupCommitSupport.class, support, "openSharedWriter", change);
     }
 
     private SteppedCommitters joinWith(UnaryOperator<GroupCommitSupport> supports) {
-        var instance = new SteppedCommitters(cluster, "instance", directory, member -> member, supports);
+        return joinWith(supports, topics -> topics);
+    }
+
+    private SteppedCommitters joinWith(UnaryOperator<GroupCommitSupport> supports, UnaryOperator<LogTopics> topics) {
+        var instance = new SteppedCommitters(cluster, "instance", directory, member -> member, supports, topics);
         runUntil(cluster::isGroupStable);
         return instance;
     }
@@ -440,7 +506,8 @@ class CommitterTest {
                         GroupMembership.class,
                         member,
                         (method, arguments, call) -> method.equals("delayRebalance") ? delays.get() : call.get()),
-                support -> support);
+                support -> support,
+                topics -> topics);
         runUntil(cluster::isGroupStable);
         return instance;
     }

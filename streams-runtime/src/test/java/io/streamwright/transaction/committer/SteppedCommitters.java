@@ -5,6 +5,7 @@ import io.streamwright.errors.TransactionErrorResponse;
 import io.streamwright.log.GroupCommitSupport;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.GroupParticipant;
+import io.streamwright.log.LogTopics;
 import io.streamwright.log.MemberOptions;
 import io.streamwright.log.WriterLoad;
 import io.streamwright.log.simulated.SimulatedClient;
@@ -33,7 +34,7 @@ final class SteppedCommitters {
     private final Clock clock;
 
     SteppedCommitters(SimulatedCluster cluster, String instance, Path directory) {
-        this(cluster, instance, directory, membership -> membership, support -> support);
+        this(cluster, instance, directory, membership -> membership, support -> support, topics -> topics);
     }
 
     SteppedCommitters(
@@ -41,14 +42,15 @@ final class SteppedCommitters {
             String instance,
             Path directory,
             UnaryOperator<GroupMembership> members,
-            UnaryOperator<GroupCommitSupport> supports) {
+            UnaryOperator<GroupCommitSupport> supports,
+            UnaryOperator<LogTopics> topics) {
         client = cluster.connect(instance);
         clock = cluster.timeline();
         var settings = new CommitterSettings(
                 "app", Duration.ofMillis(TRANSACTION_TIMEOUT_MS), Duration.ofMillis(500), 1 << 20, directory, ERRORS);
         var resources = new CommitterResources(
                 supports.apply(client),
-                client.topics(),
+                topics.apply(client.topics()),
                 members.apply(client.join(MemberOptions.of("app"), new WithoutTasks())),
                 settings,
                 clock);

@@ -1,0 +1,51 @@
+package io.streamwright.transaction.committer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.streamwright.loop.Signal;
+import io.streamwright.processor.TaskId;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Test;
+
+class CommitQueueTest {
+    private static final int SPARE = SharedCommitters.COUNT - 1;
+
+    private final AtomicLong nowMs = new AtomicLong();
+    private final List<Signal> committers =
+            Stream.generate(Signal::new).limit(SharedCommitters.COUNT).toList();
+    private final CommitQueue queue = new CommitQueue(Gathering::new, nowMs::get, committers);
+
+    @Test
+    void bothUsualCommittersAreBlocked_theOthersAreNeededAfterTheStallLimit() {
+        queue.add(commit(), false);
+
+        assertThat(committers.get(SPARE).take()).as("is woken").isTrue();
+        assertThat(queue.neededFromMs(SPARE)).isEqualTo(StallLimit.MIN_MS);
+        nowMs.set(StallLimit.MIN_MS);
+        assertThat(queue.take(SPARE, nowMs.get())).isNotNull();
+        assertThat(queue.neededCommitters()).isEqualTo(SharedCommitters.COUNT);
+    }
+
+    @Test
+    void usualCommitterBecomesIdleInTime_theOthersAreNotNeeded() {
+        queue.add(commit(), false);
+
+        nowMs.set(StallLimit.MIN_MS - 1);
+        assertThat(queue.take(1, nowMs.get())).isNotNull();
+
+        assertThat(queue.neededFromMs(SPARE)).isEqualTo(SteppedLoop.NEVER);
+    }
+
+    private static TaskCommit commit() {
+        var records = new RecordBuffer(
+                new BufferBudget(1, Path.of("unused")), partition -> (timestamp, key, value, headers) -> {});
+        return new TaskCommit(
+                new TaskId(0, 0), records, Map.of(new TopicPartition("in", 0), new OffsetAndMetadata(1)), 0);
+    }
+}
