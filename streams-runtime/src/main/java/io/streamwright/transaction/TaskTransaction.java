@@ -10,6 +10,7 @@ import static java.util.Objects.requireNonNull;
 import io.streamwright.log.CommitResult;
 import io.streamwright.log.LogErrors;
 import io.streamwright.log.RecordRejectedException;
+import io.streamwright.processor.TaskId;
 import io.streamwright.store.TaskStores;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -41,7 +42,7 @@ public final class TaskTransaction {
     private static final long AT_ONCE = Long.MIN_VALUE;
     private static final long NEVER = Long.MAX_VALUE;
 
-    private final TransactionResources resources;
+    private final TaskId task;
     private final TaskStores stores;
     private final TransactionParticipant participant;
     private final RecoveryPolicy recovery;
@@ -49,6 +50,7 @@ public final class TaskTransaction {
     private final Consumer<TransactionEvent> events;
     private final LastCommit lastCommit;
     private final TaskOpening opening;
+    private final long requestTimeoutMs;
 
     private TransactionState state = IDLE;
     private TransactionCounters counters = TransactionCounters.NONE;
@@ -81,7 +83,8 @@ public final class TaskTransaction {
             TaskStores stores,
             TransactionParticipant participant,
             Consumer<TransactionEvent> events) {
-        this.resources = resources;
+        this.task = resources.task();
+        this.requestTimeoutMs = resources.errors().requestTimeoutMs();
         this.stores = stores;
         this.participant = participant;
         this.writer = resources.writer();
@@ -179,7 +182,7 @@ public final class TaskTransaction {
         return switch (state) {
             case COMMIT_BACKOFF -> notBeforeMs;
             case IDLE -> opening.nextStepMs();
-            case COMMITTING, ABORTING -> calledAtMs + resources.errors().requestTimeoutMs();
+            case COMMITTING, ABORTING -> calledAtMs + requestTimeoutMs;
             case OPEN -> NEVER;
         };
     }
@@ -363,7 +366,7 @@ public final class TaskTransaction {
 
     /** Rolls back the work that must be repeated. A commit in flight must have failed for that reason. */
     public void repeat(Throwable cause, long nowMs) {
-        LOG.info("task {} rewinds, because {}", resources.task(), cause.getMessage());
+        LOG.info("task {} rewinds, because {}", task, cause.getMessage());
         if (state == COMMITTING) {
             rollBack(nowMs);
         } else {
@@ -398,11 +401,7 @@ public final class TaskTransaction {
 
     private void responseTimedOut(LogCall call, long nowMs) {
         awaited = null;
-        recover(
-                new TimeoutException("no response within request.timeout.ms="
-                        + resources.errors().requestTimeoutMs()),
-                call,
-                nowMs);
+        recover(new TimeoutException("no response within request.timeout.ms=" + requestTimeoutMs), call, nowMs);
         if (state == COMMIT_BACKOFF) {
             replaceProducer(nowMs); // the commit may still be in flight, and only opening finds out its outcome
         }
@@ -504,7 +503,7 @@ public final class TaskTransaction {
     }
 
     private String describe() {
-        return "the transaction of task " + resources.task();
+        return "the transaction of task " + task;
     }
 
     /** Receives the result or the error of a call, on the task's thread. */

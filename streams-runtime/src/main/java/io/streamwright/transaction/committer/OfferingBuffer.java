@@ -44,7 +44,7 @@ final class OfferingBuffer extends RecordBuffer {
                 offer = new BufferedOffer(partition, timestamp);
                 offers.put(partition, offer);
             }
-            offer.add(endedChunks, position);
+            offer.add(chunks.size(), position);
             offeredRecords++;
         }
         return position;
@@ -61,7 +61,7 @@ final class OfferingBuffer extends RecordBuffer {
         if (writtenOffset == null || isLarge()) {
             return false;
         }
-        offer.seal(chunks.onHeap(), writtenOffset);
+        offer.seal(chunks, writtenOffset);
         return true;
     }
 

@@ -5,7 +5,7 @@ import static io.streamwright.transaction.committer.BufferBudget.MAX_CHUNK_BYTES
 import com.google.common.primitives.Ints;
 import io.streamwright.log.GroupCommitSupport.RecordCheck;
 import io.streamwright.log.TransactionalWriter;
-import io.streamwright.log.client.ChunkSpool;
+import io.streamwright.log.client.ChunkFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -48,8 +48,11 @@ class RecordBuffer {
     /** The partitions that have records, in the order of their numbers. */
     final List<TopicPartition> partitions = new ArrayList<>();
 
-    final ChunkSpool chunks = new ChunkSpool();
-    int endedChunks;
+    /** The ended chunks that are on the heap. */
+    final List<byte[]> chunks = new ArrayList<>();
+
+    /** The chunks after those; null while the heap budget lasts. */
+    private @Nullable ChunkFile overflow;
 
     /** Whether the buffer has used up its share of the budget. */
     boolean isFull;
@@ -91,7 +94,7 @@ class RecordBuffer {
         int bytes = Math.max(minBytes, Ints.constrainToRange(2 * chunk.capacity(), FIRST_CHUNK_BYTES, MAX_CHUNK_BYTES));
         endChunk(heapBytes > MAX_CHUNK_BYTES && budget.mustOverflow(heapBytes));
         chunk = ByteBuffer.wrap(budget.spareChunks.allocate(bytes));
-        if (!chunks.hasOverflowed()) {
+        if (overflow == null) {
             budget.grow(heapBytes, bytes);
             heapBytes += bytes;
         }
@@ -104,11 +107,14 @@ class RecordBuffer {
                 if (chunk.remaining() >= FIXED_RECORD_BYTES) {
                     chunk.putInt(chunk.position(), END_OF_CHUNK);
                 }
-                chunks.add(chunk.array());
-                endedChunks++;
+                if (overflow == null) {
+                    chunks.add(chunk.array());
+                } else {
+                    overflow.add(chunk.array());
+                }
             }
-            if (overflows) {
-                chunks.overflowInto(budget.overflowDirectory());
+            if (overflows && overflow == null) {
+                overflow = new ChunkFile(budget.overflowDirectory());
             }
         } catch (IOException e) {
             throw new KafkaException(
@@ -124,7 +130,7 @@ class RecordBuffer {
 
     /** Returns whether the records did not fit into the heap budget. */
     final boolean isLarge() {
-        return chunks.hasOverflowed();
+        return overflow != null;
     }
 
     /** Starts reading the sealed records. {@code selected} is asked once for each, in their order. */
@@ -162,19 +168,21 @@ class RecordBuffer {
     void release() {
         budget.release(heapBytes);
         heapBytes = 0;
-        chunks.close();
+        if (overflow != null) {
+            overflow.close();
+        }
     }
 
     /** Releases the buffer of a transaction that has committed. No committer reads it again, so its chunks are reused. */
     final void recycle() {
         release();
-        chunks.onHeap().forEach(budget.spareChunks::recycle);
+        chunks.forEach(budget.spareChunks::recycle);
     }
 
     /** The chunks that a committer has yet to write. */
     final class Unwritten {
         private final Predicate<TopicPartition> selected;
-        private final ChunkSpool.Reader rest = chunks.read();
+        private int nextChunk;
         private ByteBuffer in = ByteBuffer.allocate(0);
         private int rank;
 
@@ -183,11 +191,16 @@ class RecordBuffer {
         }
 
         private void queueNextChunk(Queue<Unwritten> queue) throws IOException {
-            byte[] next = rest.next();
-            if (next != null) {
-                in = ByteBuffer.wrap(next);
-                queue.add(this);
+            int inFile = nextChunk - chunks.size();
+            if (inFile < 0) {
+                in = ByteBuffer.wrap(chunks.get(nextChunk));
+            } else if (overflow != null && inFile < overflow.count()) {
+                in = ByteBuffer.wrap(overflow.read(inFile));
+            } else {
+                return;
             }
+            nextChunk++;
+            queue.add(this);
         }
 
         private long timestamp() {

@@ -3,9 +3,11 @@ package io.streamwright.log.embedded.socket;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.streamwright.log.TransactionalWriter;
-import io.streamwright.log.client.ChunkSpool;
+import io.streamwright.log.client.ChunkFile;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RecordTooLargeException;
@@ -21,7 +23,8 @@ public final class RecordSpool implements AutoCloseable {
     private static final int MAX_RECORD_BYTES = Request.MAX_BYTES - 2 * CHUNK_BYTES;
     private static final long MEMORY_BYTES = 16 << 20;
 
-    private final ChunkSpool chunks = new ChunkSpool();
+    private final List<byte[]> onHeap = new ArrayList<>();
+    private @Nullable ChunkFile overflow;
     private Encoder chunk = new Encoder();
     private long sizeBytes;
 
@@ -57,11 +60,15 @@ public final class RecordSpool implements AutoCloseable {
     }
 
     private void store(byte[] bytes) throws IOException {
-        if (sizeBytes >= MEMORY_BYTES) {
-            chunks.overflowInto(Path.of(System.getProperty("java.io.tmpdir")));
+        if (sizeBytes < MEMORY_BYTES) {
+            onHeap.add(bytes);
+            sizeBytes += bytes.length;
+            return;
         }
-        chunks.add(bytes);
-        sizeBytes += bytes.length;
+        if (overflow == null) {
+            overflow = new ChunkFile(Path.of(System.getProperty("java.io.tmpdir")));
+        }
+        overflow.add(bytes);
     }
 
     public boolean isEmpty() {
@@ -73,7 +80,10 @@ public final class RecordSpool implements AutoCloseable {
      * repeated, but no record may be added afterwards.
      */
     public void forEachChunk(Consumer<byte[]> consumer) throws IOException {
-        chunks.forEach(consumer);
+        onHeap.forEach(consumer);
+        for (int index = 0; overflow != null && index < overflow.count(); index++) {
+            consumer.accept(overflow.read(index));
+        }
         consumer.accept(chunk.toBytes());
     }
 
@@ -92,6 +102,8 @@ public final class RecordSpool implements AutoCloseable {
 
     @Override
     public void close() {
-        chunks.close();
+        if (overflow != null) {
+            overflow.close();
+        }
     }
 }
