@@ -10,7 +10,7 @@ public interface RowsByTime<K> {
 
     /**
      * Returns up to {@code maxKeys} keys whose timestamps are at most {@code timeMs}, oldest first. The cost is
-     * proportional to the number of keys returned.
+     * proportional to the number of keys returned. Rows without a timestamp are left out.
      *
      * @param timeMs in ms since the epoch; may be negative
      */

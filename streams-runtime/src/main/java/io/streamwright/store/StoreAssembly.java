@@ -311,7 +311,7 @@ final class StoreAssembly {
     private static Optional<KeyRange> convertibleRows(StoreSpec<?> spec, CommittedStore entries) {
         byte[] metadata = entries.get(WindowHeader.KEY);
         if (spec instanceof KeyValueStoreSpec<?, ?> rows) {
-            // With the timestamp -1, rows with a time to live would expire at once.
+            // With the timestamp -1, rows with a time to live would not expire.
             return metadata == null && !rows.rowsByTime() ? Optional.of(KeyRange.ALL) : Optional.empty();
         }
         KeyForm form = spec instanceof SessionStoreSpec<?, ?> ? KeyForm.SESSION : KeyForm.WINDOW;

@@ -1,5 +1,6 @@
 package io.streamwright.store;
 
+import io.streamwright.loop.Heartbeat;
 import io.streamwright.loop.Owner;
 import io.streamwright.processor.TaskId;
 import io.streamwright.store.committed.BytesIterator;
@@ -33,15 +34,16 @@ import org.jspecify.annotations.Nullable;
 final class TimedRows extends TransactionalStore {
     private static final byte[] NOTHING = {};
     private static final int REBUILD_BATCH = 10_000;
-    private static final long UNKNOWN = Long.MIN_VALUE;
+    /** The lowest timestamp. Rows without one have -1, and are never listed. */
+    private static final long EPOCH = 0;
 
     private final String name;
     private final String index;
     private final ValueLayout values;
     private final CommittedStorage storage;
     private final TransactionalStore times;
-    /** A lower bound for the rows' timestamps, or {@link #UNKNOWN}. */
-    private long earliestMs = UNKNOWN;
+    /** A lower bound for the timestamps of the rows that have one. */
+    private long earliestMs = EPOCH;
 
     private TimedRows(
             String name,
@@ -91,6 +93,7 @@ final class TimedRows extends TransactionalStore {
                     row.advance();
                 }
                 write(entries, StoreUpdate.NO_POSITION);
+                Heartbeat.beat();
             }
         }
         write(List.of(), position); // the position marks the index as complete
@@ -111,7 +114,7 @@ final class TimedRows extends TransactionalStore {
         if (value != null) {
             long timeMs = values.timeOf(value);
             times.put(RowTime.of(timeMs, key), NOTHING);
-            earliestMs = Math.min(earliestMs, timeMs);
+            earliestMs = Math.min(earliestMs, Math.max(EPOCH, timeMs));
         }
     }
 
@@ -201,14 +204,14 @@ final class TimedRows extends TransactionalStore {
     @Override
     void afterRestore() {
         super.afterRestore();
-        earliestMs = UNKNOWN;
+        earliestMs = EPOCH;
     }
 
     @Override
     void rollback() {
         super.rollback();
         times.rollback();
-        earliestMs = UNKNOWN;
+        earliestMs = EPOCH;
     }
 
     @Override

@@ -8,7 +8,8 @@ import io.streamwright.topology.RowsByTime;
 import java.util.List;
 
 /**
- * Applies a table's time to live: a row expires when stream time reaches its timestamp plus the time to live.
+ * Applies a table's time to live: a row expires when stream time reaches its timestamp plus the time to live. A row
+ * without a timestamp, which is stored as -1, may have been written at any time, and so does not expire.
  *
  * <p>Confined to the task's thread.
  */
@@ -25,7 +26,16 @@ final class RowExpiry<K> {
 
     /** Returns whether a row with this timestamp has expired. */
     boolean isExpired(long timestamp) {
-        return timestamp <= context.currentStreamTimeMs() - timeToLiveMs;
+        return isExpired(timestamp, context.currentStreamTimeMs());
+    }
+
+    /** Returns whether a row with this timestamp has expired by the given time. */
+    boolean isExpired(long timestamp, long timeMs) {
+        return isExpired(timestamp, timeMs, timeToLiveMs);
+    }
+
+    static boolean isExpired(long timestamp, long timeMs, long timeToLiveMs) {
+        return timestamp >= 0 && timestamp <= timeMs - timeToLiveMs;
     }
 
     /**

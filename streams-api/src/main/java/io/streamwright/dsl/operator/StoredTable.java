@@ -131,7 +131,7 @@ public final class StoredTable<K, V> {
     /** Returns the latest row; null if there is none, or it has expired by the given time. */
     public static <K, V> @Nullable ValueAndTimestamp<V> alive(StateStore store, K key, long timeMs, long timeToLiveMs) {
         ValueAndTimestamp<V> row = newest(store, key);
-        return row == null || row.timestamp() <= timeMs - timeToLiveMs ? null : row;
+        return row == null || RowExpiry.isExpired(row.timestamp(), timeMs, timeToLiveMs) ? null : row;
     }
 
     /**
@@ -205,7 +205,7 @@ public final class StoredTable<K, V> {
 
     private void expire(K key, RowExpiry<K> expiry, long timeMs) {
         StoredRow<K, V> before = rows.row(key);
-        if (before.exists() && expiry.endOf(before.timestamp()) <= timeMs) {
+        if (before.exists() && expiry.isExpired(before.timestamp(), timeMs)) {
             long endMs = expiry.endOf(before.timestamp());
             RowUpdate<K, V> deletion = RowUpdate.write(rows, key, null, endMs, before);
             OperatorNotes.of(context)

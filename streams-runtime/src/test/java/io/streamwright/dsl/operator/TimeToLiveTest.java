@@ -17,6 +17,7 @@ import io.streamwright.state.KeyValueBytesStoreSupplier;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.SessionStore;
 import io.streamwright.state.Stores;
+import io.streamwright.state.ValueAndTimestamp;
 import io.streamwright.state.WindowStore;
 import io.streamwright.testing.Interruption;
 import io.streamwright.testing.TestRecord;
@@ -135,6 +136,30 @@ final class TimeToLiveTest {
             pipe(driver, "in", "a", "1", 100);
             pipe(driver, "in", "a", null, 50);
             assertThat(output(driver, "out")).containsExactly("a=1@100", "a=null@50");
+        }
+    }
+
+    @Test
+    void rowWithoutTimestamp_livesUntilAnUpdateGivesItOne() {
+        StreamsBuilder builder = new StreamsBuilder();
+        KTable<String, String> table =
+                builder.<String, String>stream("in").groupByKey().reduce(String::concat, rows().withLoggingDisabled());
+        table.toStream().to("out");
+        builder.<String, String>stream("lookups")
+                .join(table, (lookup, row) -> row)
+                .to("found");
+        try (TopologyTestDriver driver = driver(builder, "0")) {
+            // given
+            driver.<String, String>getTimestampedKeyValueStore("rows").put("old", ValueAndTimestamp.make("1", -1));
+            // when
+            pipe(driver, "in", "new", "2", 100);
+            pipe(driver, "lookups", "old", "", 101);
+            pipe(driver, "in", "old", "3", 105);
+            pipe(driver, "lookups", "new", "", 115);
+            // then
+            assertThat(output(driver, "found")).containsExactly("old=1@101");
+            assertThat(output(driver, "out"))
+                    .containsExactly("new=2@100", "old=13@105", "new=null@110", "old=null@115");
         }
     }
 
