@@ -6,7 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.streamwright.KeyValue;
 import io.streamwright.kstream.SessionWindow;
 import io.streamwright.kstream.Windowed;
+import io.streamwright.loop.ManualClock;
 import io.streamwright.processor.StateStore;
+import io.streamwright.runtime.status.HungWorkers;
+import io.streamwright.runtime.status.StatusBoard;
 import io.streamwright.state.AggregationWithHeaders;
 import io.streamwright.state.BuiltInKeyValueStore;
 import io.streamwright.state.KeyValueStore;
@@ -118,6 +121,25 @@ final class FormatChangeTest {
 
         assertThat(commit(directory, Stores.timestampedKeyValueStoreBuilder(byTime, TEXT, TEXT), store -> {}))
                 .isZero();
+    }
+
+    @Test
+    void conversionOutlastsThePollInterval_workerIsNotHung(@TempDir Path directory) {
+        commit(directory, plain(), store -> store.put("a", "1"));
+        var clock = new ManualClock();
+        HungWorkers hung = new StatusBoard(clock).hungWorkers();
+        try (HungWorkers.Watch watch = hung.watch("worker", 1_000, directory)) {
+            watch.pollEnded(clock.monotonicMs());
+            clock.advanceMs(1_000);
+            commit(directory, plain(), store -> {});
+            assertThat(hung.exist()).isTrue();
+
+            commit(directory, timestamped(), store -> {});
+
+            assertThat(hung.exist()).isFalse();
+            clock.advanceMs(1_000);
+            assertThat(hung.exist()).isTrue();
+        }
     }
 
     private static StoreBuilder<KeyValueStore<String, String>> plain() {

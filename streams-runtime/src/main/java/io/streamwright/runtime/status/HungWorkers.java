@@ -2,6 +2,7 @@ package io.streamwright.runtime.status;
 
 import com.google.common.math.LongMath;
 import io.streamwright.loop.Clock;
+import io.streamwright.loop.Heartbeat;
 import io.streamwright.runtime.reading.PollWatch;
 import io.streamwright.runtime.status.StatusBoard.OpenTask;
 import io.streamwright.store.rocksdb.DiskSpaceWait;
@@ -21,7 +22,8 @@ import org.slf4j.LoggerFactory;
  * Finds the threads that hang: workers, and the followers, which are the global and the standby thread.
  *
  * <p><b>Rule:</b> a thread hangs if it has not polled for {@code max.poll.interval.ms}, whichever code holds it up. A wait
- * for disk space does not count, because neither a restart nor the user's code can end it.
+ * for disk space does not count, because neither a restart nor the user's code can end it. A {@link Heartbeat} counts as
+ * a poll.
  *
  * <p>Thread-safe. Times are milliseconds of a monotonic clock.
  */
@@ -112,6 +114,7 @@ public final class HungWorkers {
 
     private Watch add(Watch watch) {
         watches.add(watch);
+        Heartbeat.watch(() -> watch.polledMs.accumulateAndGet(clock.monotonicMs(), Math::max));
         return watch;
     }
 
@@ -157,6 +160,7 @@ public final class HungWorkers {
         @Override
         public void close() {
             watches.remove(this);
+            Heartbeat.unwatch();
         }
     }
 }

@@ -2,6 +2,7 @@ package io.streamwright.store.rocksdb;
 
 import io.streamwright.Dialect;
 import io.streamwright.errors.ProcessorStateException;
+import io.streamwright.loop.Heartbeat;
 import io.streamwright.metrics.MetricGroup;
 import io.streamwright.processor.TaskId;
 import io.streamwright.store.committed.BytesIterator;
@@ -216,6 +217,7 @@ final class RocksDbStorage implements CommittedStorage {
             try (BytesIterator row = store.iterate(rows, true)) {
                 for (; row.isValid(); row.advance()) {
                     receiver.accept(row.key(), to.convert(row.value(), from));
+                    Heartbeat.beat();
                 }
             }
         };
