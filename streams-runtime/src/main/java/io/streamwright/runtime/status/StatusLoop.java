@@ -68,7 +68,7 @@ public final class StatusLoop implements AutoCloseable {
                 }
                 sources.board().markers().startIfDue(log, sources.clock());
                 summary.logIfDue();
-            } catch (RuntimeException e) {
+            } catch (Throwable e) { // user code runs here too, and hangs must still be reported after its errors
                 LOG.warn("cannot update the status; processing is not affected", e);
             }
         }

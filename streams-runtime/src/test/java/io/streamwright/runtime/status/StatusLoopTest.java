@@ -1,0 +1,34 @@
+package io.streamwright.runtime.status;
+
+import static org.awaitility.Awaitility.await;
+
+import io.streamwright.log.LogClient;
+import io.streamwright.log.Logs;
+import io.streamwright.loop.ManualClock;
+import io.streamwright.runtime.query.LocalTasks;
+import io.streamwright.testing.Warnings;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+final class StatusLoopTest {
+    @Test
+    @SuppressWarnings({"try", "NullAway"}) // the loop runs on its own thread, and reads the rest only for a summary
+    void userCodeThrowsAnError_hangsAreStillReported() {
+        var clock = new ManualClock();
+        var board = new StatusBoard(clock);
+        var sources = new StatusSources(null, null, clock, null, board, new LocalTasks(), new RestoreReports(clock));
+        Runnable failing = () -> {
+            clock.setMs(1_000);
+            throw new NoClassDefFoundError("a reporter's class");
+        };
+        try (LogClient log = Logs.installed().open("memory:status-loop", Map.of());
+                HungWorkers.Watch watch = board.hungWorkers().watch("worker", 1_000, Path.of("state"))) {
+            Warnings.infoOf(HungWorkers.class, hangs -> {
+                try (var loop = new StatusLoop("status", sources, log, -1, failing)) {
+                    await().until(() -> hangs.get().contains("Worker worker hangs"));
+                }
+            });
+        }
+    }
+}
