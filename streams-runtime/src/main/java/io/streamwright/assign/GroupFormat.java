@@ -1,5 +1,6 @@
 package io.streamwright.assign;
 
+import io.streamwright.assign.MemberAssignment.GroupTasks;
 import io.streamwright.processor.TaskId;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -123,9 +124,9 @@ public final class GroupFormat {
             }
             out.writeUTF(part.refusal());
             out.writeUTF(fingerprint);
-            write(out, part.activeByQueryHost());
-            write(out, part.standbyByQueryHost());
-            write(out, part.moving());
+            write(out, part.group().activeByQueryHost());
+            write(out, part.group().standbyByQueryHost());
+            write(out, part.group().moving());
         });
     }
 
@@ -142,8 +143,8 @@ public final class GroupFormat {
             MemberAssignment part = readAssignment(version, in);
             String decidedFor = version >= WITH_FINGERPRINT ? in.readUTF() : "";
             if (version >= WITH_QUERY_HOSTS) {
-                part = part.with(
-                        readByHost(in), readByHost(in), version >= WITH_MOVING_TASKS ? readTasks(in) : Set.of());
+                part = part.with(new GroupTasks(
+                        readByHost(in), readByHost(in), version >= WITH_MOVING_TASKS ? readTasks(in) : Set.of()));
             }
             return decidedFor.isEmpty() || decidedFor.equals(fingerprint) ? Optional.of(part) : Optional.empty();
         });

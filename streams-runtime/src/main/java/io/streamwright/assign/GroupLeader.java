@@ -1,5 +1,6 @@
 package io.streamwright.assign;
 
+import io.streamwright.assign.MemberAssignment.GroupTasks;
 import io.streamwright.loop.Clock;
 import io.streamwright.processor.TaskId;
 import java.time.Duration;
@@ -97,8 +98,8 @@ public record GroupLeader(TaskPlacement placement, Supplier<Set<String>> matchin
                 moving);
         Map<String, Set<TaskId>> activeByHost = byHost(members, active, Instance::host);
         Map<String, Set<TaskId>> standbyByHost = byHost(members, standby, Instance::host);
-        Map<String, Set<TaskId>> activeByQueryHost = byHost(members, active, Instance::queryHost);
-        Map<String, Set<TaskId>> standbyByQueryHost = byHost(members, standby, Instance::queryHost);
+        var group = new GroupTasks(
+                byHost(members, active, Instance::queryHost), byHost(members, standby, Instance::queryHost), moving);
         String stop = members.values().stream()
                 .map(MemberState::stop)
                 .filter(reason -> !reason.isEmpty())
@@ -117,9 +118,7 @@ public record GroupLeader(TaskPlacement placement, Supplier<Set<String>> matchin
                         stop,
                         matching.get(),
                         "",
-                        activeByQueryHost,
-                        standbyByQueryHost,
-                        moving)));
+                        group)));
         return parts;
     }
 

@@ -19,9 +19,7 @@ import java.util.stream.Stream;
  * @param stop the reason for shutting down all instances; otherwise empty
  * @param matching the topics that match the source patterns, from which all instances derive their tasks
  * @param refusal the reason why this instance is rejected and must shut down; otherwise empty
- * @param activeByQueryHost the active tasks of all instances that serve routed queries, by {@link Instance#queryHost}
- * @param standbyByQueryHost their standby tasks
- * @param moving the tasks of the whole group that are unassigned until their owners have closed them
+ * @param group the hosts of routed queries, and the moving tasks
  */
 public record MemberAssignment(
         Set<TaskId> active,
@@ -32,18 +30,13 @@ public record MemberAssignment(
         String stop,
         Set<String> matching,
         String refusal,
-        Map<String, Set<TaskId>> activeByQueryHost,
-        Map<String, Set<TaskId>> standbyByQueryHost,
-        Set<TaskId> moving) {
+        GroupTasks group) {
     public MemberAssignment {
         active = Set.copyOf(active);
         standby = Set.copyOf(standby);
         activeByHost = copy(activeByHost);
         standbyByHost = copy(standbyByHost);
         matching = Set.copyOf(matching);
-        activeByQueryHost = copy(activeByQueryHost);
-        standbyByQueryHost = copy(standbyByQueryHost);
-        moving = Set.copyOf(moving);
     }
 
     /** Creates an assignment that names no servers of routed queries and no moving tasks. */
@@ -56,34 +49,12 @@ public record MemberAssignment(
             String stop,
             Set<String> matching,
             String refusal) {
-        this(
-                active,
-                standby,
-                activeByHost,
-                standbyByHost,
-                nextRebalance,
-                stop,
-                matching,
-                refusal,
-                Map.of(),
-                Map.of(),
-                Set.of());
+        this(active, standby, activeByHost, standbyByHost, nextRebalance, stop, matching, refusal, GroupTasks.NONE);
     }
 
-    MemberAssignment with(
-            Map<String, Set<TaskId>> actives, Map<String, Set<TaskId>> standbys, Set<TaskId> movingTasks) {
+    MemberAssignment with(GroupTasks tasks) {
         return new MemberAssignment(
-                active,
-                standby,
-                activeByHost,
-                standbyByHost,
-                nextRebalance,
-                stop,
-                matching,
-                refusal,
-                actives,
-                standbys,
-                movingTasks);
+                active, standby, activeByHost, standbyByHost, nextRebalance, stop, matching, refusal, tasks);
     }
 
     /**
@@ -104,5 +75,25 @@ public record MemberAssignment(
     /** Returns the hosts that have a task, in one of the maps by host. */
     public static Stream<String> hostsOf(TaskId task, Map<String, Set<TaskId>> byHost) {
         return Maps.filterValues(byHost, tasks -> tasks.contains(task)).keySet().stream();
+    }
+
+    /**
+     * The tasks of the whole group, which are the same in every member's assignment.
+     *
+     * @param activeByQueryHost the active tasks of the instances that serve routed queries, by {@link Instance#queryHost}
+     * @param standbyByQueryHost their standby tasks
+     * @param moving the tasks that are unassigned until their owners have closed them
+     */
+    public record GroupTasks(
+            Map<String, Set<TaskId>> activeByQueryHost,
+            Map<String, Set<TaskId>> standbyByQueryHost,
+            Set<TaskId> moving) {
+        static final GroupTasks NONE = new GroupTasks(Map.of(), Map.of(), Set.of());
+
+        public GroupTasks {
+            activeByQueryHost = copy(activeByQueryHost);
+            standbyByQueryHost = copy(standbyByQueryHost);
+            moving = Set.copyOf(moving);
+        }
     }
 }

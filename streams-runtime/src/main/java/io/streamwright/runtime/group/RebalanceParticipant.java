@@ -116,7 +116,7 @@ public final class RebalanceParticipant implements GroupParticipant {
     }
 
     private void awaitMovingTasks(MemberAssignment assignment) {
-        if (!assignment.moving().isEmpty() && movingSinceNanos.isEmpty()) {
+        if (!assignment.group().moving().isEmpty() && movingSinceNanos.isEmpty()) {
             movingSinceNanos = OptionalLong.of(clock.nanoTime());
             supervisor.rebalanceUntilReady(Set.of(MOVING_TASKS));
         }
@@ -124,7 +124,7 @@ public final class RebalanceParticipant implements GroupParticipant {
 
     private void run(TaskHolder workers, MemberAssignment assignment) {
         workers.run(assignment.active(), assignment.standby());
-        if (assignment.moving().isEmpty()) {
+        if (assignment.group().moving().isEmpty()) {
             movingSinceNanos = OptionalLong.empty();
             supervisor.ready(MOVING_TASKS); // only now, when the supervisor waits for the tasks that have arrived
         }

@@ -63,8 +63,8 @@ final class KeyRouter {
         QueryTransport others = peers;
         if (others != null) {
             Stream<String> standbys =
-                    request.acceptsStandbys() ? hostsOf(task, assignment.standbyByQueryHost()) : Stream.empty();
-            Stream.concat(hostsOf(task, assignment.activeByQueryHost()), standbys)
+                    request.acceptsStandbys() ? hostsOf(task, assignment.group().standbyByQueryHost()) : Stream.empty();
+            Stream.concat(hostsOf(task, assignment.group().activeByQueryHost()), standbys)
                     .filter(host -> !host.equals(tasks.queryHost()))
                     .forEach(host -> routes.add(new Route(
                             "Instance " + host,
@@ -79,10 +79,11 @@ final class KeyRouter {
         if (peers == null) {
             return "is not on this instance, which queries no others: " + remedy;
         }
-        if (assignment.activeByQueryHost().isEmpty()) {
+        if (assignment.group().activeByQueryHost().isEmpty()) {
             return "is not on this instance, and the group's leader passes on no addresses: finish the upgrade";
         }
         if (assignment
+                .group()
                 .activeByQueryHost()
                 .getOrDefault(tasks.queryHost(), Set.of())
                 .contains(task)) {

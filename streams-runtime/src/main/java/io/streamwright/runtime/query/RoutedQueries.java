@@ -89,7 +89,7 @@ public final class RoutedQueries implements AutoCloseable {
         // address.
         if (tasks.assignment()
                 .filter(first ->
-                        !first.active().equals(first.activeByQueryHost().get(tasks.queryHost())))
+                        !first.active().equals(first.group().activeByQueryHost().get(tasks.queryHost())))
                 .isPresent()) {
             membership.requestRound();
         }
@@ -115,7 +115,7 @@ public final class RoutedQueries implements AutoCloseable {
     /** Returns the addresses of the other instances that serve queries; none if this one sends no queries. */
     public List<String> peers() {
         return tasks.assignment().stream()
-                .flatMap(assignment -> assignment.activeByQueryHost().keySet().stream())
+                .flatMap(assignment -> assignment.group().activeByQueryHost().keySet().stream())
                 .filter(host -> !tasks.queryHost().isEmpty() && !host.equals(tasks.queryHost()))
                 .sorted()
                 .toList();

@@ -7,6 +7,7 @@ import io.streamwright.assign.GroupFormat;
 import io.streamwright.assign.GroupLeader;
 import io.streamwright.assign.Instance;
 import io.streamwright.assign.MemberAssignment;
+import io.streamwright.assign.MemberAssignment.GroupTasks;
 import io.streamwright.assign.Placement;
 import io.streamwright.loop.Clock;
 import io.streamwright.processor.TaskId;
@@ -161,9 +162,7 @@ final class RebalanceParticipantTest {
                         "",
                         Set.of(),
                         "",
-                        Map.of(),
-                        Map.of(),
-                        TASKS),
+                        new GroupTasks(Map.of(), Map.of(), TASKS)),
                 "mine");
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.streamwright.assign.GroupFormat;
 import io.streamwright.assign.Instance;
 import io.streamwright.assign.MemberAssignment;
+import io.streamwright.assign.MemberAssignment.GroupTasks;
 import io.streamwright.assign.MemberState;
 import io.streamwright.processor.TaskId;
 import java.nio.ByteBuffer;
@@ -64,9 +65,7 @@ final class ReleasedMessagesTest {
                 "stop",
                 Set.of("in"),
                 "no",
-                Map.of("a:2", tasks(5)),
-                Map.of("b:2", tasks(6)),
-                Set.of());
+                new GroupTasks(Map.of("a:2", tasks(5)), Map.of("b:2", tasks(6)), Set.of()));
         byte[] released = bytes(
                 "0004 00000001 0003305f31 00000001 0003305f32", // version, active and standby tasks
                 "00000001 0003613a31 00000001 0003305f33", // active tasks by host
