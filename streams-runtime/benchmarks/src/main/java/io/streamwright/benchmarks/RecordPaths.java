@@ -21,7 +21,9 @@ final class RecordPaths {
                     "%n### %s: %d methods in %d classes, %d thread hops%n",
                     engine, path.methods().size(), path.methodsByClass().size(), path.hops());
             console.printLine("Threads: %s%n", String.join(" -> ", path.threads()));
-            path.methodsByClass().forEach((name, methods) -> console.printLine("%4d %s", methods, name));
+            path.methodsByClass()
+                    .forEach((name, methods) ->
+                            console.printLine("%4d %s: %s", methods.size(), name, String.join(" ", methods)));
         }
     }
 }

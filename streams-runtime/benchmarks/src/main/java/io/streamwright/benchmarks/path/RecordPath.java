@@ -1,7 +1,8 @@
 package io.streamwright.benchmarks.path;
 
-import static java.util.stream.Collectors.counting;
 import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.mapping;
+import static java.util.stream.Collectors.toList;
 
 import com.google.common.base.Throwables;
 import io.streamwright.benchmarks.path.Entries.Entry;
@@ -32,7 +33,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
  * @param threads the threads in the order in which they work on the record, until the one that polled it knows of the commit; without
  *     those of Kafka's clients
  */
-public record RecordPath(List<String> methods, SortedMap<String, Long> methodsByClass, List<String> threads) {
+public record RecordPath(List<String> methods, SortedMap<String, List<String>> methodsByClass, List<String> threads) {
     private static final int WARM_UP_RECORDS = 10;
     private static final int MEASURED_RECORDS = 7;
     private static final Duration IDLE_TIME = Duration.ofSeconds(12);
@@ -139,7 +140,14 @@ public record RecordPath(List<String> methods, SortedMap<String, Long> methodsBy
         threads.subList(threads.lastIndexOf(threads.get(0)) + 1, threads.size()).clear();
         List<String> methods = entries.stream().map(Entry::method).distinct().toList();
         return new RecordPath(
-                methods, methods.stream().collect(groupingBy(RecordPath::classOf, TreeMap::new, counting())), threads);
+                methods,
+                methods.stream()
+                        .collect(groupingBy(RecordPath::classOf, TreeMap::new, mapping(RecordPath::nameOf, toList()))),
+                threads);
+    }
+
+    private static String nameOf(String method) {
+        return method.substring(method.indexOf('#') + 2, method.indexOf('('));
     }
 
     private static String classOf(String method) {
