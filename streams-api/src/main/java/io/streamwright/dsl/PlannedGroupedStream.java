@@ -1,5 +1,6 @@
 package io.streamwright.dsl;
 
+import io.streamwright.dsl.operator.AggregateStep;
 import static java.util.Objects.requireNonNull;
 
 import io.streamwright.dsl.operator.AggregateStream;
@@ -88,13 +89,12 @@ final class PlannedGroupedStream<K extends @Nullable Object, V extends @Nullable
     }
 
     private KTable<K, Long> countIn(Named named, Materialized<K, Long, KeyValueStore<Bytes, byte[]>> materialized) {
-        Aggregator<K, V, Long> adder = (key, value, count) -> count + 1;
         return aggregateIn(
                 AGGREGATE,
                 named,
                 materialized,
                 new SerdePair<>(serdes.key(), Serdes.Long()),
-                role -> AggregateStream.aggregating(() -> 0L, adder, role),
+                role -> AggregateStream.adding(AggregateStep.<K, V>counting(), role),
                 Optional.of(Combiner.COUNT));
     }
 

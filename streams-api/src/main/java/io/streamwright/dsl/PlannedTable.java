@@ -429,10 +429,8 @@ final class PlannedTable<K extends @Nullable Object, V extends @Nullable Object>
     @Override
     public KStream<K, V> toStream(Named named) {
         String node = recorder.nodeName(nameOf(named), "KTABLE-TOSTREAM-");
-        ValueMapperWithKey<K, Change<V>, @Nullable V> newest = (key, change) -> change.newValue();
-        FixedKeyProcessorSupplier<K, Change<V>, @Nullable V> work =
-                RecordSteps.<K, Change<V>, @Nullable V>mapValues(newest);
-        StreamStep step = recorder.step(node, List.of(origin), Effect.NONE, new StepWork.FixedKey(work));
+        
+        StreamStep step = recorder.step(node, List.of(origin), Effect.NONE, new StepWork.FixedKey(RecordSteps.newValues()));
         return new PlannedStream<>(recorder, step.id(), node, serdes, false);
     }
 

@@ -1,5 +1,6 @@
 package io.streamwright.dsl.operator;
 
+import java.util.Optional;
 import io.streamwright.kstream.Aggregator;
 import io.streamwright.kstream.Initializer;
 import io.streamwright.kstream.Reducer;
@@ -32,7 +33,7 @@ public final class AggregateStream<K, V, A> extends TableProcessor<@Nullable K, 
     }
 
     /**
-     * Returns the processor supplier for {@code KGroupedStream.aggregate} and {@code count}.
+     * Returns the processor supplier for {@code KGroupedStream.aggregate}.
      *
      * @param role names the result's store and says how its updates are forwarded
      */
@@ -57,9 +58,7 @@ public final class AggregateStream<K, V, A> extends TableProcessor<@Nullable K, 
     }
 
     @Override
-    boolean aggregates() {
-        return true;
-    }
+    Optional<AggregateStep<?, ?, ?>> aggregation() { return Optional.of(adding); }
 
     @Override
     public void process(Record<@Nullable K, @Nullable V> record) {
@@ -71,10 +70,9 @@ public final class AggregateStream<K, V, A> extends TableProcessor<@Nullable K, 
         }
         StoredTable<K, A> aggregates = Objects.requireNonNull(table, "store of an aggregation");
         StoredRow<K, A> stored = aggregates.row(key, record.timestamp());
-        ValueAndTimestamp<A> row = stored.read();
-        A before = ValueAndTimestamp.getValueOrNull(row);
+        A before = stored.value();
         A after = adding.apply(key, value, before);
-        long timestamp = row == null ? record.timestamp() : Math.max(record.timestamp(), row.timestamp());
+        long timestamp = before == null ? record.timestamp() : Math.max(record.timestamp(), stored.timestamp());
         @SuppressWarnings("NullAway") // the key was checked above, and withKey() would copy the record
         Record<K, ?> keyed = record;
         aggregates.update(keyed, after, timestamp, stored);

@@ -1,5 +1,6 @@
 package io.streamwright.dsl.operator;
 
+import java.util.Optional;
 import io.streamwright.errors.StreamsException;
 import io.streamwright.kstream.Aggregator;
 import io.streamwright.kstream.Initializer;
@@ -54,9 +55,7 @@ public final class AggregateTable<K, V, A> extends TableProcessor<K, Change<V>, 
     }
 
     @Override
-    boolean aggregates() {
-        return true;
-    }
+    Optional<AggregateStep<?, ?, ?>> aggregation() { return Optional.of(adding); }
 
     @Override
     public void process(Record<K, Change<V>> record) {

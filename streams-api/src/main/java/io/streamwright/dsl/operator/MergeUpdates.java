@@ -45,7 +45,7 @@ public final class MergeUpdates<K, V> extends ContextualProcessor<K, CogroupUpda
             role.unforwarded().ifPresent(unforwarded -> current.enter(unforwarded, update.store()));
             entered = true;
         }
-        current.send(record, update.update());
+        current.send(record, update.value(), update.timestamp(), update.before(), update.after());
     }
 
     @Override

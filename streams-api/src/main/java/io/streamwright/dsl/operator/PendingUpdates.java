@@ -62,29 +62,29 @@ final class PendingUpdates<K, V> extends TableUpdates<K, V> {
      * Caches an update until the commit, merging it with any cached update of the same key.
      *
      * @param cause the record that caused the update, whose headers are forwarded with it
-     * @param update must include the replaced row ({@code before})
+     * @param before must not be null
      */
     @Override
-    public void send(Record<K, ?> cause, RowUpdate<K, V> update) {
-        byte[] id = update.after().id();
-        int hash = update.after().idHash();
+    public void send(Record<K, ?> cause, @Nullable V value, long timestamp, @Nullable StoredRow<K, V> before, StoredRow<K, V> after) {
+        byte[] id = after.id();
+        int hash = after.idHash();
         Pending<K, V> pending = byKey.find(id, hash);
         if (pending == null) {
-            pending = new Pending<>(id, Objects.requireNonNull(update.before()));
+            pending = new Pending<>(id, Objects.requireNonNull(before));
             byKey.add(pending, hash);
             count();
         } else {
             if (pending.forwarded) {
                 pending.forwarded = false;
-                pending.before = Objects.requireNonNull(update.before());
+                pending.before = Objects.requireNonNull(before);
                 count();
             }
             byKey.written(pending);
         }
-        pending.after = update.after();
+        pending.after = after;
         pending.window = cause.key() instanceof Windowed<?> windowed ? windowed.window() : null;
         // A deletion has no row to take its time from.
-        pending.timestamp = update.after().exists() ? update.timestamp() : cause.timestamp();
+        pending.timestamp = after.exists() ? timestamp : cause.timestamp();
         pending.headers = HeaderCopies.of(cause);
         pending.origin = context.recordMetadata().orElse(null);
     }
@@ -144,7 +144,7 @@ final class PendingUpdates<K, V> extends TableUpdates<K, V> {
             return;
         }
         context.emit(pending, sendsOldValues, () -> {
-            Change<V> change = new Change<>(pending.after.value(), sendsOldValues ? pending.before.value() : null);
+            Change<V> change = new Change<>(pending.after.value(), sendsOldValues ? pending.before.value() : null, true);
             context.forward(
                     new Record<>(pending.readKey(), change, pending.timestamp, pending.headers),
                     Optional.ofNullable(pending.origin));

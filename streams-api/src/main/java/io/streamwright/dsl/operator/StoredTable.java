@@ -1,5 +1,6 @@
 package io.streamwright.dsl.operator;
 
+import java.util.Optional;
 import io.streamwright.processor.PunctuationType;
 import io.streamwright.processor.StateStore;
 import io.streamwright.processor.api.ProcessorContext;
@@ -33,6 +34,7 @@ public final class StoredTable<K, V> {
 
     private final ProcessorContext<K, Change<V>> context;
     private final StateStore store;
+private final boolean isVersioned;
     private final TableStore<K, V> rows;
     private final TableUpdates<K, V> updates;
     /** Decides which rows have outlived the table's time to live; null if the table has none. */
@@ -52,6 +54,7 @@ public final class StoredTable<K, V> {
             @Nullable RowExpiry<K> ttl) {
         this.context = context;
         this.store = store;
+this.isVersioned = store instanceof VersionedKeyValueStore<?, ?>;
         this.rows = rows;
         this.updates = updates;
         this.ttl = ttl;
@@ -60,18 +63,18 @@ public final class StoredTable<K, V> {
     /**
      * Opens an operator's table; returns null if it is not materialized.
      *
-     * @param aggregates whether the operator reads each {@link #row} before it updates it
+     * @param aggregation present if the operator reads each {@link #row} before it updates it
      */
     static <K, V> @Nullable StoredTable<K, V> open(
-            ProcessorContext<K, Change<V>> context, TableRole role, boolean aggregates) {
+            ProcessorContext<K, Change<V>> context, TableRole role, Optional<AggregateStep<?, ?, ?>> aggregation) {
         if (role.store().isEmpty()) {
             return null;
         }
         StateStore store = TableStores.table(context, role.store().get());
         TableUpdates<K, V> updates = TableUpdates.of(context, role);
         role.unforwarded().ifPresent(unforwarded -> updates.enter(unforwarded, store));
-        TableStore<K, V> rows = aggregates && role.timeToLiveMs().isEmpty()
-                ? updates.aggregatesIn(store, context, role)
+        TableStore<K, V> rows = aggregation.isPresent() && role.timeToLiveMs().isEmpty()
+                ? updates.aggregatesIn(store, context, role, aggregation.get())
                 : TableStores.serialized(store);
         if (role.timeToLiveMs().isEmpty()) {
             return new StoredTable<>(context, store, rows, updates, null);
@@ -161,15 +164,15 @@ public final class StoredTable<K, V> {
             DroppedRecords.late(logger, context, ttl.lateness(store.name(), timestamp));
             return;
         }
-        RowUpdate<K, V> update = RowUpdate.write(rows, cause.key(), value, timestamp, before);
-        if (update.after().validToMs() == VersionedKeyValueStore.PUT_RETURN_CODE_NOT_PUT) {
+        StoredRow<K, V> after = rows.write( cause.key(), value, timestamp, before);
+        if (isVersioned && after.validToMs() == VersionedKeyValueStore.PUT_RETURN_CODE_NOT_PUT) {
             DroppedRecords.late(
                     logger,
                     context,
                     "timestamp " + timestamp + " is older than the history retention of versioned store "
                             + store.name());
         } else {
-            updates.send(cause, update);
+            updates.send(cause, value, timestamp, before, after);
         }
     }
 
@@ -207,12 +210,12 @@ public final class StoredTable<K, V> {
         StoredRow<K, V> before = rows.row(key);
         if (before.exists() && expiry.isExpired(before.timestamp(), timeMs)) {
             long endMs = expiry.endOf(before.timestamp());
-            RowUpdate<K, V> deletion = RowUpdate.write(rows, key, null, endMs, before);
+            StoredRow<K, V> deleted = rows.write( key, null, endMs, before);
             OperatorNotes.of(context)
                     .emit(
                             () -> new HeldResult(before.id(), before.serializedKey(), null, endMs),
                             updates.usesOldValue(),
-                            () -> updates.send(new Record<K, @Nullable Object>(key, null, endMs), deletion));
+                            () -> updates.send(new Record<K, @Nullable Object>(key, null, endMs), null, endMs, before, deleted));
         }
     }
 

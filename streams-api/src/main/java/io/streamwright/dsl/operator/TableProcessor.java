@@ -1,5 +1,6 @@
 package io.streamwright.dsl.operator;
 
+import java.util.Optional;
 import io.streamwright.processor.api.ContextualProcessor;
 import io.streamwright.processor.api.EmitOnCommit;
 import io.streamwright.processor.api.ProcessorContext;
@@ -17,15 +18,13 @@ public abstract class TableProcessor<KIn extends @Nullable Object, VIn extends @
         this.role = role;
     }
 
-    /** Returns whether it reads each row before it updates it, as an aggregation does. */
-    boolean aggregates() {
-        return false;
-    }
+    /** Returns the step that it applies to each row that it reads and then updates; empty if it is no such aggregation. */
+Optional<AggregateStep<?, ?, ?>> aggregation() { return Optional.empty(); }
 
     @Override
     public void init(ProcessorContext<K, Change<V>> context) {
         super.init(context);
-        table = StoredTable.open(context, role, aggregates());
+        table = StoredTable.open(context, role, aggregation());
     }
 
     @Override

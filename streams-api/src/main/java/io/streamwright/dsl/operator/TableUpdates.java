@@ -1,5 +1,7 @@
 package io.streamwright.dsl.operator;
 
+import io.streamwright.topology.StoredRow;
+import org.jspecify.annotations.Nullable;
 import io.streamwright.StreamsConfig;
 import io.streamwright.processor.StateStore;
 import io.streamwright.processor.api.ProcessorContext;
@@ -57,17 +59,15 @@ public abstract class TableUpdates<K, V> {
     public void enter(UnforwardedUpdates unforwarded, StateStore store) {}
 
     /** Returns the rows for an aggregation that reads and writes its store through them alone. */
-    public final TableStore<K, V> aggregatesIn(StateStore store, ProcessorContext<?, ?> context, TableRole role) {
+    public final TableStore<K, V> aggregatesIn(StateStore store, ProcessorContext<?, ?> context, TableRole role, AggregateStep<?, ?, ?> step) {
         if (!(this instanceof PendingUpdates<K, V> cache)
                 || OperatorNotes.of(context).sharesStore(store.name())) {
             return TableStores.serialized(store);
         }
         Object requested = context.appConfigs().get(StreamsConfig.DSL_AGGREGATES_AS_OBJECTS_CONFIG);
-        return new LiveAggregates<>(
-                store,
-                cache,
-                role.unforwarded().isEmpty()
-                        && Boolean.parseBoolean(String.valueOf(requested).trim()));
+        boolean defersWrites = role.unforwarded().isEmpty() && Boolean.parseBoolean(String.valueOf(requested).trim());
+// A count changes with every update, so no object of it is used again.
+return step instanceof AggregateStep.Counting<?, ?> && !defersWrites ? TableStores.serialized(store) : new LiveAggregates<>(store, cache, defersWrites);
     }
 
     /** Returns whether only the last update of each key in a transaction is forwarded. */
@@ -82,8 +82,12 @@ public abstract class TableUpdates<K, V> {
      * Forwards a table update downstream, or holds it until the commit if caching is enabled.
      *
      * @param cause the record that caused the update, with the row's key
+     * @param value the new value as user code returned it; valid only while the current record is processed
+     * @param timestamp the row's time
+     * @param before the row that was replaced; may be null unless this {@link #usesOldValue}
+     * @param after the row that was written
      */
-    public abstract void send(Record<K, ?> cause, RowUpdate<K, V> update);
+    public abstract void send(Record<K, ?> cause, @Nullable V value, long timestamp, @Nullable StoredRow<K, V> before, StoredRow<K, V> after);
 
     /** Forwards the updates that were cached until commit. */
     public void emitPending() {}
@@ -103,12 +107,12 @@ public abstract class TableUpdates<K, V> {
         }
 
         @Override
-        public void send(Record<K, ?> cause, RowUpdate<K, V> update) {
+        public void send(Record<K, ?> cause, @Nullable V value, long timestamp, @Nullable StoredRow<K, V> before, StoredRow<K, V> after) {
             V oldValue =
-                    sendsOldValues ? Objects.requireNonNull(update.before()).value() : null;
-            boolean latest = update.after().validToMs() == VersionedKeyValueStore.PUT_RETURN_CODE_VALID_TO_UNDEFINED;
-            context.forward(cause.withValue(new Change<>(update.value(), oldValue, latest))
-                    .withTimestamp(update.timestamp()));
+                    sendsOldValues ? Objects.requireNonNull(before).value() : null;
+            boolean latest = after.validToMs() == VersionedKeyValueStore.PUT_RETURN_CODE_VALID_TO_UNDEFINED;
+            context.forward(cause.withValue(new Change<>(value, oldValue, latest))
+                    .withTimestamp(timestamp));
         }
     }
 
@@ -128,8 +132,8 @@ public abstract class TableUpdates<K, V> {
         }
 
         @Override
-        public void send(Record<K, ?> cause, RowUpdate<K, V> update) {
-            context.forward(cause.withValue(new CogroupUpdate<>(update, store)));
+        public void send(Record<K, ?> cause, @Nullable V value, long timestamp, @Nullable StoredRow<K, V> before, StoredRow<K, V> after) {
+            context.forward(cause.withValue(new CogroupUpdate<>(value, timestamp, before, after, store)));
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.streamwright.task.graph;
 
+import io.streamwright.topology.ValueStep;
 import io.streamwright.Dialect;
 import io.streamwright.errors.StreamsException;
 import io.streamwright.metrics.MetricGroup;
@@ -98,7 +99,8 @@ final class ProcessorStep extends GraphNode {
         Processor<@Nullable Object, @Nullable Object, Object, Object> created;
         if (definition.work() instanceof ProcessorNode.FixedKey fixed) {
             instance = newInstance(fixed.supplier());
-            created = new FixedKeyRun((FixedKeyProcessor<@Nullable Object, @Nullable Object, Object>) instance);
+            created = instance instanceof ValueStep<?, ?, ?>
+? (Processor<@Nullable Object, @Nullable Object, Object, Object>) instance : new FixedKeyRun((FixedKeyProcessor<@Nullable Object, @Nullable Object, Object>) instance);
         } else {
             instance = newInstance(((ProcessorNode.FreeKey) definition.work()).supplier());
             created = (Processor<@Nullable Object, @Nullable Object, Object, Object>) instance;

@@ -44,8 +44,8 @@ final class PendingUpdatesTest {
     private static <K> void add(
             PendingUpdates<K, String> pending, TableStore<K, String> rows, Record<K, Change<String>> update) {
         StoredRow<K, String> before = rows.write(update.key(), update.value().oldValue(), 1, null);
-        pending.send(
-                update, RowUpdate.write(rows, update.key(), update.value().newValue(), update.timestamp(), before));
+        String value = update.value().newValue();
+pending.send(update, value, update.timestamp(), before, rows.write(update.key(), value, update.timestamp(), before));
     }
 
     private static Record<String, Change<String>> update(String key, String newValue, String oldValue, long timestamp) {

@@ -1,5 +1,7 @@
 package io.streamwright.dsl.operator.stateless;
 
+import io.streamwright.topology.ValueStep;
+import io.streamwright.processor.api.Record;
 import io.streamwright.dsl.operator.DroppedRecords;
 import io.streamwright.kstream.Predicate;
 import io.streamwright.processor.api.ContextualFixedKeyProcessor;
@@ -13,7 +15,7 @@ import org.slf4j.LoggerFactory;
 
 /** Implements {@code KStream.filter} and {@code filterNot}. */
 public final class FilterRecords<K extends @Nullable Object, V extends @Nullable Object>
-        extends ContextualFixedKeyProcessor<K, V, V> {
+        extends ValueStep<K, V, V> {
     private static final Logger logger = LoggerFactory.getLogger(FilterRecords.class);
 
     private final Predicate<? super K, ? super V> predicate;
@@ -43,9 +45,9 @@ public final class FilterRecords<K extends @Nullable Object, V extends @Nullable
     }
 
     @Override
-    public void process(FixedKeyRecord<K, V> record) {
+    public void process(Record<K, V> record) {
         if (predicate.test(record.key(), record.value()) == accepted) {
-            context().forward(record);
+            children.accept(record.withValue(record.value()));
         } else if (needsKey && context() instanceof OperatorNotes) {
             DroppedRecords.report(logger, context(), "a record that is grouped or joined by key needs a key");
         } else {

@@ -1,5 +1,7 @@
 package io.streamwright.dsl.operator.stateless;
 
+import io.streamwright.topology.ValueStep;
+import io.streamwright.dsl.operator.Change;
 import io.streamwright.KeyValue;
 import io.streamwright.kstream.ForeachAction;
 import io.streamwright.kstream.KeyValueMapper;
@@ -30,11 +32,11 @@ public final class RecordSteps {
     /** Implements {@code KStream.peek}. */
     public static <K extends @Nullable Object, V extends @Nullable Object> FixedKeyProcessorSupplier<K, V, V> peek(
             ForeachAction<? super K, ? super V> action) {
-        return () -> new ContextualFixedKeyProcessor<K, V, V>() {
+        return () -> new ValueStep<K, V, V>() {
             @Override
-            public void process(FixedKeyRecord<K, V> record) {
+            public void process(Record<K, V> record) {
                 action.apply(record.key(), record.value());
-                context().forward(record);
+children.accept(record.withValue(record.value()));
             }
         };
     }
@@ -66,16 +68,26 @@ public final class RecordSteps {
     public static <K extends @Nullable Object, V extends @Nullable Object, VOut extends @Nullable Object>
             FixedKeyProcessorSupplier<K, V, VOut> mapValues(
                     ValueMapperWithKey<? super K, ? super V, ? extends VOut> mapper) {
-        return () -> new ContextualFixedKeyProcessor<K, V, VOut>() {
+        return () -> new ValueStep<K, V, VOut>() {
             @Override
-            public void process(FixedKeyRecord<K, V> record) {
+            public void process(Record<K, V> record) {
                 VOut value = mapper.apply(record.key(), record.value());
-                context().forward(record.withValue(value));
+                children.accept(record.withValue(value));
             }
         };
     }
 
-    /** Implements {@code KStream.map}. */
+    /** Implements {@code KTable.toStream}. */
+public static <K, V> FixedKeyProcessorSupplier<K, Change<V>, @Nullable V> newValues() {
+return () -> new ValueStep<K, Change<V>, @Nullable V>() {
+@Override
+public void process(Record<K, Change<V>> record) {
+children.accept(record.<@Nullable V>withValue(record.value().newValue()));
+}
+};
+}
+
+/** Implements {@code KStream.map}. */
     public static <
                     K extends @Nullable Object,
                     V extends @Nullable Object,
@@ -98,14 +110,14 @@ public final class RecordSteps {
     public static <K extends @Nullable Object, V extends @Nullable Object, VOut extends @Nullable Object>
             FixedKeyProcessorSupplier<K, V, VOut> flatMapValues(
                     ValueMapperWithKey<? super K, ? super V, ? extends Iterable<? extends VOut>> mapper) {
-        return () -> new ContextualFixedKeyProcessor<K, V, VOut>() {
+        return () -> new ValueStep<K, V, VOut>() {
             @Override
-            public void process(FixedKeyRecord<K, V> record) {
+            public void process(Record<K, V> record) {
                 Iterable<? extends VOut> made = Objects.requireNonNull(
                         mapper.apply(record.key(), record.value()),
                         "a mapper of flatMapValues() returned null: return an empty list to drop the record");
                 for (VOut value : made) {
-                    context().forward(record.withValue(value));
+                    children.accept(record.withValue(value));
                 }
             }
         };

@@ -1,12 +1,12 @@
 package io.streamwright.dsl.operator.window;
 
+import io.streamwright.topology.StoredRow;
 import com.google.common.math.LongMath;
 import io.streamwright.KeyValue;
 import io.streamwright.dsl.operator.AggregateStep;
 import io.streamwright.dsl.operator.Change;
 import io.streamwright.dsl.operator.Clocks;
 import io.streamwright.dsl.operator.DroppedRecords;
-import io.streamwright.dsl.operator.RowUpdate;
 import io.streamwright.dsl.operator.TableRole;
 import io.streamwright.dsl.operator.TableStores;
 import io.streamwright.dsl.operator.TableUpdates;
@@ -186,9 +186,9 @@ public final class AggregateSessions<K, V extends @Nullable Object, A>
         }
         TableStore<Windowed<K>, A> rows = TableStores.serialized(current.store);
         long endMs = session.window().end();
-        current.updates.send(
-                cause.withKey(session).withTimestamp(endMs),
-                RowUpdate.write(rows, session, after, endMs, rows.row(session)));
+        StoredRow<Windowed<K>, A> before = rows.row(session);
+StoredRow<Windowed<K>, A> written = rows.write(session, after, endMs, before);
+current.updates.send(cause.withKey(session).withTimestamp(endMs), after, endMs, before, written);
     }
 
     @Override

@@ -3,7 +3,6 @@ package io.streamwright.dsl.operator.window;
 import io.streamwright.dsl.operator.AggregateStep;
 import io.streamwright.dsl.operator.Change;
 import io.streamwright.dsl.operator.DroppedRecords;
-import io.streamwright.dsl.operator.RowUpdate;
 import io.streamwright.dsl.operator.TableRole;
 import io.streamwright.dsl.operator.TableStores;
 import io.streamwright.dsl.operator.TableUpdates;
@@ -46,7 +45,7 @@ final class WindowRows<K, V extends @Nullable Object, A> {
         this.context = context;
         this.store = TableStores.table(context, role.store().orElseThrow());
         this.updates = TableUpdates.of(context, role);
-        this.rows = windowing.isSliding() ? TableStores.serialized(store) : updates.aggregatesIn(store, context, role);
+        this.rows = windowing.isSliding() ? TableStores.serialized(store) : updates.aggregatesIn(store, context, role, adding);
         this.adding = adding;
         this.closed = new ClosedWindows<>(windowing, store, context);
         this.forwardsChanges = emission == EmitStrategy.StrategyType.ON_WINDOW_UPDATE;
@@ -91,9 +90,9 @@ final class WindowRows<K, V extends @Nullable Object, A> {
 
     private void write(
             Record<K, ?> cause, Windowed<K> key, StoredRow<Windowed<K>, A> before, @Nullable A after, long timestamp) {
-        RowUpdate<Windowed<K>, A> update = RowUpdate.write(rows, key, after, timestamp, before);
+        StoredRow<Windowed<K>, A> written = rows.write( key, after, timestamp, before);
         if (forwardsChanges) {
-            updates.send(cause.withKey(key), update);
+            updates.send(cause.withKey(key), after, timestamp, before, written);
         } else {
             closed.written(key.window());
         }
