@@ -9,7 +9,10 @@ import org.jspecify.annotations.Nullable;
  * memory, and the caller must store that number, or the compiler removes the read.
  */
 public final class Prefetch {
-    private Prefetch() {}
+    /** Fewer records or entries than this are not worth a pass of their own. */
+public static final int MIN_BATCH = 8;
+
+private Prefetch() {}
 
     /** Reads the length and the last byte of an array, since even a short one often spans two cache lines. */
     public static int array(byte @Nullable [] bytes) {

@@ -5,7 +5,7 @@ import io.streamwright.errors.ErrorCategory;
 import io.streamwright.metrics.DropSite;
 import io.streamwright.metrics.MetricGroup;
 import io.streamwright.metrics.Samples;
-import io.streamwright.metrics.TaskWork;
+import io.streamwright.task.TaskReporter;
 import io.streamwright.metrics.WorkerMeter;
 import io.streamwright.processor.TaskId;
 import io.streamwright.task.TaskStatus;
@@ -25,8 +25,8 @@ final class TaskMeter implements AutoCloseable {
     private final Samples commitMs = new Samples();
     private final Map<DropSite, AtomicLong> drops = new HashMap<>();
 
-    private TaskWork work = TaskWork.NONE;
-    private long allProcessNanos;
+    
+    private long records; private long allProcessNanos;
     // Volatile: gauges are read by any thread.
     private volatile TaskStatus status = TaskStatus.NONE;
     private volatile int openIterators;
@@ -108,19 +108,24 @@ final class TaskMeter implements AutoCloseable {
     }
 
     /**
-     * Records a turn that has just ended.
-     *
-     * @param start from {@link WorkerMeter#now}
-     * @param total the task's work including this turn
-     */
-    void ran(long start, TaskWork total) {
-        long nanos = worker.ran(worker.now() - start, total.minus(work));
-        if (nanos > 0) {
-            allProcessNanos += nanos;
-            processNanos.record((double) nanos / (total.records() - work.records()));
-        }
-        work = total;
-    }
+ * Records a turn that has just ended.
+ *
+ * @param start from {@link WorkerMeter#now}
+ */
+void ran(long start, TaskReporter reporter) {
+long nanos = worker.now() - start;
+long inPunctuations = reporter.reportPunctuations(worker, nanos);
+nanos -= inPunctuations;
+long count = reporter.records() - records;
+if (count > 0) {
+records += count;
+allProcessNanos += nanos;
+processNanos.record((double) nanos / count);
+worker.processed(count, nanos);
+} else if (!reporter.reportRestore(worker, nanos)) {
+worker.committing(start + inPunctuations);
+}
+}
 
     /**
      * Updates the published values.

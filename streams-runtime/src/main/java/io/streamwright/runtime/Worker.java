@@ -353,7 +353,7 @@ final class Worker {
                         || engine.globalLoop().filter(GlobalLoop::isStuck).isPresent());
         boolean worked = scheduled.task().step(nowMs);
         if (worked) {
-            scheduled.meter().ran(start, scheduled.task().reporter().work());
+            scheduled.meter().ran(start, scheduled.task().reporter());
         }
         return worked;
     }

@@ -42,13 +42,16 @@ public class TransactionalStore implements StoreBytes {
     private final CurrentRecord current;
     private final Supplier<Map<TopicPartition, Long>> consumed;
     private final OpenIterators iterators;
-    private final Prefetcher prefetcher;
+    
     private final StoreMeter meter = StoreMeter.create();
     private Overlay open = new Overlay();
     /** The writes of the transaction whose commit is in flight, or null. */
     private @Nullable Overlay committing;
 
-    private @Nullable Follower follower;
+    /** Null until the task has a batch of records to prefetch for. */
+private @Nullable Prefetcher prefetcher;
+
+private @Nullable Follower follower;
     private @Nullable TaskView view;
     /** The key of the last {@link #getOften}, while {@code oftenValue} is its value. */
     private @Nullable Bytes oftenKey;
@@ -81,14 +84,14 @@ public class TransactionalStore implements StoreBytes {
         this.iterators = new OpenIterators(name);
         this.owner = owner;
         this.committed = committed;
-        this.prefetcher = new Prefetcher(committed);
+        
         this.current = current;
     }
 
     @Override
     public byte @Nullable [] get(Bytes key) {
         check();
-        prefetcher.read(key);
+        if (prefetcher != null) { prefetcher.read(key); }
         Overlay.Write write = open.find(key);
         return write != null ? write.value() : valueBeforeOpen(key);
     }
@@ -128,15 +131,16 @@ public class TransactionalStore implements StoreBytes {
     }
 
     boolean wantsPrefetch() {
-        return prefetcher.isWanted();
-    }
+        return prefetcher().isWanted(); }
+
+private Prefetcher prefetcher() { if (prefetcher == null) { prefetcher = new Prefetcher(committed); } return prefetcher; }
 
     /**
      * Loads the committed and uncommitted entries for the keys of the next input records. Returns false, and does
      * nothing, unless the store is read by those keys.
      */
     boolean prefetch(List<byte[]> recordKeys, int[] hashes) {
-        if (!prefetcher.nextBatch(recordKeys)) {
+        if (!prefetcher().nextBatch(recordKeys)) {
             return false;
         }
         if (committing != null) {

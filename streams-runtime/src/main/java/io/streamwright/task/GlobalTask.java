@@ -434,7 +434,7 @@ public final class GlobalTask implements TaskDefinition.GlobalStores, AutoClosea
         @Override
         public void apply(FetchedRecords fetched) {
             guarded(store, () -> {
-                long deadlineMs = context.environment().monotonicMs() + MAX_STEP_MS;
+                long deadlineMs = context.clock().monotonicMs() + MAX_STEP_MS;
                 long position = feed(store).process(fetched, RECORDS_PER_STEP, deadlineMs);
                 positions(store).put(key(store, fetched.partition()), position);
                 if (sourceTopics.containsKey(store)) {

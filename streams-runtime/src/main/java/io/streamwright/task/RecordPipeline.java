@@ -1,5 +1,6 @@
 package io.streamwright.task;
 
+import io.streamwright.topology.Prefetch;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import com.google.common.primitives.Longs;
@@ -17,7 +18,6 @@ import io.streamwright.task.graph.WorkUnits;
 import io.streamwright.task.graph.WorkUnits.EarlierEffects;
 import io.streamwright.task.input.InputQueue;
 import io.streamwright.task.input.InputQueues;
-import io.streamwright.task.input.InputRecord;
 import io.streamwright.task.input.OffsetKeeper;
 import io.streamwright.task.input.TableGate;
 import io.streamwright.task.input.TaskInputs;
@@ -199,7 +199,7 @@ final class RecordPipeline implements TransactionParticipant {
      * @param clockStride the number of records between two checks of {@code deadlineMs}
      */
     private boolean processBatch(long nowMs, long deadlineMs, int clockStride) {
-        boolean prefetches = context.stores().wantsPrefetch();
+        boolean prefetches = queues.size() >= Prefetch.MIN_BATCH && context.stores().wantsPrefetch();
         int allQueues = queues.all().size();
         int checkedQueues = -1;
         int untilClock = clockStride;
@@ -240,7 +240,7 @@ final class RecordPipeline implements TransactionParticipant {
                 return false;
             }
             if (--untilClock == 0) {
-                if (context.environment().monotonicMs() >= deadlineMs) {
+                if (context.clock().monotonicMs() >= deadlineMs) {
                     return false;
                 }
                 untilClock = clockStride;
@@ -257,9 +257,10 @@ final class RecordPipeline implements TransactionParticipant {
     }
 
     private void processNext(InputQueue queue) {
-        InputRecord next = queue.take();
-        long timestamp = next.record().timestamp();
-        context.cursor().enterRecord(queue.partition(), next.raw(), timestamp);
+        LogRecord raw = queue.nextRaw();
+Record<@Nullable Object, @Nullable Object> next = queue.take();
+        long timestamp = next.timestamp();
+        context.cursor().enterRecord(queue.partition(), raw, timestamp);
         time.onRecord(timestamp);
         if (taken.next()) {
             latenessMs.record((double) Math.max(0, context.time().streamTime() - timestamp));
@@ -268,10 +269,10 @@ final class RecordPipeline implements TransactionParticipant {
         budget.size.taken();
         Setbacks setbacks = context.setbacksIfAny();
         if (setbacks != null) {
-            setbacks.search().taken(queue.partition(), next.raw().offset());
+            setbacks.search().taken(queue.partition(), raw.offset());
         }
         isInRecord = true;
-        delivery.deliver(queue, next.raw(), next.record());
+        delivery.deliver(queue, raw, next);
         context.clearInterrupt();
         if (context.usesPunctuations() && !context.clocks().isPaused()) {
             punctuations.byStreamTime();
@@ -296,7 +297,7 @@ final class RecordPipeline implements TransactionParticipant {
 
     @Override
     public void emitPending() {
-        flush(() -> time.advance(graph::emitPending, punctuations::inPass));
+        flush(() -> time.advance(graph::advanceTime, graph::emitPending, punctuations::inPass));
         if (steps != null) {
             steps.work.beforeCommit(context);
         }
@@ -304,10 +305,10 @@ final class RecordPipeline implements TransactionParticipant {
 
     private void flush(Runnable emission) {
         long updates = context.cachedUpdates();
-        long startMs = context.environment().monotonicMs();
+        long startMs = context.clock().monotonicMs();
         budget.startEmission();
         emission.run();
-        budget.flushed(updates, context.environment().monotonicMs() - startMs);
+        budget.flushed(updates, context.clock().monotonicMs() - startMs);
         context.clearCachedUpdates();
         faults.check();
         context.clearInterrupt();

@@ -73,11 +73,11 @@ final class StepsBetweenRecords implements TransactionalState {
      */
     boolean fireTimers() {
         context.setbacks().approachingRecord();
-        long deadlineMs = context.environment().monotonicMs() + TransactionBudget.MAX_EMISSION_MS;
+        long deadlineMs = context.clock().monotonicMs() + TransactionBudget.MAX_EMISSION_MS;
         while (runNext()) {
             if (budget.isFull()
                     || context.clocks().isPaused()
-                    || context.environment().monotonicMs() >= deadlineMs) {
+                    || context.clock().monotonicMs() >= deadlineMs) {
                 return false;
             }
         }

@@ -196,7 +196,7 @@ public final class Task {
         if (commitIntervalMs == 0) {
             context.requestCommit();
         }
-        long endMs = context.environment().monotonicMs();
+        long endMs = context.clock().monotonicMs();
         if (pipeline.records > recordsBefore) {
             lastRecordMs = endMs;
             processingMs += endMs - nowMs;

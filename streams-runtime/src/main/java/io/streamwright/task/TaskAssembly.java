@@ -168,7 +168,7 @@ public record TaskAssembly(
         return wallClockMs -> {
             if (catchUp.reached() < wallClockMs) {
                 long nowMs = environment.clock().nowMs();
-                long arrivedMs = pipeline.time.completeAtMs(environment.monotonicMs());
+                long arrivedMs = pipeline.time.completeAtMs(environment.clock().monotonicMs());
                 catchUp.poll(Math.min(nowMs, arrivedMs), pipeline.inputs.noteEndOffsets(), node.workBefore());
             }
             return catchUp.reached() >= wallClockMs;

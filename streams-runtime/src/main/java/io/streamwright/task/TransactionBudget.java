@@ -114,7 +114,7 @@ final class TransactionBudget {
     /** Returns whether an operator may emit one more result, and counts it if so. The first is always allowed. */
     boolean takeResult() {
         if (emittedResults == 0) {
-            emissionStartMs = context.environment().monotonicMs();
+            emissionStartMs = context.clock().monotonicMs();
         } else if (pausesEmission()) {
             return false;
         }
@@ -129,6 +129,6 @@ final class TransactionBudget {
                 || size.isFull()
                 || (setbacks != null && setbacks.hasLeftOut())
                 || (emittedResults >= FEW && (writer.isFull() || isCacheFull()))
-                || context.environment().monotonicMs() - emissionStartMs > Math.min(stepMs, MAX_EMISSION_MS);
+                || context.clock().monotonicMs() - emissionStartMs > Math.min(stepMs, MAX_EMISSION_MS);
     }
 }

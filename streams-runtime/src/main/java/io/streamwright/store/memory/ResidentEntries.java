@@ -1,5 +1,6 @@
 package io.streamwright.store.memory;
 
+import io.streamwright.topology.Prefetch;
 import com.google.common.collect.Lists;
 import io.streamwright.store.committed.BytesIterator;
 import io.streamwright.store.committed.Checkpoint;
@@ -110,7 +111,7 @@ final class ResidentEntries {
         });
         int next = 0;
         for (List<byte[]> keys : Lists.partition(changes.keys(), TOUCHED_KEYS)) {
-            table.prefetch(keys);
+            if (keys.size() >= Prefetch.MIN_BATCH) { table.prefetch(keys); }
             for (byte[] key : keys) {
                 table.putDirty(key, changes.values().get(next++), isCompleteFrom(Bytes.wrap(key)));
             }

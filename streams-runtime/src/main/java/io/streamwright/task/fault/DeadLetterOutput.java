@@ -180,8 +180,7 @@ public final class DeadLetterOutput {
     }
 
     private @Nullable KafkaException append(ProducerRecord<byte[], byte[]> destination, LogRecord record) {
-        return output.send(
-                destination.topic(),
+        return output.topic(destination.topic()).send(
                 destination.partition(),
                 record.timestamp(),
                 record.key(),

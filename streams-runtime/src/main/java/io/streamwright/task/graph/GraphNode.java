@@ -29,6 +29,9 @@ public abstract class GraphNode {
     private GraphNode[] children = new GraphNode[0];
     private boolean isForwardedTo;
 
+/** Whether the node's time {@linkplain NodeTime#needsRecords needs its records}. Set before {@link #init}. */
+boolean followsTime;
+
     /** Null unless the node's details are published. */
     @Nullable
     BusyTimer busy;
@@ -104,7 +107,7 @@ public abstract class GraphNode {
 
     /** Counts a record that has reached this node. */
     final void receive(Record<?, ?> record) {
-        time.received(record.timestamp());
+        if (followsTime) { time.received(record.timestamp()); }
         if (received.next()) {
             ageMs.record((double) (clock.nowMs() - record.timestamp()));
         }
@@ -162,13 +165,11 @@ public abstract class GraphNode {
     /** Processes a record depth first, returning after all descendants have processed the results. */
     abstract void process(Record<@Nullable Object, @Nullable Object> record);
 
-    /**
-     * Forwards the results that this node must emit before a commit: cached table updates, and results that event time
-     * has made due, such as closed windows.
-     */
-    void emitPending() {
-        time.advance();
-    }
+    /** Takes the node's turn in a pass, and forwards the results that event time has made due, such as closed windows. */
+void advanceTime() { time.advance(); }
+
+/** Forwards the results that this node must emit before a commit, such as cached table updates. */
+void emitPending() {}
 
     /** Returns the list for the processors that a wrapper's decorator creates in this node; null if it runs no processor. */
     @Nullable

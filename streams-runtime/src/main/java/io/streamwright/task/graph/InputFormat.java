@@ -1,5 +1,8 @@
 package io.streamwright.task.graph;
 
+import io.streamwright.Dialect;
+import org.apache.kafka.common.header.Headers;
+import org.jspecify.annotations.Nullable;
 import org.apache.kafka.common.serialization.Deserializer;
 
 /**
@@ -16,7 +19,12 @@ record InputFormat(String part, Deserializer<?> deserializer, boolean isDefault,
         this(part, deserializer, isDefault, SerdeHeaders.reachDeserializer(deserializer));
     }
 
-    boolean isKey() {
+    @Nullable Object deserialize(String topic, @Nullable Headers headers, byte @Nullable [] bytes) {
+if (bytes == null && !Dialect.CURRENT.passesNullToSerdes()) { return null; }
+return usesHeaders ? deserializer.deserialize(topic, headers, bytes) : deserializer.deserialize(topic, bytes);
+}
+
+boolean isKey() {
         return part.equals("key");
     }
 

@@ -61,7 +61,7 @@ public final class NodeContext extends TaskWideContext
                 CacheAccounting,
                 OperatorNotes {
 
-    private final GraphNode node;
+    private final GraphNode node; private final boolean isBuiltIn;
     private final RecordFaults faults;
     private final Set<String> stores;
     private final Map<String, GraphNode> nodes;
@@ -85,7 +85,7 @@ public final class NodeContext extends TaskWideContext
     NodeContext(
             TaskContext task, GraphNode node, RecordFaults faults, Set<String> stores, Map<String, GraphNode> nodes) {
         super(task);
-        this.node = node;
+        this.node = node; this.isBuiltIn = node.time().isBuiltIn();
         this.faults = faults;
         this.stores = stores;
         this.nodes = nodes;
@@ -104,9 +104,7 @@ public final class NodeContext extends TaskWideContext
         acceptsAnyThread = Owner.isWaived();
     }
 
-    TaskContext task() {
-        return task;
-    }
+
 
     @Override
     public void countCachedUpdate() {
@@ -235,7 +233,7 @@ public final class NodeContext extends TaskWideContext
         Cursor cursor = task.cursor();
         long timestamp = cursor.timestamp();
         Record<?, ?> before = cursor.record();
-        node.time().forwarded(record.timestamp(), timestamp);
+        if (node.followsTime) { node.time().forwarded(record.timestamp(), timestamp); }
         cursor.timestamp(record.timestamp());
         cursor.record(record);
         var untyped = (Record<@Nullable Object, @Nullable Object>) record;
@@ -268,7 +266,7 @@ public final class NodeContext extends TaskWideContext
 
     /** Returns whether the task continues if this processor catches a failure of its descendants. */
     private boolean mayCatch(RecordFault fault) {
-        if (!node.time().isBuiltIn()) {
+        if (!isBuiltIn) {
             return task.environment().strictness() == Strictness.LENIENT && faults.release(fault);
         }
         if (!stores.isEmpty()) {
@@ -329,13 +327,13 @@ public final class NodeContext extends TaskWideContext
 
     @Override
     public Optional<RecordMetadata> recordMetadata() {
-        if (node.time().isBuiltIn()) {
+        if (isBuiltIn) {
             RawInput input = keepsInputs ? host.input() : null;
             return input == null
-                    ? super.recordMetadata()
+                    ? task.cursor().recordMetadata()
                     : Optional.of(new SerializedOrigin(Objects.requireNonNull(input.partition()), input));
         }
-        return super.recordMetadata().or(Dialect.CURRENT::metadataWithoutRecord).map(any -> recordContext());
+        return task.cursor().recordMetadata().or(Dialect.CURRENT::metadataWithoutRecord).map(any -> recordContext());
     }
 
     @Override
@@ -350,7 +348,7 @@ public final class NodeContext extends TaskWideContext
 
     /** A user's processor may ask for a default serde in order to find out whether there is one. */
     private Serde<?> configured(Serde<?> serde) {
-        if (serde instanceof MissingSerde missing && !node.time().isBuiltIn()) {
+        if (serde instanceof MissingSerde missing && !isBuiltIn) {
             throw missing.failure();
         }
         return serde;
@@ -571,7 +569,7 @@ public final class NodeContext extends TaskWideContext
     @Override
     public long currentStreamTimeMs() {
         requireTask("stream time");
-        if (node.time().isBuiltIn()) {
+        if (isBuiltIn) {
             return node.time().streamTimeMs(task.time().streamTime());
         }
         // User code may rely on stream time being at least the current record's timestamp, as in Kafka Streams.

@@ -1,5 +1,7 @@
 package io.streamwright.task.graph;
 
+import io.streamwright.Dialect;
+import io.streamwright.processor.api.Record;
 import io.streamwright.errors.ProductionExceptionHandler.SerializationExceptionOrigin;
 import org.apache.kafka.common.serialization.Serializer;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +26,13 @@ record OutputFormat(
         this(origin, serializer, isDefault, remedy, SerdeHeaders.reachSerializer(serializer));
     }
 
-    boolean isKey() {
+    /** Serializes the key or the value of a record. */
+byte @Nullable [] serialize(String topic, Record<?, ?> record, @Nullable Object data) {
+if (data == null && !Dialect.CURRENT.passesNullToSerdes()) { return null; }
+return usesHeaders ? serializer.serialize(topic, record.headers(), data) : serializer.serialize(topic, data);
+}
+
+boolean isKey() {
         return origin == SerializationExceptionOrigin.KEY;
     }
 

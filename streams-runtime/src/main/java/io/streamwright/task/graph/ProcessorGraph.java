@@ -110,7 +110,7 @@ public final class ProcessorGraph {
             for (InputQueue queue : queues) {
                 if (node.equals(queue.node())) {
                     MetricGroup topic = group.child(
-                            TopicTraffic.GROUP, "topic", queue.partition().topic());
+                            SinkStep.TOPIC_METRICS, "topic", queue.partition().topic());
                     topic.total("records-consumed", "records read from the topic", queue::addedRecords);
                     topic.total("bytes-consumed", "bytes read from the topic", queue::addedPayloadBytes);
                 }
@@ -126,16 +126,22 @@ public final class ProcessorGraph {
      */
     public void init() {
         for (String topic : outputTopics) {
-            KafkaException refusal = output.lookUp(topic);
+            KafkaException refusal = output.topic(topic).lookUp();
             if (refusal != null) {
                 throw refusal;
             }
         }
         task.cursor().enterWithoutRecord(task.workTimeMs());
-        nodes.values().forEach(GraphNode::init);
+        nodes.values().forEach(node -> node.followsTime = node.time().needsRecords()); nodes.values().forEach(GraphNode::init);
     }
 
-    /** Makes each node forward its cached table updates and due results before a commit, parents before children. */
+    /** Like {@link #emitPending}, but each node first advances its event time and forwards the results that are then due. */
+public void advanceTime() {
+task.cursor().enterWithoutRecord(task.workTimeMs());
+for (GraphNode node : nodes.values()) { node.advanceTime(); node.emitPending(); }
+}
+
+/** Makes each node forward its cached table updates before a commit, parents before children. */
     public void emitPending() {
         task.cursor().enterWithoutRecord(task.workTimeMs());
         nodes.values().forEach(GraphNode::emitPending);
@@ -204,10 +210,13 @@ public final class ProcessorGraph {
 
         @Override
         public GraphNode sink(SinkNode node) {
+// Any other topic need not exist before its first record.
+if (node.target() instanceof SinkNode.FixedTopic fixed && (isInternal(node) || task.environment().strictness() == Strictness.STRICT)) {
+outputTopics.add(fixed.topic().resolve(task.environment().applicationId())); }
             return new SinkStep(
                     node.name(),
                     task,
-                    target(node),
+                    node.target(),
                     output(SerializationExceptionOrigin.KEY, node, node.keySerializer()),
                     output(SerializationExceptionOrigin.VALUE, node, node.valueSerializer()),
                     partitioner(node),
@@ -223,19 +232,7 @@ public final class ProcessorGraph {
             return (StreamPartitioner<@Nullable Object, @Nullable Object>) node.partitioner();
         }
 
-        @SuppressWarnings("unchecked") // as above
-        private Function<Record<@Nullable Object, @Nullable Object>, String> target(SinkNode node) {
-            if (node.target() instanceof SinkNode.FixedTopic fixed) {
-                String topic = fixed.topic().resolve(task.environment().applicationId());
-                if (isInternal(node) || task.environment().strictness() == Strictness.STRICT) {
-                    outputTopics.add(topic); // otherwise the topic need not exist before its first record
-                }
-                return record -> topic;
-            }
-            TopicNameExtractor<Object, Object> extractor =
-                    (TopicNameExtractor<Object, Object>) ((SinkNode.ChosenTopic) node.target()).extractor();
-            return record -> extractor.extract(record.key(), record.value(), new RecordSnapshot(task.cursor()));
-        }
+
 
         private InputFormat input(String part, String node, @Nullable Deserializer<?> given) {
             if (given == null) {

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ProcessorStep extends GraphNode {
     private final ProcessorNode definition;
-    private final NodeContext context;
+    private final NodeContext context; private final TaskContext task;
     private final RecordFaults faults;
     private final boolean followsSource;
     private @Nullable Processor<@Nullable Object, @Nullable Object, Object, Object> running;
@@ -55,7 +55,7 @@ final class ProcessorStep extends GraphNode {
                 task.clocks().node(definition.name()),
                 task.environment().clock());
         this.definition = definition;
-        this.faults = faults;
+        this.task = task; this.faults = faults;
         this.followsSource =
                 definition.parents().stream().map(earlierNodes::get).anyMatch(SourceStep.class::isInstance);
         this.context = new NodeContext(task, this, faults, definition.stores(), earlierNodes);
@@ -94,7 +94,7 @@ final class ProcessorStep extends GraphNode {
     @SuppressWarnings("unchecked") // types are checked when the topology is built
     void init() {
         context.bindToThread();
-        context.task().cursor().moveTo(this);
+        task.cursor().moveTo(this);
         Object instance;
         Processor<@Nullable Object, @Nullable Object, Object, Object> created;
         if (definition.work() instanceof ProcessorNode.FixedKey fixed) {
@@ -114,7 +114,7 @@ final class ProcessorStep extends GraphNode {
                 context.release();
             }
             if (e instanceof Exception exception) {
-                faults.classify(context.task().faultContext(this), exception);
+                faults.classify(task.faultContext(this), exception);
             }
             throw e;
         }
@@ -122,8 +122,8 @@ final class ProcessorStep extends GraphNode {
         boolean emitsOnCommit = holder != null || !decorated.isEmpty();
         holdsRecords = emitsOnCommit || (time().isBuiltIn() && !stores().isEmpty());
         hasUnseenWrites = (emitsOnCommit && !time().isBuiltIn())
-                || stores().stream().anyMatch(context.task().stores()::isCustom);
-        context.task().cursor().moveTo(null);
+                || stores().stream().anyMatch(task.stores()::isCustom);
+        task.cursor().moveTo(null);
     }
 
     private Object newInstance(Supplier<?> supplier) {
@@ -150,21 +150,24 @@ final class ProcessorStep extends GraphNode {
             throw skipped;
         } catch (Exception e) { // also checked ones, which other languages throw undeclared
             if (followsSource && FailedCasts.ofKeyOrValue(e, record)) {
-                faults.wrongSourceType(context.task().faultContext(this), record, e);
+                faults.wrongSourceType(task.faultContext(this), record, e);
             }
             boolean isWrapped =
                     e instanceof ClassCastException && !followsSource && Dialect.CURRENT.wrapsLikeKafkaStreams();
-            faults.unprocessed(context.task().faultContext(this), record, isWrapped ? new StreamsException(e) : e);
+            faults.unprocessed(task.faultContext(this), record, isWrapped ? new StreamsException(e) : e);
             // The exception may have come from a descendant, so move the cursor back to this node.
-            context.task().cursor().moveTo(this);
-            context.task().cursor().timestamp(record.timestamp());
+            task.cursor().moveTo(this);
+            task.cursor().timestamp(record.timestamp());
         }
     }
 
     @Override
-    @SuppressWarnings("ReferenceEquality") // a wrapper that does not decorate returns the same object
+void advanceTime() { emit(super::advanceTime); }
+
+@Override
+@SuppressWarnings("ReferenceEquality") // a wrapper that does not decorate returns the same object
     void emitPending() {
-        emit(super::emitPending);
+        
         if (holder != null) {
             emit(holder::emitPending);
         }
@@ -176,16 +179,16 @@ final class ProcessorStep extends GraphNode {
     }
 
     private void emit(Runnable emission) {
-        context.task().cursor().moveTo(this);
+        task.cursor().moveTo(this);
         try {
             emission.run();
         } catch (Exception e) { // as above
             if (e instanceof RecordFault downstream && context.hasCache()) {
                 downstream.wrappedIn(RecordFault.Wrapper.PROCESSOR_STATE);
             }
-            faults.unprocessed(context.task().faultContext(this), null, e);
+            faults.unprocessed(task.faultContext(this), null, e);
         }
-        context.task().cursor().moveTo(null);
+        task.cursor().moveTo(null);
     }
 
     @Override

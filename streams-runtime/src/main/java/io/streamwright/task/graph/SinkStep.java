@@ -1,5 +1,9 @@
 package io.streamwright.task.graph;
 
+import java.util.HashMap;
+import java.util.Map;
+import io.streamwright.processor.TopicNameExtractor;
+import io.streamwright.topology.SinkNode;
 import io.streamwright.Dialect;
 import io.streamwright.Strictness;
 import io.streamwright.metrics.MetricGroup;
@@ -28,18 +32,25 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to the task's thread.
  */
 final class SinkStep extends GraphNode {
+static final String TOPIC_METRICS = "stream-topic-metrics";
+
     /** Returned by {@link #serialize} if the exception handler drops the record. */
     private static final byte[] DROPPED = new byte[0];
 
     private final TaskContext task;
     private final String label;
-    private final Function<Record<@Nullable Object, @Nullable Object>, String> target;
+    private final SinkNode.Target target;
     private final OutputFormat keys;
     private final OutputFormat values;
     private final @Nullable StreamPartitioner<@Nullable Object, @Nullable Object> partitioner;
     private final Output output;
     private final RecordFaults faults;
-    private final TopicTraffic traffic = new TopicTraffic();
+    private final Map<String, Destination> destinations = new HashMap<>();
+
+/** Null before the first record, and if each record has its own. */
+private @Nullable Destination fixed;
+
+private @Nullable MetricGroup metrics;
 
     private long sent;
     private boolean isWatched = true;
@@ -47,13 +58,12 @@ final class SinkStep extends GraphNode {
     /**
      * Creates a sink.
      *
-     * @param target returns a record's topic
      * @param partitioner null to partition by the serialized key
      */
     SinkStep(
             String name,
             TaskContext task,
-            Function<Record<@Nullable Object, @Nullable Object>, String> target,
+            SinkNode.Target target,
             OutputFormat keys,
             OutputFormat values,
             @Nullable StreamPartitioner<@Nullable Object, @Nullable Object> partitioner,
@@ -73,7 +83,7 @@ final class SinkStep extends GraphNode {
     @Override
     void publishMetrics(MetricGroup node) {
         super.publishMetrics(node);
-        traffic.publishMetrics(node);
+        metrics = node;
     }
 
     @Override
@@ -87,22 +97,21 @@ final class SinkStep extends GraphNode {
     @Override
     void process(Record<@Nullable Object, @Nullable Object> record) {
         receive(record);
-        String topic = topicOf(record);
-        if (topic == null) {
+        Destination to = fixed != null ? fixed : destinationOf(record); if (to == null) {
             return;
         }
-        byte[] key = serialize(keys, topic, record);
+        byte[] key = serialize(keys, to.name, record, record.key());
         if (key == DROPPED) {
             return;
         }
-        byte[] value = serialize(values, topic, record);
+        byte[] value = serialize(values, to.name, record, record.value());
         if (value == DROPPED) {
             return;
         }
         if (partitioner == null) {
-            send(topic, null, key, value, record);
+            send(to, null, key, value, record);
         } else {
-            sendPartitioned(partitioner, topic, key, value, record);
+            sendPartitioned(partitioner, to, key, value, record);
         }
     }
 
@@ -110,13 +119,18 @@ final class SinkStep extends GraphNode {
      * Returns the topic to write a record to; null if the topic name extractor failed and the exception handler dropped
      * the record.
      */
-    private @Nullable String topicOf(Record<@Nullable Object, @Nullable Object> record) {
-        try {
-            String topic = target.apply(record);
+    @SuppressWarnings("unchecked") // the graph is untyped; types are checked when the topology is built
+private @Nullable Destination destinationOf(Record<@Nullable Object, @Nullable Object> record) {
+if (target instanceof SinkNode.FixedTopic only) {
+fixed = new Destination(only.topic().resolve(task.environment().applicationId()));
+return fixed; }
+var extractor = (TopicNameExtractor<Object, Object>) ((SinkNode.ChosenTopic) target).extractor();
+try {
+String topic = extractor.extract(record.key(), record.value(), new RecordSnapshot(task.cursor()));
             if (topic == null) {
                 throw new IllegalStateException("the topic name extractor of sink " + name() + " returned null");
             }
-            return topic;
+            return destinations.computeIfAbsent(topic, Destination::new);
         } catch (Exception e) { // also checked ones, which other languages throw undeclared
             faults.unprocessed(task.faultContext(this), record, e);
             return null;
@@ -124,68 +138,58 @@ final class SinkStep extends GraphNode {
     }
 
     private void sendPartitioned(
-            StreamPartitioner<@Nullable Object, @Nullable Object> chooser,
-            String topic,
+            StreamPartitioner<@Nullable Object, @Nullable Object> chooser, Destination to,
             byte @Nullable [] key,
             byte @Nullable [] value,
             Record<@Nullable Object, @Nullable Object> record) {
-        KafkaException refusal = output.lookUp(topic);
+        String topic = to.name; KafkaException refusal = to.topic.lookUp();
         for (int attempt = 1; refusal != null; attempt++) {
             var refused = new OutputRecord(topic, null, record.timestamp(), key, value, record.headerArray());
             if (!faults.shouldRetry(task.faultContext(name(), label), record.key(), refused, refusal, attempt)) {
                 return;
             }
-            refusal = output.lookUp(topic);
+            refusal = to.topic.lookUp();
         }
         Optional<Set<Integer>> chosen;
         try {
             chosen = chooser.partitions(
-                    topic, record.key(), record.value(), record.headers(), output.partitionCount(topic));
+                    topic, record.key(), record.value(), record.headers(), to.topic.partitionCount());
         } catch (Exception e) { // as above
             faults.unprocessed(task.faultContext(this), record, e);
             return;
         }
         if (chosen.isEmpty()) {
-            send(topic, null, key, value, record);
+            send(to, null, key, value, record);
             return;
         }
         if (chosen.get().isEmpty()) {
             task.reportDrop(name(), DropReason.UNROUTED, "the partitioner chose no partition of " + topic);
         }
         for (int partition : chosen.get()) {
-            send(topic, partition, key, value, record);
+            send(to, partition, key, value, record);
         }
     }
 
-    private void send(
-            String topic,
+    private void send(Destination to,
             @Nullable Integer partition,
             byte @Nullable [] key,
             byte @Nullable [] value,
             Record<@Nullable Object, @Nullable Object> record) {
         task.noteOutput();
         sent++;
-        time().forwarded(record.timestamp(), record.timestamp());
+        if (followsTime) { time().forwarded(record.timestamp(), record.timestamp()); }
         Header[] headers = record.headerArray();
-        traffic.add(topic, RecordBytes.payload(key, value, headers));
-        KafkaException refusal = output.send(topic, partition, record.timestamp(), key, value, headers);
+        to.count(RecordBytes.payload(key, value, headers));
+        KafkaException refusal = to.topic.send( partition, record.timestamp(), key, value, headers);
         if (refusal != null) {
-            var refused = new OutputRecord(topic, partition, record.timestamp(), key, value, headers);
+            var refused = new OutputRecord(to.name, partition, record.timestamp(), key, value, headers);
             faults.refused(task.faultContext(name(), label), record.key(), refused, refusal);
         }
         task.cursor().noteEffect();
     }
 
     private byte @Nullable [] serialize(
-            OutputFormat format, String topic, Record<@Nullable Object, @Nullable Object> record) {
-        Object data = format.isKey() ? record.key() : record.value();
-        if (data == null && !Dialect.CURRENT.passesNullToSerdes()) {
-            return null;
-        }
-        try {
-            byte[] bytes = format.usesHeaders()
-                    ? format.serializer().serialize(topic, record.headers(), data)
-                    : format.serializer().serialize(topic, data);
+            OutputFormat format, String topic, Record<@Nullable Object, @Nullable Object> record, @Nullable Object data) { try { byte[] bytes = format.serialize(topic, record, data);
             // The watch of a repartition topic expects each key in the partition of its hash.
             if (isWatched && partitioner == null && format.isKey() && data != null && bytes != null) {
                 KeyWatch watch = task.environment().keyWatches().get(topic);
@@ -214,4 +218,23 @@ final class SinkStep extends GraphNode {
 
     @Override
     void close() {}
+
+/** A topic, with the amount that this sink has written to it (KIP-846). */
+private final class Destination {
+private final String name;
+private final Output.Topic topic;
+private long records;
+private long bytes;
+
+Destination(String name) { this.name = name; this.topic = output.topic(name); }
+
+void count(long payloadBytes) {
+if (records++ == 0 && metrics != null) {
+MetricGroup group = metrics.child(TOPIC_METRICS, "topic", name);
+group.total("records-produced", "records written to the topic", () -> records);
+group.total("bytes-produced", "bytes written to the topic", () -> bytes);
+}
+bytes += payloadBytes;
+}
+}
 }

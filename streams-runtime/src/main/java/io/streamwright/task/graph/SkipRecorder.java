@@ -4,7 +4,6 @@ import io.streamwright.log.LogRecord;
 import io.streamwright.processor.api.Record;
 import io.streamwright.task.fault.RecordFaults;
 import io.streamwright.task.input.InputQueue;
-import io.streamwright.task.input.InputRecord;
 import io.streamwright.task.input.InputSource;
 import io.streamwright.task.input.OffsetKeeper;
 import io.streamwright.task.input.SavedTimes;
@@ -56,11 +55,11 @@ public final class SkipRecorder implements InputSource, OffsetKeeper {
     }
 
     @Override
-    public @Nullable InputRecord decode(TopicPartition partition, LogRecord record, long partitionTime) {
+    public @Nullable Record<@Nullable Object, @Nullable Object> decode(TopicPartition partition, LogRecord record, long partitionTime) {
         previousOffset = offset;
         offset = record.offset();
         long undated = context.dropped(); // a restore drops records with invalid timestamps by itself
-        InputRecord decoded = source.decode(partition, record, partitionTime);
+        Record<@Nullable Object, @Nullable Object> decoded = source.decode(partition, record, partitionTime);
         if (decoded == null && context.dropped() == undated) {
             skipped.add(offset, previousOffset);
         }

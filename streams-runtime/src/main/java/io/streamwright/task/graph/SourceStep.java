@@ -10,7 +10,6 @@ import io.streamwright.task.fault.RecordFaults;
 import io.streamwright.task.fault.Setbacks;
 import io.streamwright.task.fault.Verdicts;
 import io.streamwright.task.fault.Verdicts.Verdict;
-import io.streamwright.task.input.InputRecord;
 import io.streamwright.task.input.InputSource;
 import io.streamwright.task.time.FutureTimestamps;
 import io.streamwright.topology.DropReason;
@@ -33,7 +32,7 @@ final class SourceStep extends GraphNode implements InputSource {
     private final TaskContext task;
     private final RecordFaults faults;
     private final InputFormat keys;
-    private final InputFormat values;
+    private final InputFormat values; private final boolean serdesUseHeaders;
     private final TimestampExtractor extractor;
     private final boolean takesRecordTimestamp;
     private final FutureTimestamps future;
@@ -58,13 +57,13 @@ final class SourceStep extends GraphNode implements InputSource {
         this.task = task;
         this.faults = faults;
         this.keys = keys;
-        this.values = values;
+        this.values = values; this.serdesUseHeaders = keys.usesHeaders() || values.usesHeaders();
         this.extractor = extractor;
         this.takesRecordTimestamp = takesRecordTimestamp;
     }
 
     @Override
-    public @Nullable InputRecord decode(TopicPartition partition, LogRecord record, long partitionTime) {
+    public @Nullable Record<@Nullable Object, @Nullable Object> decode(TopicPartition partition, LogRecord record, long partitionTime) {
         if (busy != null) {
             busy.start();
         }
@@ -101,8 +100,8 @@ final class SourceStep extends GraphNode implements InputSource {
         Headers headers = new RecordHeaders(record.headers());
         try {
             return new Record<@Nullable Object, @Nullable Object>(
-                    deserialize(keys, topic, headers, record.key()),
-                    deserialize(values, topic, headers, record.value()),
+                    keys.deserialize( topic, headers, record.key()),
+                    values.deserialize( topic, headers, record.value()),
                     Math.max(0, record.timestamp()),
                     headers);
         } catch (Exception e) { // also checked ones, which other languages throw undeclared
@@ -113,20 +112,20 @@ final class SourceStep extends GraphNode implements InputSource {
         }
     }
 
-    private @Nullable InputRecord read(TopicPartition partition, LogRecord record, long partitionTime) {
+    private @Nullable Record<@Nullable Object, @Nullable Object> read(TopicPartition partition, LogRecord record, long partitionTime) {
         task.cursor().enterRecord(partition, record, record.timestamp());
         task.cursor().moveTo(this);
         boolean extracts = !takesRecordTimestamp || record.timestamp() < 0;
-        Headers headers = record.headers().length > 0 || extracts || keys.usesHeaders() || values.usesHeaders()
+        Headers headers = record.headers().length > 0 || extracts || serdesUseHeaders
                 ? new RecordHeaders(record.headers())
                 : null;
         InputFormat part = keys;
         Object key;
         Object value;
         try {
-            key = deserialize(keys, partition.topic(), headers, record.key());
+            key = keys.deserialize( partition.topic(), headers, record.key());
             part = values;
-            value = deserialize(values, partition.topic(), headers, record.value());
+            value = values.deserialize( partition.topic(), headers, record.value());
         } catch (Exception e) { // also checked ones, which other languages throw undeclared
             unreadable(partition, record, part, e);
             task.cursor().moveTo(null);
@@ -157,7 +156,7 @@ final class SourceStep extends GraphNode implements InputSource {
             faults.askProcessingHandler(task.faultContext(this), decoded, tooFarAhead);
             return null;
         }
-        return new InputRecord(record, decoded);
+        return decoded;
     }
 
     /** Handles an exception of the timestamp extractor. Returns normally if the record should be skipped. */
@@ -168,15 +167,7 @@ final class SourceStep extends GraphNode implements InputSource {
         faults.undated(task.faultContext(this), record, error);
     }
 
-    private static @Nullable Object deserialize(
-            InputFormat format, String topic, @Nullable Headers headers, byte @Nullable [] bytes) {
-        if (bytes == null && !Dialect.CURRENT.passesNullToSerdes()) {
-            return null;
-        }
-        return format.usesHeaders()
-                ? format.deserializer().deserialize(topic, headers, bytes)
-                : format.deserializer().deserialize(topic, bytes);
-    }
+
 
     private void unreadable(TopicPartition partition, LogRecord record, InputFormat part, Exception error) {
         TaskTrace trace = task.cursor().trace();

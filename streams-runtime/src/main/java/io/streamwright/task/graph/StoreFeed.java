@@ -1,5 +1,6 @@
 package io.streamwright.task.graph;
 
+import io.streamwright.processor.api.Record;
 import io.streamwright.errors.ProducerRetriableTransactionException;
 import io.streamwright.log.FetchedRecords;
 import io.streamwright.log.LogRecord;
@@ -10,7 +11,6 @@ import io.streamwright.task.fault.FeedHandlers.Mode;
 import io.streamwright.task.fault.RecordFaults;
 import io.streamwright.task.fault.RecordHandlers;
 import io.streamwright.task.input.CommittedTime;
-import io.streamwright.task.input.InputRecord;
 import io.streamwright.task.input.InputSource;
 import io.streamwright.task.input.TaskTime;
 import io.streamwright.task.output.NoOutput;
@@ -63,7 +63,7 @@ public final class StoreFeed {
     private long partitionTime;
 
     /** The result of the last {@link #decode}; null if the record was dropped or has failed. */
-    private @Nullable InputRecord decoded;
+    private @Nullable Record<@Nullable Object, @Nullable Object> decoded;
 
     /** The record before which the last batch ended, because the handler would skip it. */
     private @Nullable LogRecord postponed;
@@ -188,7 +188,7 @@ public final class StoreFeed {
             }
             done++;
             if (held != null
-                    || (deadlineMs != NO_DEADLINE && context.environment().monotonicMs() > deadlineMs)) {
+                    || (deadlineMs != NO_DEADLINE && context.clock().monotonicMs() > deadlineMs)) {
                 break;
             }
         }
@@ -206,10 +206,10 @@ public final class StoreFeed {
         if (decoded == null) {
             return null;
         }
-        partitionTime = Math.max(partitionTime, decoded.record().timestamp());
-        context.time().advance(decoded.record().timestamp());
+        partitionTime = Math.max(partitionTime, decoded.timestamp());
+        context.time().advance(decoded.timestamp());
         records++;
-        Exception held = deliver(partition, modeOfProcessor(raw));
+        Exception held = deliver(partition, raw, modeOfProcessor(raw));
         if (held == null) {
             outages.accepted(partition, raw);
         } else {
@@ -239,10 +239,10 @@ public final class StoreFeed {
         return handlers.run(mode, () -> decoded = source.decode(partition, raw, partitionTime));
     }
 
-    private @Nullable Exception deliver(TopicPartition partition, Mode mode) {
-        InputRecord next = Objects.requireNonNull(decoded);
-        context.cursor().enterRecord(partition, next.raw(), next.record().timestamp());
-        Exception held = handlers.run(mode, () -> source.process(next.record()));
+    private @Nullable Exception deliver(TopicPartition partition, LogRecord raw, Mode mode) {
+        Record<@Nullable Object, @Nullable Object> next = Objects.requireNonNull(decoded);
+        context.cursor().enterRecord(partition, raw, next.timestamp());
+        Exception held = handlers.run(mode, () -> source.process(next));
         if (Thread.interrupted()) {
             LOG.warn("the processor of partition {} left the thread interrupted, which is cleared", partition);
         }
@@ -263,7 +263,7 @@ public final class StoreFeed {
             throw waiting(batch.partition(), raw, "it can no longer be read", error);
         }
         long drops = faults().counts().allDropped();
-        deliver(batch.partition(), Mode.SKIP);
+        deliver(batch.partition(), raw, Mode.SKIP);
         if (skipsWholeRecords && faults().counts().allDropped() != drops) {
             rollBack();
         }
@@ -271,7 +271,7 @@ public final class StoreFeed {
 
     private boolean tryOut(TopicPartition partition, LogRecord raw) {
         boolean passes =
-                decode(partition, raw, Mode.HOLD) == null && decoded != null && deliver(partition, Mode.HOLD) == null;
+                decode(partition, raw, Mode.HOLD) == null && decoded != null && deliver(partition, raw, Mode.HOLD) == null;
         rollBack();
         return passes;
     }

@@ -1,5 +1,6 @@
 package io.streamwright.task.graph;
 
+import io.streamwright.loop.Clock;
 import io.streamwright.log.LogRecord;
 import io.streamwright.processor.StateStore;
 import io.streamwright.processor.StateStoreContext;
@@ -47,7 +48,7 @@ import org.slf4j.LoggerFactory;
 public final class TaskContext implements TransactionalState {
     private static final Logger LOG = LoggerFactory.getLogger(TaskContext.class);
 
-    private final TaskEnvironment environment;
+    private final TaskEnvironment environment; private final Clock clock;
     private final RollbackRegistry rollback = new RollbackRegistry();
     private final Cursor cursor = new Cursor();
     private final BackgroundWork work = new BackgroundWork();
@@ -84,7 +85,7 @@ public final class TaskContext implements TransactionalState {
             BiFunction<String, StateStoreContext, Optional<StateStore>> globals,
             List<TaskStore> stores,
             long memoryMaxBytes) {
-        this.environment = environment;
+        this.environment = environment; this.clock = environment.clock();
         this.subTopology = subTopology;
         this.internalInputs = subTopology.nodes().stream()
                 .flatMap(node -> node instanceof SourceNode source ? source.topics().stream() : Stream.empty())
@@ -92,7 +93,7 @@ public final class TaskContext implements TransactionalState {
                 .map(topic -> topic.resolve(environment.applicationId()))
                 .collect(Collectors.toSet());
         this.clocks = new OperatorClocks(subTopology);
-        this.drops = rollback.register(new Drops(timeSettings.lateRecordsTopic(), environment::monotonicMs));
+        this.drops = rollback.register(new Drops(timeSettings.lateRecordsTopic(), environment.clock()::monotonicMs));
         this.maxAheadMs = timeSettings.maxAheadMs();
         this.globals = globals;
         this.stores = TaskStores.open(new TaskStoresOptions(
@@ -109,7 +110,9 @@ public final class TaskContext implements TransactionalState {
         return environment;
     }
 
-    public RollbackRegistry rollback() {
+    public Clock clock() { return clock; }
+
+public RollbackRegistry rollback() {
         return rollback;
     }
 

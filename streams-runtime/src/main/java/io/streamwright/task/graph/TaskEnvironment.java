@@ -48,10 +48,7 @@ public record TaskEnvironment(
         return Strictness.of(configs);
     }
 
-    /** Returns monotonic time in milliseconds, for measuring durations. */
-    public long monotonicMs() {
-        return clock.monotonicMs();
-    }
+
 
     Serde<?> requiredKeySerde() {
         return required(keySerde, "key");

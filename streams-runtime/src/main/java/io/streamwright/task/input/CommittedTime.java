@@ -88,21 +88,25 @@ public record CommittedTime(long partitionTime, Map<String, Long> closings, Save
                 .sum();
     }
 
-    /** Encodes this as offset metadata. */
+    /** Returns the offset metadata that has nothing but a partition time. */
+public static String encode(long partitionTime) {
+return Base64.getEncoder().encodeToString(start(partitionTime, 0).array());
+}
+
+/** Encodes this as offset metadata. */
     public String encode() {
         int size = saved.sizeBytes() + sizeBytes(closings);
-        ByteBuffer bytes = ByteBuffer.allocate(1 + Long.BYTES + (size == 0 ? 0 : Integer.BYTES + size));
-        bytes.put(VERSION).putLong(partitionTime);
-        if (size > 0) {
-            bytes.putInt(closings.size());
-            closings.forEach((store, closeMs) -> {
-                byte[] name = store.getBytes(StandardCharsets.UTF_8);
-                bytes.putInt(name.length).put(name).putLong(closeMs);
-            });
-            saved.writeTo(bytes);
-        }
-        return Base64.getEncoder().encodeToString(bytes.array());
-    }
+        if (size == 0) { return encode(partitionTime); }
+ByteBuffer bytes = start(partitionTime, Integer.BYTES + size).putInt(closings.size());
+closings.forEach((store, closeMs) -> {
+byte[] name = store.getBytes(StandardCharsets.UTF_8);
+bytes.putInt(name.length).put(name).putLong(closeMs);
+});
+saved.writeTo(bytes);
+return Base64.getEncoder().encodeToString(bytes.array()); }
+
+private static ByteBuffer start(long partitionTime, int moreBytes) {
+return ByteBuffer.allocate(1 + Long.BYTES + moreBytes).put(VERSION).putLong(partitionTime); }
 
     /**
      * Decodes offset metadata. Returns {@link #NONE} if it is empty or unreadable. The latter is only logged, since it

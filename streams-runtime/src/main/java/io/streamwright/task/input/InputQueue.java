@@ -1,5 +1,6 @@
 package io.streamwright.task.input;
 
+import io.streamwright.processor.api.Record;
 import io.streamwright.log.FetchedRecords;
 import io.streamwright.log.LogRecord;
 import io.streamwright.topology.Prefetch;
@@ -164,8 +165,7 @@ public final class InputQueue {
         List<LogRecord> all = records.records();
         int count = append(all, maxBytes);
         fetchedOffset =
-                count == all.size() ? records.nextOffset() : all.get(count).offset();
-        refill();
+                count == all.size() ? records.nextOffset() : all.get(count).offset(); if (handOver != null) { refill(handOver); }
         return fetchedOffset;
     }
 
@@ -194,15 +194,12 @@ public final class InputQueue {
     /** Takes batches from memory once the topic is consumed up to an offset. */
     public void startHandOver(long afterOffset, Supplier<List<LogRecord>> batches) {
         handOver = batches;
-        handOverAfterOffset = afterOffset;
-        refill();
+        handOverAfterOffset = afterOffset; refill(batches);
     }
 
-    private void refill() {
-        if (handOver != null
-                && size == 0
+    private void refill(Supplier<List<LogRecord>> batches) { if (size == 0
                 && fetchedOffset >= handOverAfterOffset
-                && append(handOver.get(), Long.MAX_VALUE) > 0) {
+                && append(batches.get(), Long.MAX_VALUE) > 0) {
             offsetBeforeHanded = fetchedOffset;
             kept = null; // after a rewind, these come through the topic
         }
@@ -247,41 +244,41 @@ public final class InputQueue {
 
     /** Returns the next record without removing it, or null if there is none. Skips records that the source drops. */
     @Nullable
-    public InputRecord peek() {
+    public Record<@Nullable Object, @Nullable Object> peek() {
         while (firstBatch.head == null && size > 0) {
-            if (nextInFirst % PREFETCHED_RECORDS == 0) {
+            if (nextInFirst % PREFETCHED_RECORDS == 0 && size >= Prefetch.MIN_BATCH) {
                 firstBatch.prefetch(nextInFirst);
             }
-            InputRecord decoded =
-                    source.decode(partition, kept == null ? first() : KeptInput.copyOf(first()), partitionTime);
-            if (decoded == null) {
-                drop();
-            } else {
-                firstBatch.head = decoded;
-            }
+            LogRecord raw = kept == null ? first() : KeptInput.copyOf(first());
+firstBatch.rawHead = raw;
+firstBatch.head = source.decode(partition, raw, partitionTime);
+if (firstBatch.head == null) { drop(); }
         }
         return firstBatch.head;
     }
 
     /** Returns the timestamp of the record that {@link #peek} returned. */
     public long nextTimestamp() {
-        return Objects.requireNonNull(firstBatch.head).record().timestamp();
+        return Objects.requireNonNull(firstBatch.head).timestamp();
     }
 
-    /** Returns whether {@link #peek} would deserialize nothing, and so call no exception handler. */
+    /** Returns the serialized form of the record that {@link #peek} returned. */
+public LogRecord nextRaw() { return Objects.requireNonNull(firstBatch.rawHead); }
+
+/** Returns whether {@link #peek} would deserialize nothing, and so call no exception handler. */
     boolean isPeeked() {
         return size == 0 || firstBatch.head != null;
     }
 
     /** Takes the record that {@link #peek} returned. */
-    public InputRecord take() {
-        InputRecord taken = firstBatch.head;
+    public Record<@Nullable Object, @Nullable Object> take() {
+        Record<@Nullable Object, @Nullable Object> taken = firstBatch.head;
         if (taken == null) {
             throw new IllegalStateException("nothing to take from " + partition);
         }
         firstBatch.head = null;
         drop();
-        partitionTime = Math.max(partitionTime, taken.record().timestamp());
+        partitionTime = Math.max(partitionTime, taken.timestamp());
         return taken;
     }
 
@@ -338,14 +335,12 @@ public final class InputQueue {
         size--;
         lookedAhead = Math.max(0, lookedAhead - 1);
         if (++nextInFirst == firstBatch.records.size()) {
-            removeFirstBatch();
-            refill();
+            removeFirstBatch(); if (handOver != null) { refill(handOver); }
         }
     }
 
     private void removeFirstBatch() {
-        handedRecords = handedRecords();
-        offsetBeforeHanded = NOT_HANDED;
+        if (hasHandedRecords()) { handedRecords += nextInFirst; offsetBeforeHanded = NOT_HANDED; }
         bytes -= fetched.remove().bytes;
         firstBatch = fetched.isEmpty() ? new Batch(List.of(), 0) : fetched.element();
         nextInFirst = 0;
@@ -359,7 +354,9 @@ public final class InputQueue {
          * The queue's next record, once it is deserialized. It is kept here because a batch is short-lived: storing a
          * reference into an old object costs a memory fence with G1.
          */
-        private @Nullable InputRecord head;
+        private @Nullable Record<@Nullable Object, @Nullable Object> head;
+
+private @Nullable LogRecord rawHead;
 
         /** Keeps the compiler from removing the reads of {@link #prefetch}. */
         @SuppressWarnings("UnusedVariable")

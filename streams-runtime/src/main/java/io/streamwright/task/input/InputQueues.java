@@ -1,5 +1,6 @@
 package io.streamwright.task.input;
 
+import io.streamwright.processor.api.Record;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -112,10 +113,10 @@ public final class InputQueues {
         InputQueue earliest = null;
         long timestamp = Long.MAX_VALUE;
         for (InputQueue queue : queues) {
-            InputRecord next = queue.peek();
-            if (next != null && (earliest == null || next.record().timestamp() < timestamp)) {
+            Record<@Nullable Object, @Nullable Object> next = queue.peek();
+            if (next != null && (earliest == null || next.timestamp() < timestamp)) {
                 earliest = queue;
-                timestamp = next.record().timestamp();
+                timestamp = next.timestamp();
             }
         }
         return earliest;

@@ -19,7 +19,7 @@ public interface InputSource {
      * @return the record, or null if it should be skipped
      */
     @Nullable
-    InputRecord decode(TopicPartition partition, LogRecord record, long partitionTime);
+    Record<@Nullable Object, @Nullable Object> decode(TopicPartition partition, LogRecord record, long partitionTime);
 
     /** Passes a record through the graph, returning after all its results are processed. */
     void process(Record<@Nullable Object, @Nullable Object> record);

@@ -13,40 +13,34 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to the task's thread.
  */
 public interface Output {
+    /** Returns a topic without looking it up. The caller may keep it. */
+    Topic topic(String name);
 
-    /**
-     * Checks that a topic exists, which may create it.
-     *
-     * @return the reason why the topic cannot be written, or null if it can
-     * @throws io.streamwright.transaction.LogCallFailedException if the lookup fails
-     */
-    @Nullable
-    KafkaException lookUp(String topic);
+    /** One topic of the output. */
+    interface Topic {
+        /**
+         * Checks that the topic exists, which may create it.
+         *
+         * @return the reason why the topic cannot be written, or null if it can
+         * @throws io.streamwright.transaction.LogCallFailedException if the lookup fails
+         */
+        @Nullable
+        KafkaException lookUp();
 
-    /**
-     * Returns how many partitions a topic has.
-     *
-     * @param topic one that {@link #lookUp} found
-     */
-    int partitionCount(String topic);
+        /** Returns how many partitions the topic has, once {@link #lookUp} has found it. */
+        int partitionCount();
 
-    /**
-     * Writes a record into the task's transaction.
-     *
-     * @param topic need not have been looked up
-     * @param partition null to partition by key, or to rotate through the partitions if the key is null
-     * @param timestamp milliseconds since the epoch, not negative
-     * @param value null for a tombstone
-     * @param headers retained without copying
-     * @return the reason for a rejection, or null if the record was written
-     * @throws io.streamwright.transaction.LogCallFailedException if the log failed
-     */
-    @Nullable
-    KafkaException send(
-            String topic,
-            @Nullable Integer partition,
-            long timestamp,
-            byte @Nullable [] key,
-            byte @Nullable [] value,
-            Header[] headers);
+        /**
+         * Writes a record into the task's transaction. The topic need not have been looked up.
+         *
+         * @param partition null to partition by key, or to rotate through the partitions if the key is null
+         * @param timestamp milliseconds since the epoch, not negative
+         * @param value null for a tombstone
+         * @param headers retained without copying
+         * @return the reason for a rejection, or null if the record was written
+         * @throws io.streamwright.transaction.LogCallFailedException if the log failed
+         */
+        @Nullable
+        KafkaException send(@Nullable Integer partition, long timestamp, byte @Nullable [] key, byte @Nullable [] value, Header[] headers);
+    }
 }

@@ -261,8 +261,7 @@ public final class EventTime implements TableGate.Upstream {
 
     /** Notes that a transaction is open, whose commit will advance time. */
     public void transactionOpened(long nowMs) {
-        if (!transactionOpen) {
-            monitor.noteActivity();
+        if (!transactionOpen && (needsReadings || !outputs.isEmpty())) { monitor.noteActivity();
         }
         transactionOpen = true;
         openedAtMs = nowMs;
@@ -317,9 +316,10 @@ public final class EventTime implements TableGate.Upstream {
      * their cached and due results.
      *
      * @param visitNodes advances each node's event time and flushes its cache, parents first
+     * @param flushCaches takes its place if no node waits for time
      * @param punctuateNode runs the named processor's punctuations that are due at a stream time
      */
-    public void advance(Runnable visitNodes, ObjLongConsumer<String> punctuateNode) {
+    public void advance(Runnable visitNodes, Runnable flushCaches, ObjLongConsumer<String> punctuateNode) {
         if (needsReadings) {
             applyReadings();
         }
@@ -331,8 +331,7 @@ public final class EventTime implements TableGate.Upstream {
                 taskTime.advance(nextMs);
                 streamTimeLimitMs = watermarkMs().orElse(Long.MAX_VALUE);
             }
-        } else {
-            visitNodes.run();
+        } else { flushCaches.run();
         }
         if (!outputs.isEmpty()) {
             clocks.readInputs();
@@ -363,8 +362,13 @@ public final class EventTime implements TableGate.Upstream {
         return outputs.stream().mapToLong(output -> output.last().number()).reduce(0, Math::max);
     }
 
-    /**
-     * Returns the times to save in the offset metadata of the partition that {@code queue} buffers.
+    /** Returns false if {@link #save} has nothing to add to the partition time of an input. */
+public boolean hasTimesToSave(InputQueue queue) {
+return passes || !outputs.isEmpty() || !clocks.clocks().isEmpty() || clocks.isPaused() || queue.handedRecords() > 0 || taskTime.streamTime() != partitionTimeMs();
+}
+
+/**
+ * Returns the times to save in the offset metadata of the partition that {@code queue} buffers.
      *
      * @param compact whether the only entries whose number depends on the topology must be those of the {@link #table}
      */

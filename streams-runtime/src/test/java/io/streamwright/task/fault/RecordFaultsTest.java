@@ -430,19 +430,17 @@ class RecordFaultsTest {
         final List<String> sent = new ArrayList<>();
         final List<KafkaException> refusals = new ArrayList<>();
 
-        @Override
-        public KafkaException lookUp(String topic) {
+        @Override public Topic topic(String topic) { return new Topic() { @Override public KafkaException lookUp() {
             return null;
         }
 
         @Override
-        public int partitionCount(String topic) {
+        public int partitionCount() {
             return 1;
         }
 
         @Override
-        public KafkaException send(
-                String topic, Integer partition, long timestamp, byte[] key, byte[] value, Header[] headers) {
+        public KafkaException send( Integer partition, long timestamp, byte[] key, byte[] value, Header[] headers) {
             if (!refusals.isEmpty()) {
                 return refusals.remove(0);
             }
@@ -451,8 +449,6 @@ class RecordFaultsTest {
             for (Header header : headers) {
                 row.append(' ').append(header.key()).append('=').append(new String(header.value(), UTF_8));
             }
-            sent.add(row.toString());
-            return null;
-        }
+            sent.add(row.toString()); return null; } }; }
     }
 }

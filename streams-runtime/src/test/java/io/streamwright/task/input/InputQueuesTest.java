@@ -67,7 +67,7 @@ class InputQueuesTest {
 
         List<Long> taken = new ArrayList<>();
         for (InputQueue next = queues.earliest(); next != null; next = queues.earliest()) {
-            taken.add(next.take().record().timestamp());
+            taken.add(next.take().timestamp());
         }
 
         assertThat(taken).containsExactly(5L, 10L, 15L, 20L);
@@ -154,7 +154,7 @@ class InputQueuesTest {
         queue.reset(0, -1);
         queue.add(new FetchedRecords(LEFT, List.of(record(0, -1), record(1, 7)), 2), Long.MAX_VALUE);
 
-        assertThat(queue.peek().record().timestamp()).isEqualTo(7);
+        assertThat(queue.peek().timestamp()).isEqualTo(7);
         assertThat(queue.size()).isEqualTo(1);
     }
 
@@ -187,10 +187,10 @@ class InputQueuesTest {
     private static InputSource source() {
         return new InputSource() {
             @Override
-            public @Nullable InputRecord decode(TopicPartition partition, LogRecord record, long partitionTime) {
+            public @Nullable Record<@Nullable Object, @Nullable Object> decode(TopicPartition partition, LogRecord record, long partitionTime) {
                 return record.timestamp() < 0
                         ? null
-                        : new InputRecord(record, new Record<>(record.key(), record.value(), record.timestamp()));
+                        : new Record<>(record.key(), record.value(), record.timestamp());
             }
 
             @Override

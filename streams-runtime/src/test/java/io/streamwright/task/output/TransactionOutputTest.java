@@ -54,10 +54,10 @@ class TransactionOutputTest {
         assertThat(send("one", null, "a")).isNull();
         assertThat(send("four", null, "a")).isNull();
         assertThat(send("one", null, "a")).isNull();
-        assertThat(output.lookUp("four")).isNull();
+        assertThat(output.topic("four").lookUp()).isNull();
 
         assertThat(lookups).containsExactly("one", "four");
-        assertThat(output.partitionCount("four")).isEqualTo(4);
+        assertThat(output.topic("four").partitionCount()).isEqualTo(4);
     }
 
     @Test
@@ -121,7 +121,7 @@ class TransactionOutputTest {
 
     @Test
     void anythingElse_isAFailureOfTheLog() {
-        assertThatThrownBy(() -> output.lookUp("secret"))
+        assertThatThrownBy(() -> output.topic("secret").lookUp())
                 .isInstanceOf(LogCallFailedException.class)
                 .hasCauseInstanceOf(TopicAuthorizationException.class);
 
@@ -132,6 +132,6 @@ class TransactionOutputTest {
     }
 
     private KafkaException send(String topic, Integer partition, String key) {
-        return output.send(topic, partition, 0, key == null ? null : key.getBytes(UTF_8), null, LogRecord.NO_HEADERS);
+        return output.topic(topic).send( partition, 0, key == null ? null : key.getBytes(UTF_8), null, LogRecord.NO_HEADERS);
     }
 }
