@@ -1,8 +1,8 @@
 package io.streamwright.dsl;
 
-import io.streamwright.dsl.operator.AggregateStep;
 import static java.util.Objects.requireNonNull;
 
+import io.streamwright.dsl.operator.AggregateStep;
 import io.streamwright.dsl.operator.AggregateStream;
 import io.streamwright.dsl.operator.TableOperation;
 import io.streamwright.dsl.operator.combine.Combiner;

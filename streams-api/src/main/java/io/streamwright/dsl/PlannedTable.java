@@ -4,7 +4,6 @@ import static io.streamwright.dsl.settings.NamedSettings.nameOf;
 import static java.util.Objects.requireNonNull;
 
 import io.streamwright.KeyValue;
-import io.streamwright.dsl.operator.Change;
 import io.streamwright.dsl.operator.FilterTable;
 import io.streamwright.dsl.operator.MapTableValues;
 import io.streamwright.dsl.operator.RowOperation;
@@ -48,7 +47,6 @@ import io.streamwright.kstream.TableJoined;
 import io.streamwright.kstream.ValueJoiner;
 import io.streamwright.kstream.ValueMapperWithKey;
 import io.streamwright.kstream.ValueTransformerWithKeySupplier;
-import io.streamwright.processor.api.FixedKeyProcessorSupplier;
 import io.streamwright.state.BufferStoreSpec;
 import io.streamwright.state.BuiltInDslStoreSuppliers;
 import io.streamwright.state.DefaultedStoreBuilder;
@@ -429,8 +427,9 @@ final class PlannedTable<K extends @Nullable Object, V extends @Nullable Object>
     @Override
     public KStream<K, V> toStream(Named named) {
         String node = recorder.nodeName(nameOf(named), "KTABLE-TOSTREAM-");
-        
-        StreamStep step = recorder.step(node, List.of(origin), Effect.NONE, new StepWork.FixedKey(RecordSteps.newValues()));
+
+        StreamStep step =
+                recorder.step(node, List.of(origin), Effect.NONE, new StepWork.FixedKey(RecordSteps.newValues()));
         return new PlannedStream<>(recorder, step.id(), node, serdes, false);
     }
 

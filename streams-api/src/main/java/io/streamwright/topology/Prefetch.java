@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Prefetch {
     /** Fewer records or entries than this are not worth a pass of their own. */
-public static final int MIN_BATCH = 8;
+    public static final int MIN_BATCH = 8;
 
-private Prefetch() {}
+    private Prefetch() {}
 
     /** Reads the length and the last byte of an array, since even a short one often spans two cache lines. */
     public static int array(byte @Nullable [] bytes) {

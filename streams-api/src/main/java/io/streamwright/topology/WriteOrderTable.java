@@ -194,7 +194,9 @@ public final class WriteOrderTable<E extends WriteOrderTable.Entry> {
         }
         for (int start = 0; start < count; start += ENTRIES_PER_PREFETCH) {
             int end = Math.min(count, start + ENTRIES_PER_PREFETCH);
-            if (count >= Prefetch.MIN_BATCH) { prefetchForActions(ids, start, end); }
+            if (count >= Prefetch.MIN_BATCH) {
+                prefetchForActions(ids, start, end);
+            }
             for (int index = start; index < end; index++) {
                 action.accept(get(ids[index]));
             }
@@ -202,9 +204,14 @@ public final class WriteOrderTable<E extends WriteOrderTable.Entry> {
     }
 
     private void prefetchForActions(int[] ids, int start, int end) {
-int sum = 0; for (int index = start; index < end; index++) { sum += entries[ids[index]].prefetchForAction(); } prefetchedSum = sum; }
+        int sum = 0;
+        for (int index = start; index < end; index++) {
+            sum += entries[ids[index]].prefetchForAction();
+        }
+        prefetchedSum = sum;
+    }
 
-public boolean anyMatch(Predicate<? super E> matches) {
+    public boolean anyMatch(Predicate<? super E> matches) {
         for (int id = 0; id < size; id++) {
             if (matches.test(get(id))) {
                 return true;

@@ -101,19 +101,27 @@ public final class WorkerMeter {
     }
 
     /** Records the part of a task's turn that was spent on input records. */
-public void processed(long count, long nanos) {
-records += count; processNanos += nanos;
-processRecords.record((double) count);
-processMs.record(nanos / NANOS_PER_MS / count);
-}
+    public void processed(long count, long nanos) {
+        records += count;
+        processNanos += nanos;
+        processRecords.record((double) count);
+        processMs.record(nanos / NANOS_PER_MS / count);
+    }
 
-/** Records punctuations. Their duration is 0 if none of them was timed. */
-public void punctuated(long count, long nanos) {
-punctuations += count; punctuateNanos += nanos;
-if (nanos > 0) { punctuateMs.record(nanos / NANOS_PER_MS / count); }
-}
+    /** Records punctuations. Their duration is 0 if none of them was timed. */
+    public void punctuated(long count, long nanos) {
+        punctuations += count;
+        punctuateNanos += nanos;
+        if (nanos > 0) {
+            punctuateMs.record(nanos / NANOS_PER_MS / count);
+        }
+    }
 
-public void restored(long count, long batches, long nanos) { restoredRecords += count; restoredBatches += batches; restoreNanos += nanos; }
+    public void restored(long count, long batches, long nanos) {
+        restoredRecords += count;
+        restoredBatches += batches;
+        restoreNanos += nanos;
+    }
 
     public long processNanos() {
         return processNanos;

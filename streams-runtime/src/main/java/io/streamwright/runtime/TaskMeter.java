@@ -5,9 +5,9 @@ import io.streamwright.errors.ErrorCategory;
 import io.streamwright.metrics.DropSite;
 import io.streamwright.metrics.MetricGroup;
 import io.streamwright.metrics.Samples;
-import io.streamwright.task.TaskReporter;
 import io.streamwright.metrics.WorkerMeter;
 import io.streamwright.processor.TaskId;
+import io.streamwright.task.TaskReporter;
 import io.streamwright.task.TaskStatus;
 import io.streamwright.transaction.OpeningState;
 import io.streamwright.transaction.TransactionCounters;
@@ -25,8 +25,8 @@ final class TaskMeter implements AutoCloseable {
     private final Samples commitMs = new Samples();
     private final Map<DropSite, AtomicLong> drops = new HashMap<>();
 
-    
-    private long records; private long allProcessNanos;
+    private long records;
+    private long allProcessNanos;
     // Volatile: gauges are read by any thread.
     private volatile TaskStatus status = TaskStatus.NONE;
     private volatile int openIterators;
@@ -108,24 +108,24 @@ final class TaskMeter implements AutoCloseable {
     }
 
     /**
- * Records a turn that has just ended.
- *
- * @param start from {@link WorkerMeter#now}
- */
-void ran(long start, TaskReporter reporter) {
-long nanos = worker.now() - start;
-long inPunctuations = reporter.reportPunctuations(worker, nanos);
-nanos -= inPunctuations;
-long count = reporter.records() - records;
-if (count > 0) {
-records += count;
-allProcessNanos += nanos;
-processNanos.record((double) nanos / count);
-worker.processed(count, nanos);
-} else if (!reporter.reportRestore(worker, nanos)) {
-worker.committing(start + inPunctuations);
-}
-}
+     * Records a turn that has just ended.
+     *
+     * @param start from {@link WorkerMeter#now}
+     */
+    void ran(long start, TaskReporter reporter) {
+        long nanos = worker.now() - start;
+        long inPunctuations = reporter.reportPunctuations(worker, nanos);
+        nanos -= inPunctuations;
+        long count = reporter.records() - records;
+        if (count > 0) {
+            records += count;
+            allProcessNanos += nanos;
+            processNanos.record((double) nanos / count);
+            worker.processed(count, nanos);
+        } else if (!reporter.reportRestore(worker, nanos)) {
+            worker.committing(start + inPunctuations);
+        }
+    }
 
     /**
      * Updates the published values.

@@ -4,9 +4,9 @@ import io.streamwright.store.committed.Checkpoint;
 import io.streamwright.store.committed.CommittedStorage;
 import io.streamwright.store.committed.StoreUpdate;
 import io.streamwright.store.committed.TimeMarks;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -97,40 +97,38 @@ final class Checkpointer {
     }
 
     /**
-     * Returns {@code updates} with the store's existing checkpoint attached, keeping the time at which the store was
-     * last known to be up to date. Used for writes that do not prove it up to date, such as restored batches.
+     * Returns the checkpoint for a write that does not prove the store up to date, such as a restored batch. It keeps the time at
+     * which the store last was.
      */
-    List<StoreUpdate> carry(List<StoreUpdate> updates) {
+    @Nullable
+    Checkpoint carried() {
         Checkpoint known = current;
-        return known == null || updates.isEmpty()
-                ? updates
-                : attach(updates, known.withPartitionTime(sealedPartitionTime));
+        return known == null ? null : known.withPartitionTime(sealedPartitionTime);
     }
 
     /**
-     * Returns a committed transaction's {@code updates} with a checkpoint stating that the store was up to date with
-     * its changelog at {@code timeMs}. The successful commit proves this, because the task is the changelog's only
-     * writer. For an unchanged store, the checkpoint is renewed at most once a minute.
+     * Returns a checkpoint stating that the store was up to date with its changelog at {@code timeMs}; null if it has none. A
+     * successful commit proves this, because the task is the changelog's only writer.
+     *
+     * @param endOffset where the commit has left the changelog's end; empty if it has not moved
      */
-    List<StoreUpdate> renew(List<StoreUpdate> updates, long timeMs) {
+    @Nullable
+    Checkpoint renewed(long timeMs, OptionalLong endOffset) {
         Checkpoint known = current;
-        if (known == null
-                || store.changelog().isEmpty()
-                || (updates.isEmpty() && timeMs - known.timeMs() < RENEWAL_INTERVAL_MS)) {
-            return updates;
-        }
-        List<StoreUpdate> renewed = updates.isEmpty() ? List.of(unchanged()) : updates;
-        long next = renewed.get(0).position();
-        int commitMarker = store.writesChangelog() ? 1 : 0;
-        long endOffset = next > position() ? next + commitMarker : known.endOffset();
-        return attach(renewed, new Checkpoint(known.topicId(), timeMs, endOffset, sealedPartitionTime, known.marks()));
+        return known == null
+                ? null
+                : new Checkpoint(
+                        known.topicId(),
+                        timeMs,
+                        endOffset.orElse(known.endOffset()),
+                        sealedPartitionTime,
+                        known.marks());
     }
 
-    /** The store's own update is the first; any other is that of an index. */
-    private static List<StoreUpdate> attach(List<StoreUpdate> updates, Checkpoint checkpoint) {
-        List<StoreUpdate> attached = new ArrayList<>(updates);
-        attached.set(0, updates.get(0).with(checkpoint));
-        return attached;
+    /** Returns whether a commit should renew the checkpoint although it does not change the store. */
+    boolean isRenewalDue(long timeMs) {
+        Checkpoint known = current;
+        return known != null && timeMs - known.timeMs() >= RENEWAL_INTERVAL_MS;
     }
 
     /**

@@ -89,9 +89,9 @@ final class OpenIterators {
         return oldestOpenedMs;
     }
 
-    /** Checks for leaks and warns if there are many. Called while no record is being processed. */
-    void checkForLeaks(TaskId task) {
-        anyLeaked |= !openedAt.isEmpty();
+    /** Notes that iterators are open while no record is being processed, and warns if there are many. */
+    void leaked(TaskId task) {
+        anyLeaked = true;
         if (openedAt.size() >= warnsFrom) {
             warnsFrom = (long) openedAt.size() * NEXT_WARNING_TIMES;
             LOG.warn(

@@ -1,7 +1,7 @@
 package io.streamwright.store;
 
 import io.streamwright.log.LogRecord;
-import io.streamwright.processor.TaskId;
+import io.streamwright.store.committed.Checkpoint;
 import io.streamwright.store.committed.CommittedStorage;
 import io.streamwright.store.committed.StoreInvariantException;
 import io.streamwright.store.committed.StoreLayout;
@@ -10,6 +10,8 @@ import io.streamwright.store.committed.ValueLayout;
 import io.streamwright.store.window.WindowHeader;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
@@ -47,8 +49,8 @@ record OpenStore(
             return;
         }
         changes.freeze();
-        if (definition.writesChangelog()) {
-            TopicPartition changelog = definition.changelog().orElseThrow();
+        if (layout.hasOwnChangelog()) {
+            TopicPartition changelog = layout.changelog().orElseThrow();
             ValueLayout values = layout.valueLayout();
             Function<Overlay.Write, Header[]> headers = keys.headers(bytes, values);
             changes.forEachWrite(write -> {
@@ -60,12 +62,14 @@ record OpenStore(
         }
     }
 
-    /** Checks that the open transaction's changes are in the changelog. */
-    void checkWritten() {
+    /** Ends the open transaction, whose changes must be in the changelog. */
+    void seal() {
         if (!bytes.open().isEmpty() && !bytes.open().isFrozen()) {
             throw new IllegalStateException("store " + name() + " has changes that were not written to its changelog: "
                     + "writeChanges comes before seal");
         }
+        bytes.seal();
+        checkpoints.seal();
     }
 
     /**
@@ -73,29 +77,33 @@ record OpenStore(
      * changes.
      *
      * @param nextOffsets the offset after the transaction's last record, by changelog partition
+     * @param upToDateAtMs when the task owned its changelogs, if the commit proves that
      */
-    List<StoreUpdate> update(Map<TopicPartition, Long> nextOffsets, TaskStoresOptions options) {
-        Overlay changes = bytes.committing();
-        if (changes == null) {
+    List<StoreUpdate> update(
+            Map<TopicPartition, Long> nextOffsets, OptionalLong upToDateAtMs, TaskStoresOptions options) {
+        Overlay changes = Objects.requireNonNull(bytes.committing());
+        TopicPartition changelog = layout.changelog().orElse(null);
+        long position = changelog == null ? StoreUpdate.NO_POSITION : position();
+        Long reached = changelog == null ? null : nextOffsets.get(changelog);
+        if (reached == null && layout.hasOwnChangelog() && isLogged(changes)) {
+            throw new StoreInvariantException("store " + name() + " of task " + options.taskId() + " has "
+                    + changes.size() + " changed keys, but the commit wrote nothing to its changelog "
+                    + changelog + "; the store stays at offset " + position
+                    + ", restart the task to restore it");
+        }
+        long next = reached == null ? position : reached;
+        if (next < position) {
+            throw goingBackTo(next, options);
+        }
+        boolean renews = changelog != null && upToDateAtMs.isPresent();
+        if (changes.isEmpty() && next == position && !(renews && checkpoints.isRenewalDue(upToDateAtMs.getAsLong()))) {
             return List.of();
         }
-        long position = position();
-        long next = StoreUpdate.NO_POSITION;
-        if (definition.changelog().isPresent()) {
-            Long reached = nextOffsets.get(definition.changelog().get());
-            if (reached == null && definition.writesChangelog() && isLogged(changes)) {
-                throw new StoreInvariantException("store " + name() + " of task " + options.taskId() + " has "
-                        + changes.size() + " changed keys, but the commit wrote nothing to its changelog "
-                        + definition.changelog().get() + "; the store stays at offset " + position
-                        + ", restart the task to restore it");
-            }
-            next = reached == null ? position : reached;
-            checkAdvance(next, options);
-        }
-        boolean moves = next != StoreUpdate.NO_POSITION && next != position;
-        return changes.isEmpty() && !moves
-                ? List.of()
-                : bytes.committing(new StoreUpdate(name(), next, keys.expiredRange(bytes), changes));
+        int commitMarker = layout.hasOwnChangelog() ? 1 : 0;
+        OptionalLong endOffset = next > position ? OptionalLong.of(next + commitMarker) : OptionalLong.empty();
+        Checkpoint checkpoint =
+                renews ? checkpoints.renewed(upToDateAtMs.getAsLong(), endOffset) : checkpoints.carried();
+        return bytes.committing(new StoreUpdate(name(), next, keys.expiredRange(bytes), changes, checkpoint));
     }
 
     /**
@@ -104,17 +112,19 @@ record OpenStore(
      * @param nextOffsets the offset after the transaction's last record, by changelog partition
      */
     boolean isAdvancedBy(Map<TopicPartition, Long> nextOffsets) {
-        return definition.changelog().map(nextOffsets::get).orElse(0L) > position();
+        return layout.changelog().map(nextOffsets::get).orElse(0L) > position();
     }
 
     /** Ends a commit whose changes were written to the storage in the given time. */
-    void committed(long elapsedNanos, TaskId task) {
+    void committed(long elapsedNanos, TaskStoresOptions options) {
         Overlay changes = bytes.committing();
         if (changes != null && !changes.isEmpty()) {
             bytes.meter().committed(elapsedNanos);
         }
         bytes.afterCommit();
-        bytes.iterators().checkForLeaks(task);
+        if (bytes.iterators().count() > 0) {
+            bytes.iterators().leaked(options.taskId());
+        }
     }
 
     /** Notes how far the windows of the committed store reach at its position. Other stores note nothing. */
@@ -133,24 +143,20 @@ record OpenStore(
         return changes.anyWrite(write -> keys.toChangelog(write, layout.valueLayout()) != null);
     }
 
-    /**
-     * Throws a {@code StoreInvariantException} if {@code nextOffset} is below the changelog offset that the store has
-     * already reached.
-     */
-    void checkAdvance(long nextOffset, TaskStoresOptions options) {
-        if (nextOffset < position()) {
-            throw new StoreInvariantException("store " + name() + " of task " + options.taskId() + " in "
-                    + options.directory() + " is at offset " + position() + " of "
-                    + definition.changelog().map(TopicPartition::toString).orElse("no changelog")
-                    + " and would go back to " + nextOffset
-                    + ": the topic was recreated or lost records while the task ran. Restart the application,"
-                    + " which compares its state with the log");
-        }
+    /** Returns the error for a changelog offset below the one that the store has already reached. */
+    StoreInvariantException goingBackTo(long nextOffset, TaskStoresOptions options) {
+        return new StoreInvariantException("store " + name() + " of task " + options.taskId() + " in "
+                + options.directory() + " is at offset " + position() + " of "
+                + definition.changelog().map(TopicPartition::toString).orElse("no changelog")
+                + " and would go back to " + nextOffset
+                + ": the topic was recreated or lost records while the task ran. Restart the application,"
+                + " which compares its state with the log");
     }
 
     /** Returns the storage updates that apply restored changelog records. */
     List<StoreUpdate> restoring(List<LogRecord> records, long nextOffset) {
         StoreUpdate unchanged = new StoreUpdate(name(), nextOffset, receiver -> {});
-        return checkpoints.carry(bytes.restoring(keys.restoring(bytes, records, layout.valueLayout(), unchanged)));
+        return bytes.restoring(
+                keys.restoring(bytes, records, layout.valueLayout(), unchanged).with(checkpoints.carried()));
     }
 }

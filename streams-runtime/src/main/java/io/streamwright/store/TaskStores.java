@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -58,6 +59,7 @@ public final class TaskStores implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(TaskStores.class);
 
     private final TaskStoresOptions options;
+    private final Clock clock;
     private final Owner owner;
     private final Map<String, OpenStore> stores = new LinkedHashMap<>();
     private final Map<String, CustomStore> customs = new LinkedHashMap<>();
@@ -83,9 +85,10 @@ public final class TaskStores implements AutoCloseable {
 
     private TaskStores(TaskStoresOptions options, Owner owner) {
         this.options = options;
+        this.clock = options.clock();
         this.owner = owner;
         this.view = new TaskView(options.taskId());
-        this.flushes = new PeriodicFlush(storages, options.clock());
+        this.flushes = new PeriodicFlush(storages, clock);
     }
 
     /**
@@ -233,7 +236,9 @@ public final class TaskStores implements AutoCloseable {
             throw new IllegalStateException("store " + store + " of task " + options.taskId()
                     + " cannot be restored while a transaction has changed the task's stores");
         }
-        restored.checkAdvance(nextOffset, options);
+        if (nextOffset < restored.position()) {
+            throw restored.goingBackTo(nextOffset, options);
+        }
         long startNanos = Clock.system().nanoTime();
         RestoreThrough through = restoredThrough.get(store);
         if (through != null) {
@@ -274,7 +279,7 @@ public final class TaskStores implements AutoCloseable {
                         + ": the processor that keeps a read-only store may write to that store only");
             });
             seal();
-            apply(Map.of(), Map.of(source, reached), false);
+            apply(Map.of(), Map.of(source, reached), OptionalLong.empty());
         } catch (Throwable e) {
             rollback();
             throw e;
@@ -512,13 +517,9 @@ public final class TaskStores implements AutoCloseable {
             throw new IllegalStateException("task " + options.taskId()
                     + " began to commit a transaction before the one ahead of it was decided");
         }
-        stores.values().forEach(OpenStore::checkWritten);
-        for (OpenStore store : stores.values()) {
-            store.bytes().seal();
-            store.checkpoints().seal();
-        }
+        stores.values().forEach(OpenStore::seal);
         view.pending().ifPresent(PendingWrites::sealed);
-        sealedAtMs = options.clock().nowMs();
+        sealedAtMs = clock.nowMs();
         sealed = true;
     }
 
@@ -544,10 +545,15 @@ public final class TaskStores implements AutoCloseable {
      */
     public void commit(Map<TopicPartition, Long> consumed, Map<TopicPartition, Long> nextOffsets) {
         // An empty transaction never reaches the log, so it does not show that the task still owns its changelogs.
-        apply(consumed, nextOffsets, stores.values().stream().anyMatch(store -> store.isAdvancedBy(nextOffsets)));
+        boolean hasWritten = false;
+        for (OpenStore store : stores.values()) {
+            hasWritten |= store.isAdvancedBy(nextOffsets);
+        }
+        apply(consumed, nextOffsets, hasWritten ? OptionalLong.of(sealedAtMs) : OptionalLong.empty());
     }
 
-    private void apply(Map<TopicPartition, Long> consumed, Map<TopicPartition, Long> nextOffsets, boolean isUpToDate) {
+    private void apply(
+            Map<TopicPartition, Long> consumed, Map<TopicPartition, Long> nextOffsets, OptionalLong upToDateAtMs) {
         owner.check();
         if (!sealed) {
             throw new IllegalStateException("task " + options.taskId() + " has no sealed transaction to commit");
@@ -556,10 +562,7 @@ public final class TaskStores implements AutoCloseable {
         // Validate all updates before writing any.
         Map<CommittedStorage, List<StoreUpdate>> updates = new LinkedHashMap<>();
         for (OpenStore store : stores.values()) {
-            List<StoreUpdate> changed = store.update(nextOffsets, options);
-            changed = isUpToDate
-                    ? store.checkpoints().renew(changed, sealedAtMs)
-                    : store.checkpoints().carry(changed);
+            List<StoreUpdate> changed = store.update(nextOffsets, upToDateAtMs, options);
             if (!changed.isEmpty()) {
                 updates.computeIfAbsent(store.storage(), any -> new ArrayList<>())
                         .addAll(changed);
@@ -574,7 +577,7 @@ public final class TaskStores implements AutoCloseable {
         });
         long elapsedNanos = Clock.system().nanoTime() - startNanos;
         for (OpenStore store : stores.values()) {
-            store.committed(elapsedNanos, options.taskId());
+            store.committed(elapsedNanos, options);
         }
         sealed = false;
 

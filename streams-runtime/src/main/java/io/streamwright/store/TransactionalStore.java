@@ -42,16 +42,16 @@ public class TransactionalStore implements StoreBytes {
     private final CurrentRecord current;
     private final Supplier<Map<TopicPartition, Long>> consumed;
     private final OpenIterators iterators;
-    
+
     private final StoreMeter meter = StoreMeter.create();
     private Overlay open = new Overlay();
     /** The writes of the transaction whose commit is in flight, or null. */
     private @Nullable Overlay committing;
 
     /** Null until the task has a batch of records to prefetch for. */
-private @Nullable Prefetcher prefetcher;
+    private @Nullable Prefetcher prefetcher;
 
-private @Nullable Follower follower;
+    private @Nullable Follower follower;
     private @Nullable TaskView view;
     /** The key of the last {@link #getOften}, while {@code oftenValue} is its value. */
     private @Nullable Bytes oftenKey;
@@ -84,14 +84,16 @@ private @Nullable Follower follower;
         this.iterators = new OpenIterators(name);
         this.owner = owner;
         this.committed = committed;
-        
+
         this.current = current;
     }
 
     @Override
     public byte @Nullable [] get(Bytes key) {
         check();
-        if (prefetcher != null) { prefetcher.read(key); }
+        if (prefetcher != null) {
+            prefetcher.read(key);
+        }
         Overlay.Write write = open.find(key);
         return write != null ? write.value() : valueBeforeOpen(key);
     }
@@ -131,9 +133,15 @@ private @Nullable Follower follower;
     }
 
     boolean wantsPrefetch() {
-        return prefetcher().isWanted(); }
+        return prefetcher().isWanted();
+    }
 
-private Prefetcher prefetcher() { if (prefetcher == null) { prefetcher = new Prefetcher(committed); } return prefetcher; }
+    private Prefetcher prefetcher() {
+        if (prefetcher == null) {
+            prefetcher = new Prefetcher(committed);
+        }
+        return prefetcher;
+    }
 
     /**
      * Loads the committed and uncommitted entries for the keys of the next input records. Returns false, and does
@@ -373,7 +381,7 @@ private Prefetcher prefetcher() { if (prefetcher == null) { prefetcher = new Pre
 
     /** Preserves the snapshots of open iterators. Called before the committed entries change. */
     void beforeWrite() {
-        if (!committed.hasSnapshotIterators()) {
+        if (iterators.count() > 0 && !committed.hasSnapshotIterators()) {
             iterators.forEach(MergedIterator::detach);
         }
     }
@@ -502,7 +510,8 @@ private Prefetcher prefetcher() { if (prefetcher == null) { prefetcher = new Pre
             });
             recency.settle();
             StoreUpdate.Changes kept = receiver -> changes.forEach(receiver::accept);
-            return List.of(new StoreUpdate(update.store(), update.position(), update.dropped(), kept));
+            return List.of(
+                    new StoreUpdate(update.store(), update.position(), update.dropped(), kept, update.checkpoint()));
         }
 
         @Override

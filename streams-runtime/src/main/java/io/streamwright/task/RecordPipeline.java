@@ -1,6 +1,5 @@
 package io.streamwright.task;
 
-import io.streamwright.topology.Prefetch;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import com.google.common.primitives.Longs;
@@ -22,6 +21,7 @@ import io.streamwright.task.input.OffsetKeeper;
 import io.streamwright.task.input.TableGate;
 import io.streamwright.task.input.TaskInputs;
 import io.streamwright.task.time.EventTime;
+import io.streamwright.topology.Prefetch;
 import io.streamwright.transaction.TaskWriter;
 import io.streamwright.transaction.TransactionParticipant;
 import java.util.List;
@@ -199,7 +199,8 @@ final class RecordPipeline implements TransactionParticipant {
      * @param clockStride the number of records between two checks of {@code deadlineMs}
      */
     private boolean processBatch(long nowMs, long deadlineMs, int clockStride) {
-        boolean prefetches = queues.size() >= Prefetch.MIN_BATCH && context.stores().wantsPrefetch();
+        boolean prefetches =
+                queues.size() >= Prefetch.MIN_BATCH && context.stores().wantsPrefetch();
         int allQueues = queues.all().size();
         int checkedQueues = -1;
         int untilClock = clockStride;
@@ -258,7 +259,7 @@ final class RecordPipeline implements TransactionParticipant {
 
     private void processNext(InputQueue queue) {
         LogRecord raw = queue.nextRaw();
-Record<@Nullable Object, @Nullable Object> next = queue.take();
+        Record<@Nullable Object, @Nullable Object> next = queue.take();
         long timestamp = next.timestamp();
         context.cursor().enterRecord(queue.partition(), raw, timestamp);
         time.onRecord(timestamp);

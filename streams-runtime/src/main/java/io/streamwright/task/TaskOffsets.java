@@ -31,7 +31,8 @@ import org.slf4j.LoggerFactory;
  * <p>Confined to the task's thread.
  */
 final class TaskOffsets {
-    private static final Logger LOG = LoggerFactory.getLogger(TaskOffsets.class); private static final SavedTimes NO_DUE_TIMES = new SavedTimes();
+    private static final Logger LOG = LoggerFactory.getLogger(TaskOffsets.class);
+    private static final SavedTimes NO_DUE_TIMES = new SavedTimes();
 
     private final TaskContext context;
     private final TaskInputs inputs;
@@ -87,7 +88,9 @@ final class TaskOffsets {
      * @param hasRecords whether the transaction has processed any
      */
     Map<TopicPartition, OffsetAndMetadata> toCommit(boolean hasRecords) {
-        SavedTimes dueTimes = NO_DUE_TIMES; if (context.usesPunctuations()) { dueTimes = new SavedTimes();
+        SavedTimes dueTimes = NO_DUE_TIMES;
+        if (context.usesPunctuations()) {
+            dueTimes = new SavedTimes();
             context.punctuations().save(dueTimes, !hasRecords && !context.hasWrites());
         }
         Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
@@ -100,7 +103,10 @@ final class TaskOffsets {
 
     private String metadata(InputQueue queue, SavedTimes dueTimes) {
         Map<String, Long> closings = context.time().closings();
-        if (!context.usesPunctuations() && keepers.isEmpty() && closings.isEmpty() && !time.hasTimesToSave(queue)) { return CommittedTime.encode(queue.partitionTime()); } SavedTimes saved = save(queue, false);
+        if (!context.usesPunctuations() && keepers.isEmpty() && closings.isEmpty() && !time.hasTimesToSave(queue)) {
+            return CommittedTime.encode(queue.partitionTime());
+        }
+        SavedTimes saved = save(queue, false);
         saved.merge(dueTimes);
         String metadata = new CommittedTime(queue.partitionTime(), closings, saved).encode();
         int maxLength =

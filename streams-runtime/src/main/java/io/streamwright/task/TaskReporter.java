@@ -38,8 +38,11 @@ public final class TaskReporter {
     private TransactionCounters countersAtTime = TransactionCounters.NONE;
     private long timeDueMs = Long.MIN_VALUE;
 
-// The totals that the worker's meter knows of.
-private long reportedPunctuations; private long reportedPunctuateNanos; private long reportedRestoredRecords; private long reportedRestoredBatches;
+    // The totals that the worker's meter knows of.
+    private long reportedPunctuations;
+    private long reportedPunctuateNanos;
+    private long reportedRestoredRecords;
+    private long reportedRestoredBatches;
 
     TaskReporter(Task task, RecordPipeline pipeline, TaskTransaction transaction, UnaryOperator<String> labels) {
         this.task = task;
@@ -112,28 +115,37 @@ private long reportedPunctuations; private long reportedPunctuateNanos; private 
     }
 
     /** Returns how many records the task has processed, aborted ones included. */
-public long records() { return pipeline.records; }
+    public long records() {
+        return pipeline.records;
+    }
 
-/** Reports the punctuations since the last call, and returns how much of a turn's duration they took. */
-public long reportPunctuations(WorkerMeter worker, long turnNanos) {
-SampledTimer timer = pipeline.punctuations.timer;
-if (timer.count() == reportedPunctuations) { return 0; }
-long nanos = Math.min(turnNanos, timer.estimatedNanos() - reportedPunctuateNanos);
-worker.punctuated(timer.count() - reportedPunctuations, nanos);
-reportedPunctuations = timer.count();
-reportedPunctuateNanos = timer.estimatedNanos();
-return nanos;
-}
+    /** Reports the punctuations since the last call, and returns how much of a turn's duration they took. */
+    public long reportPunctuations(WorkerMeter worker, long turnNanos) {
+        SampledTimer timer = pipeline.punctuations.timer;
+        if (timer.count() == reportedPunctuations) {
+            return 0;
+        }
+        long nanos = Math.min(turnNanos, timer.estimatedNanos() - reportedPunctuateNanos);
+        worker.punctuated(timer.count() - reportedPunctuations, nanos);
+        reportedPunctuations = timer.count();
+        reportedPunctuateNanos = timer.estimatedNanos();
+        return nanos;
+    }
 
-/** Reports what was restored since the last call, and returns false if that is nothing. */
-public boolean reportRestore(WorkerMeter worker, long turnNanos) {
-TaskStores stores = context.stores();
-if (stores.restoredBatches() == reportedRestoredBatches) { return false; }
-worker.restored(stores.restoredRecords() - reportedRestoredRecords, stores.restoredBatches() - reportedRestoredBatches, turnNanos);
-reportedRestoredRecords = stores.restoredRecords();
-reportedRestoredBatches = stores.restoredBatches();
-return true;
-}
+    /** Reports what was restored since the last call, and returns false if that is nothing. */
+    public boolean reportRestore(WorkerMeter worker, long turnNanos) {
+        TaskStores stores = context.stores();
+        if (stores.restoredBatches() == reportedRestoredBatches) {
+            return false;
+        }
+        worker.restored(
+                stores.restoredRecords() - reportedRestoredRecords,
+                stores.restoredBatches() - reportedRestoredBatches,
+                turnNanos);
+        reportedRestoredRecords = stores.restoredRecords();
+        reportedRestoredBatches = stores.restoredBatches();
+        return true;
+    }
 
     /** Returns how many iterators of processors and queries are open on the stores. */
     public int openIterators() {

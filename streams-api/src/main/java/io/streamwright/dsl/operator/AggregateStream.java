@@ -1,14 +1,13 @@
 package io.streamwright.dsl.operator;
 
-import java.util.Optional;
 import io.streamwright.kstream.Aggregator;
 import io.streamwright.kstream.Initializer;
 import io.streamwright.kstream.Reducer;
 import io.streamwright.processor.api.ProcessorSupplier;
 import io.streamwright.processor.api.Record;
-import io.streamwright.state.ValueAndTimestamp;
 import io.streamwright.topology.StoredRow;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,7 +57,9 @@ public final class AggregateStream<K, V, A> extends TableProcessor<@Nullable K, 
     }
 
     @Override
-    Optional<AggregateStep<?, ?, ?>> aggregation() { return Optional.of(adding); }
+    Optional<AggregateStep<?, ?, ?>> aggregation() {
+        return Optional.of(adding);
+    }
 
     @Override
     public void process(Record<@Nullable K, @Nullable V> record) {

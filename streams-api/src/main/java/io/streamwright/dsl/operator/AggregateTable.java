@@ -1,6 +1,5 @@
 package io.streamwright.dsl.operator;
 
-import java.util.Optional;
 import io.streamwright.errors.StreamsException;
 import io.streamwright.kstream.Aggregator;
 import io.streamwright.kstream.Initializer;
@@ -10,6 +9,7 @@ import io.streamwright.processor.api.Record;
 import io.streamwright.state.ValueAndTimestamp;
 import io.streamwright.topology.StoredRow;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,7 +55,9 @@ public final class AggregateTable<K, V, A> extends TableProcessor<K, Change<V>, 
     }
 
     @Override
-    Optional<AggregateStep<?, ?, ?>> aggregation() { return Optional.of(adding); }
+    Optional<AggregateStep<?, ?, ?>> aggregation() {
+        return Optional.of(adding);
+    }
 
     @Override
     public void process(Record<K, Change<V>> record) {

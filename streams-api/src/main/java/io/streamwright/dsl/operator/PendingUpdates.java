@@ -65,7 +65,12 @@ final class PendingUpdates<K, V> extends TableUpdates<K, V> {
      * @param before must not be null
      */
     @Override
-    public void send(Record<K, ?> cause, @Nullable V value, long timestamp, @Nullable StoredRow<K, V> before, StoredRow<K, V> after) {
+    public void send(
+            Record<K, ?> cause,
+            @Nullable V value,
+            long timestamp,
+            @Nullable StoredRow<K, V> before,
+            StoredRow<K, V> after) {
         byte[] id = after.id();
         int hash = after.idHash();
         Pending<K, V> pending = byKey.find(id, hash);
@@ -144,7 +149,8 @@ final class PendingUpdates<K, V> extends TableUpdates<K, V> {
             return;
         }
         context.emit(pending, sendsOldValues, () -> {
-            Change<V> change = new Change<>(pending.after.value(), sendsOldValues ? pending.before.value() : null, true);
+            Change<V> change =
+                    new Change<>(pending.after.value(), sendsOldValues ? pending.before.value() : null, true);
             context.forward(
                     new Record<>(pending.readKey(), change, pending.timestamp, pending.headers),
                     Optional.ofNullable(pending.origin));

@@ -1,6 +1,5 @@
 package io.streamwright.dsl.operator;
 
-import java.util.Optional;
 import io.streamwright.processor.PunctuationType;
 import io.streamwright.processor.StateStore;
 import io.streamwright.processor.api.ProcessorContext;
@@ -17,6 +16,7 @@ import io.streamwright.topology.TableStore;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,7 +34,7 @@ public final class StoredTable<K, V> {
 
     private final ProcessorContext<K, Change<V>> context;
     private final StateStore store;
-private final boolean isVersioned;
+    private final boolean isVersioned;
     private final TableStore<K, V> rows;
     private final TableUpdates<K, V> updates;
     /** Decides which rows have outlived the table's time to live; null if the table has none. */
@@ -54,7 +54,7 @@ private final boolean isVersioned;
             @Nullable RowExpiry<K> ttl) {
         this.context = context;
         this.store = store;
-this.isVersioned = store instanceof VersionedKeyValueStore<?, ?>;
+        this.isVersioned = store instanceof VersionedKeyValueStore<?, ?>;
         this.rows = rows;
         this.updates = updates;
         this.ttl = ttl;
@@ -164,7 +164,7 @@ this.isVersioned = store instanceof VersionedKeyValueStore<?, ?>;
             DroppedRecords.late(logger, context, ttl.lateness(store.name(), timestamp));
             return;
         }
-        StoredRow<K, V> after = rows.write( cause.key(), value, timestamp, before);
+        StoredRow<K, V> after = rows.write(cause.key(), value, timestamp, before);
         if (isVersioned && after.validToMs() == VersionedKeyValueStore.PUT_RETURN_CODE_NOT_PUT) {
             DroppedRecords.late(
                     logger,
@@ -210,12 +210,13 @@ this.isVersioned = store instanceof VersionedKeyValueStore<?, ?>;
         StoredRow<K, V> before = rows.row(key);
         if (before.exists() && expiry.isExpired(before.timestamp(), timeMs)) {
             long endMs = expiry.endOf(before.timestamp());
-            StoredRow<K, V> deleted = rows.write( key, null, endMs, before);
+            StoredRow<K, V> deleted = rows.write(key, null, endMs, before);
             OperatorNotes.of(context)
                     .emit(
                             () -> new HeldResult(before.id(), before.serializedKey(), null, endMs),
                             updates.usesOldValue(),
-                            () -> updates.send(new Record<K, @Nullable Object>(key, null, endMs), null, endMs, before, deleted));
+                            () -> updates.send(
+                                    new Record<K, @Nullable Object>(key, null, endMs), null, endMs, before, deleted));
         }
     }
 

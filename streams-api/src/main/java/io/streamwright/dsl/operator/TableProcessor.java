@@ -1,9 +1,9 @@
 package io.streamwright.dsl.operator;
 
-import java.util.Optional;
 import io.streamwright.processor.api.ContextualProcessor;
 import io.streamwright.processor.api.EmitOnCommit;
 import io.streamwright.processor.api.ProcessorContext;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** An operator whose result is a table, which it keeps in a store if its role has one. Confined to the task's thread. */
@@ -19,7 +19,9 @@ public abstract class TableProcessor<KIn extends @Nullable Object, VIn extends @
     }
 
     /** Returns the step that it applies to each row that it reads and then updates; empty if it is no such aggregation. */
-Optional<AggregateStep<?, ?, ?>> aggregation() { return Optional.empty(); }
+    Optional<AggregateStep<?, ?, ?>> aggregation() {
+        return Optional.empty();
+    }
 
     @Override
     public void init(ProcessorContext<K, Change<V>> context) {

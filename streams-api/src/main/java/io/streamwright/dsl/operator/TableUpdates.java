@@ -1,16 +1,16 @@
 package io.streamwright.dsl.operator;
 
-import io.streamwright.topology.StoredRow;
-import org.jspecify.annotations.Nullable;
 import io.streamwright.StreamsConfig;
 import io.streamwright.processor.StateStore;
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.Record;
 import io.streamwright.state.VersionedKeyValueStore;
 import io.streamwright.topology.OperatorNotes;
+import io.streamwright.topology.StoredRow;
 import io.streamwright.topology.TableStore;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Forwards a materialized table's updates: immediately, at commit or through a cogroup's merge node, as its {@link
@@ -59,15 +59,19 @@ public abstract class TableUpdates<K, V> {
     public void enter(UnforwardedUpdates unforwarded, StateStore store) {}
 
     /** Returns the rows for an aggregation that reads and writes its store through them alone. */
-    public final TableStore<K, V> aggregatesIn(StateStore store, ProcessorContext<?, ?> context, TableRole role, AggregateStep<?, ?, ?> step) {
+    public final TableStore<K, V> aggregatesIn(
+            StateStore store, ProcessorContext<?, ?> context, TableRole role, AggregateStep<?, ?, ?> step) {
         if (!(this instanceof PendingUpdates<K, V> cache)
                 || OperatorNotes.of(context).sharesStore(store.name())) {
             return TableStores.serialized(store);
         }
         Object requested = context.appConfigs().get(StreamsConfig.DSL_AGGREGATES_AS_OBJECTS_CONFIG);
-        boolean defersWrites = role.unforwarded().isEmpty() && Boolean.parseBoolean(String.valueOf(requested).trim());
-// A count changes with every update, so no object of it is used again.
-return step instanceof AggregateStep.Counting<?, ?> && !defersWrites ? TableStores.serialized(store) : new LiveAggregates<>(store, cache, defersWrites);
+        boolean defersWrites = role.unforwarded().isEmpty()
+                && Boolean.parseBoolean(String.valueOf(requested).trim());
+        // A count changes with every update, so no object of it is used again.
+        return step instanceof AggregateStep.Counting<?, ?> && !defersWrites
+                ? TableStores.serialized(store)
+                : new LiveAggregates<>(store, cache, defersWrites);
     }
 
     /** Returns whether only the last update of each key in a transaction is forwarded. */
@@ -87,7 +91,12 @@ return step instanceof AggregateStep.Counting<?, ?> && !defersWrites ? TableStor
      * @param before the row that was replaced; may be null unless this {@link #usesOldValue}
      * @param after the row that was written
      */
-    public abstract void send(Record<K, ?> cause, @Nullable V value, long timestamp, @Nullable StoredRow<K, V> before, StoredRow<K, V> after);
+    public abstract void send(
+            Record<K, ?> cause,
+            @Nullable V value,
+            long timestamp,
+            @Nullable StoredRow<K, V> before,
+            StoredRow<K, V> after);
 
     /** Forwards the updates that were cached until commit. */
     public void emitPending() {}
@@ -107,12 +116,16 @@ return step instanceof AggregateStep.Counting<?, ?> && !defersWrites ? TableStor
         }
 
         @Override
-        public void send(Record<K, ?> cause, @Nullable V value, long timestamp, @Nullable StoredRow<K, V> before, StoredRow<K, V> after) {
-            V oldValue =
-                    sendsOldValues ? Objects.requireNonNull(before).value() : null;
+        public void send(
+                Record<K, ?> cause,
+                @Nullable V value,
+                long timestamp,
+                @Nullable StoredRow<K, V> before,
+                StoredRow<K, V> after) {
+            V oldValue = sendsOldValues ? Objects.requireNonNull(before).value() : null;
             boolean latest = after.validToMs() == VersionedKeyValueStore.PUT_RETURN_CODE_VALID_TO_UNDEFINED;
-            context.forward(cause.withValue(new Change<>(value, oldValue, latest))
-                    .withTimestamp(timestamp));
+            context.forward(
+                    cause.withValue(new Change<>(value, oldValue, latest)).withTimestamp(timestamp));
         }
     }
 
@@ -132,7 +145,12 @@ return step instanceof AggregateStep.Counting<?, ?> && !defersWrites ? TableStor
         }
 
         @Override
-        public void send(Record<K, ?> cause, @Nullable V value, long timestamp, @Nullable StoredRow<K, V> before, StoredRow<K, V> after) {
+        public void send(
+                Record<K, ?> cause,
+                @Nullable V value,
+                long timestamp,
+                @Nullable StoredRow<K, V> before,
+                StoredRow<K, V> after) {
             context.forward(cause.withValue(new CogroupUpdate<>(value, timestamp, before, after, store)));
         }
     }

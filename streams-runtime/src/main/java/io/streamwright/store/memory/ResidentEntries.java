@@ -1,12 +1,12 @@
 package io.streamwright.store.memory;
 
-import io.streamwright.topology.Prefetch;
 import com.google.common.collect.Lists;
 import io.streamwright.store.committed.BytesIterator;
 import io.streamwright.store.committed.Checkpoint;
 import io.streamwright.store.committed.CommittedStore;
 import io.streamwright.store.committed.KeyRange;
 import io.streamwright.store.committed.StoreUpdate;
+import io.streamwright.topology.Prefetch;
 import java.util.Arrays;
 import java.util.List;
 import java.util.LongSummaryStatistics;
@@ -111,7 +111,9 @@ final class ResidentEntries {
         });
         int next = 0;
         for (List<byte[]> keys : Lists.partition(changes.keys(), TOUCHED_KEYS)) {
-            if (keys.size() >= Prefetch.MIN_BATCH) { table.prefetch(keys); }
+            if (keys.size() >= Prefetch.MIN_BATCH) {
+                table.prefetch(keys);
+            }
             for (byte[] key : keys) {
                 table.putDirty(key, changes.values().get(next++), isCompleteFrom(Bytes.wrap(key)));
             }

@@ -202,8 +202,10 @@ public final class VersionedStore<K, V> extends TypedStore<K, V>
             byte[] keyBytes,
             @Nullable Version version,
             long validToMs) implements StoredRow<K, V> {
-@Override
-public long timestamp() { return Objects.requireNonNull(version).timestamp(); }
+        @Override
+        public long timestamp() {
+            return Objects.requireNonNull(version).timestampMs();
+        }
 
         @Override
         public byte[] id() {

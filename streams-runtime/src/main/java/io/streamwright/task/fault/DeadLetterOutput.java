@@ -180,11 +180,7 @@ public final class DeadLetterOutput {
     }
 
     private @Nullable KafkaException append(ProducerRecord<byte[], byte[]> destination, LogRecord record) {
-        return output.topic(destination.topic()).send(
-                destination.partition(),
-                record.timestamp(),
-                record.key(),
-                record.value(),
-                record.headers());
+        return output.topic(destination.topic())
+                .send(destination.partition(), record.timestamp(), record.key(), record.value(), record.headers());
     }
 }

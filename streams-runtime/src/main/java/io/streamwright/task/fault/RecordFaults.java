@@ -401,12 +401,8 @@ public final class RecordFaults implements TransactionalState {
     public void refused(FaultContext at, @Nullable Object key, OutputRecord record, KafkaException firstRefusal) {
         KafkaException refusal = firstRefusal;
         for (int attempt = 1; refusal != null && shouldRetry(at, key, record, refusal, attempt); attempt++) {
-            refusal = output.topic(record.topic()).send(
-                    record.partition(),
-                    record.timestamp(),
-                    record.key(),
-                    record.value(),
-                    record.headers());
+            refusal = output.topic(record.topic())
+                    .send(record.partition(), record.timestamp(), record.key(), record.value(), record.headers());
         }
     }
 

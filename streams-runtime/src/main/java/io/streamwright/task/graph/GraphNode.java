@@ -29,8 +29,8 @@ public abstract class GraphNode {
     private GraphNode[] children = new GraphNode[0];
     private boolean isForwardedTo;
 
-/** Whether the node's time {@linkplain NodeTime#needsRecords needs its records}. Set before {@link #init}. */
-boolean followsTime;
+    /** Whether the node's time {@linkplain NodeTime#needsRecords needs its records}. Set before {@link #init}. */
+    boolean followsTime;
 
     /** Null unless the node's details are published. */
     @Nullable
@@ -107,7 +107,9 @@ boolean followsTime;
 
     /** Counts a record that has reached this node. */
     final void receive(Record<?, ?> record) {
-        if (followsTime) { time.received(record.timestamp()); }
+        if (followsTime) {
+            time.received(record.timestamp());
+        }
         if (received.next()) {
             ageMs.record((double) (clock.nowMs() - record.timestamp()));
         }
@@ -166,10 +168,12 @@ boolean followsTime;
     abstract void process(Record<@Nullable Object, @Nullable Object> record);
 
     /** Takes the node's turn in a pass, and forwards the results that event time has made due, such as closed windows. */
-void advanceTime() { time.advance(); }
+    void advanceTime() {
+        time.advance();
+    }
 
-/** Forwards the results that this node must emit before a commit, such as cached table updates. */
-void emitPending() {}
+    /** Forwards the results that this node must emit before a commit, such as cached table updates. */
+    void emitPending() {}
 
     /** Returns the list for the processors that a wrapper's decorator creates in this node; null if it runs no processor. */
     @Nullable

@@ -2,8 +2,8 @@ package io.streamwright.task.graph;
 
 import io.streamwright.Dialect;
 import org.apache.kafka.common.header.Headers;
-import org.jspecify.annotations.Nullable;
 import org.apache.kafka.common.serialization.Deserializer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The key or value deserializer of a source.
@@ -19,12 +19,15 @@ record InputFormat(String part, Deserializer<?> deserializer, boolean isDefault,
         this(part, deserializer, isDefault, SerdeHeaders.reachDeserializer(deserializer));
     }
 
-    @Nullable Object deserialize(String topic, @Nullable Headers headers, byte @Nullable [] bytes) {
-if (bytes == null && !Dialect.CURRENT.passesNullToSerdes()) { return null; }
-return usesHeaders ? deserializer.deserialize(topic, headers, bytes) : deserializer.deserialize(topic, bytes);
-}
+    @Nullable
+    Object deserialize(String topic, @Nullable Headers headers, byte @Nullable [] bytes) {
+        if (bytes == null && !Dialect.CURRENT.passesNullToSerdes()) {
+            return null;
+        }
+        return usesHeaders ? deserializer.deserialize(topic, headers, bytes) : deserializer.deserialize(topic, bytes);
+    }
 
-boolean isKey() {
+    boolean isKey() {
         return part.equals("key");
     }
 

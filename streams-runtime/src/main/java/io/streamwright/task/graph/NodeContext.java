@@ -61,7 +61,8 @@ public final class NodeContext extends TaskWideContext
                 CacheAccounting,
                 OperatorNotes {
 
-    private final GraphNode node; private final boolean isBuiltIn;
+    private final GraphNode node;
+    private final boolean isBuiltIn;
     private final RecordFaults faults;
     private final Set<String> stores;
     private final Map<String, GraphNode> nodes;
@@ -85,7 +86,8 @@ public final class NodeContext extends TaskWideContext
     NodeContext(
             TaskContext task, GraphNode node, RecordFaults faults, Set<String> stores, Map<String, GraphNode> nodes) {
         super(task);
-        this.node = node; this.isBuiltIn = node.time().isBuiltIn();
+        this.node = node;
+        this.isBuiltIn = node.time().isBuiltIn();
         this.faults = faults;
         this.stores = stores;
         this.nodes = nodes;
@@ -103,8 +105,6 @@ public final class NodeContext extends TaskWideContext
         thread = Thread.currentThread();
         acceptsAnyThread = Owner.isWaived();
     }
-
-
 
     @Override
     public void countCachedUpdate() {
@@ -233,7 +233,9 @@ public final class NodeContext extends TaskWideContext
         Cursor cursor = task.cursor();
         long timestamp = cursor.timestamp();
         Record<?, ?> before = cursor.record();
-        if (node.followsTime) { node.time().forwarded(record.timestamp(), timestamp); }
+        if (node.followsTime) {
+            node.time().forwarded(record.timestamp(), timestamp);
+        }
         cursor.timestamp(record.timestamp());
         cursor.record(record);
         var untyped = (Record<@Nullable Object, @Nullable Object>) record;
@@ -333,7 +335,10 @@ public final class NodeContext extends TaskWideContext
                     ? task.cursor().recordMetadata()
                     : Optional.of(new SerializedOrigin(Objects.requireNonNull(input.partition()), input));
         }
-        return task.cursor().recordMetadata().or(Dialect.CURRENT::metadataWithoutRecord).map(any -> recordContext());
+        return task.cursor()
+                .recordMetadata()
+                .or(Dialect.CURRENT::metadataWithoutRecord)
+                .map(any -> recordContext());
     }
 
     @Override

@@ -1,8 +1,8 @@
 package io.streamwright.task.graph;
 
 import io.streamwright.Dialect;
-import io.streamwright.processor.api.Record;
 import io.streamwright.errors.ProductionExceptionHandler.SerializationExceptionOrigin;
+import io.streamwright.processor.api.Record;
 import org.apache.kafka.common.serialization.Serializer;
 import org.jspecify.annotations.Nullable;
 
@@ -27,12 +27,14 @@ record OutputFormat(
     }
 
     /** Serializes the key or the value of a record. */
-byte @Nullable [] serialize(String topic, Record<?, ?> record, @Nullable Object data) {
-if (data == null && !Dialect.CURRENT.passesNullToSerdes()) { return null; }
-return usesHeaders ? serializer.serialize(topic, record.headers(), data) : serializer.serialize(topic, data);
-}
+    byte @Nullable [] serialize(String topic, Record<?, ?> record, @Nullable Object data) {
+        if (data == null && !Dialect.CURRENT.passesNullToSerdes()) {
+            return null;
+        }
+        return usesHeaders ? serializer.serialize(topic, record.headers(), data) : serializer.serialize(topic, data);
+    }
 
-boolean isKey() {
+    boolean isKey() {
         return origin == SerializationExceptionOrigin.KEY;
     }
 

@@ -8,9 +8,7 @@ import io.streamwright.processor.FailOnInvalidTimestamp;
 import io.streamwright.processor.LogAndSkipOnInvalidTimestamp;
 import io.streamwright.processor.StreamPartitioner;
 import io.streamwright.processor.TimestampExtractor;
-import io.streamwright.processor.TopicNameExtractor;
 import io.streamwright.processor.UsePartitionTimeOnInvalidTimestamp;
-import io.streamwright.processor.api.Record;
 import io.streamwright.task.fault.RecordFaults;
 import io.streamwright.task.input.InputQueue;
 import io.streamwright.task.input.InputSource;
@@ -132,16 +130,20 @@ public final class ProcessorGraph {
             }
         }
         task.cursor().enterWithoutRecord(task.workTimeMs());
-        nodes.values().forEach(node -> node.followsTime = node.time().needsRecords()); nodes.values().forEach(GraphNode::init);
+        nodes.values().forEach(node -> node.followsTime = node.time().needsRecords());
+        nodes.values().forEach(GraphNode::init);
     }
 
     /** Like {@link #emitPending}, but each node first advances its event time and forwards the results that are then due. */
-public void advanceTime() {
-task.cursor().enterWithoutRecord(task.workTimeMs());
-for (GraphNode node : nodes.values()) { node.advanceTime(); node.emitPending(); }
-}
+    public void advanceTime() {
+        task.cursor().enterWithoutRecord(task.workTimeMs());
+        for (GraphNode node : nodes.values()) {
+            node.advanceTime();
+            node.emitPending();
+        }
+    }
 
-/** Makes each node forward its cached table updates before a commit, parents before children. */
+    /** Makes each node forward its cached table updates before a commit, parents before children. */
     public void emitPending() {
         task.cursor().enterWithoutRecord(task.workTimeMs());
         nodes.values().forEach(GraphNode::emitPending);
@@ -210,9 +212,11 @@ for (GraphNode node : nodes.values()) { node.advanceTime(); node.emitPending(); 
 
         @Override
         public GraphNode sink(SinkNode node) {
-// Any other topic need not exist before its first record.
-if (node.target() instanceof SinkNode.FixedTopic fixed && (isInternal(node) || task.environment().strictness() == Strictness.STRICT)) {
-outputTopics.add(fixed.topic().resolve(task.environment().applicationId())); }
+            // Any other topic need not exist before its first record.
+            if (node.target() instanceof SinkNode.FixedTopic fixed
+                    && (isInternal(node) || task.environment().strictness() == Strictness.STRICT)) {
+                outputTopics.add(fixed.topic().resolve(task.environment().applicationId()));
+            }
             return new SinkStep(
                     node.name(),
                     task,
@@ -231,8 +235,6 @@ outputTopics.add(fixed.topic().resolve(task.environment().applicationId())); }
             }
             return (StreamPartitioner<@Nullable Object, @Nullable Object>) node.partitioner();
         }
-
-
 
         private InputFormat input(String part, String node, @Nullable Deserializer<?> given) {
             if (given == null) {

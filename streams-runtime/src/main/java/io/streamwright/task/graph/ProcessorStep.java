@@ -1,6 +1,5 @@
 package io.streamwright.task.graph;
 
-import io.streamwright.topology.ValueStep;
 import io.streamwright.Dialect;
 import io.streamwright.errors.StreamsException;
 import io.streamwright.metrics.MetricGroup;
@@ -15,6 +14,7 @@ import io.streamwright.task.fault.RecordFaults;
 import io.streamwright.task.fault.RecordSkippedException;
 import io.streamwright.topology.DelaysRecords;
 import io.streamwright.topology.ProcessorNode;
+import io.streamwright.topology.ValueStep;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class ProcessorStep extends GraphNode {
     private final ProcessorNode definition;
-    private final NodeContext context; private final TaskContext task;
+    private final NodeContext context;
+    private final TaskContext task;
     private final RecordFaults faults;
     private final boolean followsSource;
     private @Nullable Processor<@Nullable Object, @Nullable Object, Object, Object> running;
@@ -55,7 +56,8 @@ final class ProcessorStep extends GraphNode {
                 task.clocks().node(definition.name()),
                 task.environment().clock());
         this.definition = definition;
-        this.task = task; this.faults = faults;
+        this.task = task;
+        this.faults = faults;
         this.followsSource =
                 definition.parents().stream().map(earlierNodes::get).anyMatch(SourceStep.class::isInstance);
         this.context = new NodeContext(task, this, faults, definition.stores(), earlierNodes);
@@ -100,7 +102,8 @@ final class ProcessorStep extends GraphNode {
         if (definition.work() instanceof ProcessorNode.FixedKey fixed) {
             instance = newInstance(fixed.supplier());
             created = instance instanceof ValueStep<?, ?, ?>
-? (Processor<@Nullable Object, @Nullable Object, Object, Object>) instance : new FixedKeyRun((FixedKeyProcessor<@Nullable Object, @Nullable Object, Object>) instance);
+                    ? (Processor<@Nullable Object, @Nullable Object, Object, Object>) instance
+                    : new FixedKeyRun((FixedKeyProcessor<@Nullable Object, @Nullable Object, Object>) instance);
         } else {
             instance = newInstance(((ProcessorNode.FreeKey) definition.work()).supplier());
             created = (Processor<@Nullable Object, @Nullable Object, Object, Object>) instance;
@@ -121,8 +124,8 @@ final class ProcessorStep extends GraphNode {
         holder = instance instanceof EmitOnCommit emitter ? emitter : null;
         boolean emitsOnCommit = holder != null || !decorated.isEmpty();
         holdsRecords = emitsOnCommit || (time().isBuiltIn() && !stores().isEmpty());
-        hasUnseenWrites = (emitsOnCommit && !time().isBuiltIn())
-                || stores().stream().anyMatch(task.stores()::isCustom);
+        hasUnseenWrites =
+                (emitsOnCommit && !time().isBuiltIn()) || stores().stream().anyMatch(task.stores()::isCustom);
         task.cursor().moveTo(null);
     }
 
@@ -162,12 +165,14 @@ final class ProcessorStep extends GraphNode {
     }
 
     @Override
-void advanceTime() { emit(super::advanceTime); }
+    void advanceTime() {
+        emit(super::advanceTime);
+    }
 
-@Override
-@SuppressWarnings("ReferenceEquality") // a wrapper that does not decorate returns the same object
+    @Override
+    @SuppressWarnings("ReferenceEquality") // a wrapper that does not decorate returns the same object
     void emitPending() {
-        
+
         if (holder != null) {
             emit(holder::emitPending);
         }

@@ -1,13 +1,9 @@
 package io.streamwright.task.graph;
 
-import java.util.HashMap;
-import java.util.Map;
-import io.streamwright.processor.TopicNameExtractor;
-import io.streamwright.topology.SinkNode;
-import io.streamwright.Dialect;
 import io.streamwright.Strictness;
 import io.streamwright.metrics.MetricGroup;
 import io.streamwright.processor.StreamPartitioner;
+import io.streamwright.processor.TopicNameExtractor;
 import io.streamwright.processor.api.Record;
 import io.streamwright.store.KeyWatch;
 import io.streamwright.task.fault.RecordFaults;
@@ -15,9 +11,11 @@ import io.streamwright.task.input.RecordBytes;
 import io.streamwright.task.output.Output;
 import io.streamwright.task.output.OutputRecord;
 import io.streamwright.topology.DropReason;
+import io.streamwright.topology.SinkNode;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.header.Header;
@@ -32,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to the task's thread.
  */
 final class SinkStep extends GraphNode {
-static final String TOPIC_METRICS = "stream-topic-metrics";
+    static final String TOPIC_METRICS = "stream-topic-metrics";
 
     /** Returned by {@link #serialize} if the exception handler drops the record. */
     private static final byte[] DROPPED = new byte[0];
@@ -47,10 +45,10 @@ static final String TOPIC_METRICS = "stream-topic-metrics";
     private final RecordFaults faults;
     private final Map<String, Destination> destinations = new HashMap<>();
 
-/** Null before the first record, and if each record has its own. */
-private @Nullable Destination fixed;
+    /** Null before the first record, and if each record has its own. */
+    private @Nullable Destination fixed;
 
-private @Nullable MetricGroup metrics;
+    private @Nullable MetricGroup metrics;
 
     private long sent;
     private boolean isWatched = true;
@@ -97,7 +95,8 @@ private @Nullable MetricGroup metrics;
     @Override
     void process(Record<@Nullable Object, @Nullable Object> record) {
         receive(record);
-        Destination to = fixed != null ? fixed : destinationOf(record); if (to == null) {
+        Destination to = fixed != null ? fixed : destinationOf(record);
+        if (to == null) {
             return;
         }
         byte[] key = serialize(keys, to.name, record, record.key());
@@ -120,13 +119,14 @@ private @Nullable MetricGroup metrics;
      * the record.
      */
     @SuppressWarnings("unchecked") // the graph is untyped; types are checked when the topology is built
-private @Nullable Destination destinationOf(Record<@Nullable Object, @Nullable Object> record) {
-if (target instanceof SinkNode.FixedTopic only) {
-fixed = new Destination(only.topic().resolve(task.environment().applicationId()));
-return fixed; }
-var extractor = (TopicNameExtractor<Object, Object>) ((SinkNode.ChosenTopic) target).extractor();
-try {
-String topic = extractor.extract(record.key(), record.value(), new RecordSnapshot(task.cursor()));
+    private @Nullable Destination destinationOf(Record<@Nullable Object, @Nullable Object> record) {
+        if (target instanceof SinkNode.FixedTopic only) {
+            fixed = new Destination(only.topic().resolve(task.environment().applicationId()));
+            return fixed;
+        }
+        var extractor = (TopicNameExtractor<Object, Object>) ((SinkNode.ChosenTopic) target).extractor();
+        try {
+            String topic = extractor.extract(record.key(), record.value(), new RecordSnapshot(task.cursor()));
             if (topic == null) {
                 throw new IllegalStateException("the topic name extractor of sink " + name() + " returned null");
             }
@@ -138,11 +138,13 @@ String topic = extractor.extract(record.key(), record.value(), new RecordSnapsho
     }
 
     private void sendPartitioned(
-            StreamPartitioner<@Nullable Object, @Nullable Object> chooser, Destination to,
+            StreamPartitioner<@Nullable Object, @Nullable Object> chooser,
+            Destination to,
             byte @Nullable [] key,
             byte @Nullable [] value,
             Record<@Nullable Object, @Nullable Object> record) {
-        String topic = to.name; KafkaException refusal = to.topic.lookUp();
+        String topic = to.name;
+        KafkaException refusal = to.topic.lookUp();
         for (int attempt = 1; refusal != null; attempt++) {
             var refused = new OutputRecord(topic, null, record.timestamp(), key, value, record.headerArray());
             if (!faults.shouldRetry(task.faultContext(name(), label), record.key(), refused, refusal, attempt)) {
@@ -170,17 +172,20 @@ String topic = extractor.extract(record.key(), record.value(), new RecordSnapsho
         }
     }
 
-    private void send(Destination to,
+    private void send(
+            Destination to,
             @Nullable Integer partition,
             byte @Nullable [] key,
             byte @Nullable [] value,
             Record<@Nullable Object, @Nullable Object> record) {
         task.noteOutput();
         sent++;
-        if (followsTime) { time().forwarded(record.timestamp(), record.timestamp()); }
+        if (followsTime) {
+            time().forwarded(record.timestamp(), record.timestamp());
+        }
         Header[] headers = record.headerArray();
         to.count(RecordBytes.payload(key, value, headers));
-        KafkaException refusal = to.topic.send( partition, record.timestamp(), key, value, headers);
+        KafkaException refusal = to.topic.send(partition, record.timestamp(), key, value, headers);
         if (refusal != null) {
             var refused = new OutputRecord(to.name, partition, record.timestamp(), key, value, headers);
             faults.refused(task.faultContext(name(), label), record.key(), refused, refusal);
@@ -189,7 +194,12 @@ String topic = extractor.extract(record.key(), record.value(), new RecordSnapsho
     }
 
     private byte @Nullable [] serialize(
-            OutputFormat format, String topic, Record<@Nullable Object, @Nullable Object> record, @Nullable Object data) { try { byte[] bytes = format.serialize(topic, record, data);
+            OutputFormat format,
+            String topic,
+            Record<@Nullable Object, @Nullable Object> record,
+            @Nullable Object data) {
+        try {
+            byte[] bytes = format.serialize(topic, record, data);
             // The watch of a repartition topic expects each key in the partition of its hash.
             if (isWatched && partitioner == null && format.isKey() && data != null && bytes != null) {
                 KeyWatch watch = task.environment().keyWatches().get(topic);
@@ -219,22 +229,25 @@ String topic = extractor.extract(record.key(), record.value(), new RecordSnapsho
     @Override
     void close() {}
 
-/** A topic, with the amount that this sink has written to it (KIP-846). */
-private final class Destination {
-private final String name;
-private final Output.Topic topic;
-private long records;
-private long bytes;
+    /** A topic, with the amount that this sink has written to it (KIP-846). */
+    private final class Destination {
+        private final String name;
+        private final Output.Topic topic;
+        private long records;
+        private long bytes;
 
-Destination(String name) { this.name = name; this.topic = output.topic(name); }
+        Destination(String name) {
+            this.name = name;
+            this.topic = output.topic(name);
+        }
 
-void count(long payloadBytes) {
-if (records++ == 0 && metrics != null) {
-MetricGroup group = metrics.child(TOPIC_METRICS, "topic", name);
-group.total("records-produced", "records written to the topic", () -> records);
-group.total("bytes-produced", "bytes written to the topic", () -> bytes);
-}
-bytes += payloadBytes;
-}
-}
+        void count(long payloadBytes) {
+            if (records++ == 0 && metrics != null) {
+                MetricGroup group = metrics.child(TOPIC_METRICS, "topic", name);
+                group.total("records-produced", "records written to the topic", () -> records);
+                group.total("bytes-produced", "bytes written to the topic", () -> bytes);
+            }
+            bytes += payloadBytes;
+        }
+    }
 }

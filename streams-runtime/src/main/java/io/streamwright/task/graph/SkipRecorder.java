@@ -55,7 +55,8 @@ public final class SkipRecorder implements InputSource, OffsetKeeper {
     }
 
     @Override
-    public @Nullable Record<@Nullable Object, @Nullable Object> decode(TopicPartition partition, LogRecord record, long partitionTime) {
+    public @Nullable Record<@Nullable Object, @Nullable Object> decode(
+            TopicPartition partition, LogRecord record, long partitionTime) {
         previousOffset = offset;
         offset = record.offset();
         long undated = context.dropped(); // a restore drops records with invalid timestamps by itself

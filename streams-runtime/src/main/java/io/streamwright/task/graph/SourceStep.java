@@ -1,6 +1,5 @@
 package io.streamwright.task.graph;
 
-import io.streamwright.Dialect;
 import io.streamwright.errors.StreamsException;
 import io.streamwright.log.LogRecord;
 import io.streamwright.processor.TimestampExtractor;
@@ -32,7 +31,8 @@ final class SourceStep extends GraphNode implements InputSource {
     private final TaskContext task;
     private final RecordFaults faults;
     private final InputFormat keys;
-    private final InputFormat values; private final boolean serdesUseHeaders;
+    private final InputFormat values;
+    private final boolean serdesUseHeaders;
     private final TimestampExtractor extractor;
     private final boolean takesRecordTimestamp;
     private final FutureTimestamps future;
@@ -57,13 +57,15 @@ final class SourceStep extends GraphNode implements InputSource {
         this.task = task;
         this.faults = faults;
         this.keys = keys;
-        this.values = values; this.serdesUseHeaders = keys.usesHeaders() || values.usesHeaders();
+        this.values = values;
+        this.serdesUseHeaders = keys.usesHeaders() || values.usesHeaders();
         this.extractor = extractor;
         this.takesRecordTimestamp = takesRecordTimestamp;
     }
 
     @Override
-    public @Nullable Record<@Nullable Object, @Nullable Object> decode(TopicPartition partition, LogRecord record, long partitionTime) {
+    public @Nullable Record<@Nullable Object, @Nullable Object> decode(
+            TopicPartition partition, LogRecord record, long partitionTime) {
         if (busy != null) {
             busy.start();
         }
@@ -100,8 +102,8 @@ final class SourceStep extends GraphNode implements InputSource {
         Headers headers = new RecordHeaders(record.headers());
         try {
             return new Record<@Nullable Object, @Nullable Object>(
-                    keys.deserialize( topic, headers, record.key()),
-                    values.deserialize( topic, headers, record.value()),
+                    keys.deserialize(topic, headers, record.key()),
+                    values.deserialize(topic, headers, record.value()),
                     Math.max(0, record.timestamp()),
                     headers);
         } catch (Exception e) { // also checked ones, which other languages throw undeclared
@@ -112,7 +114,8 @@ final class SourceStep extends GraphNode implements InputSource {
         }
     }
 
-    private @Nullable Record<@Nullable Object, @Nullable Object> read(TopicPartition partition, LogRecord record, long partitionTime) {
+    private @Nullable Record<@Nullable Object, @Nullable Object> read(
+            TopicPartition partition, LogRecord record, long partitionTime) {
         task.cursor().enterRecord(partition, record, record.timestamp());
         task.cursor().moveTo(this);
         boolean extracts = !takesRecordTimestamp || record.timestamp() < 0;
@@ -123,9 +126,9 @@ final class SourceStep extends GraphNode implements InputSource {
         Object key;
         Object value;
         try {
-            key = keys.deserialize( partition.topic(), headers, record.key());
+            key = keys.deserialize(partition.topic(), headers, record.key());
             part = values;
-            value = values.deserialize( partition.topic(), headers, record.value());
+            value = values.deserialize(partition.topic(), headers, record.value());
         } catch (Exception e) { // also checked ones, which other languages throw undeclared
             unreadable(partition, record, part, e);
             task.cursor().moveTo(null);
@@ -166,8 +169,6 @@ final class SourceStep extends GraphNode implements InputSource {
         }
         faults.undated(task.faultContext(this), record, error);
     }
-
-
 
     private void unreadable(TopicPartition partition, LogRecord record, InputFormat part, Exception error) {
         TaskTrace trace = task.cursor().trace();

@@ -1,11 +1,11 @@
 package io.streamwright.task.graph;
 
-import io.streamwright.processor.api.Record;
 import io.streamwright.errors.ProducerRetriableTransactionException;
 import io.streamwright.log.FetchedRecords;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.client.TopicSamples;
 import io.streamwright.processor.TimestampExtractor;
+import io.streamwright.processor.api.Record;
 import io.streamwright.task.fault.FeedHandlers;
 import io.streamwright.task.fault.FeedHandlers.Mode;
 import io.streamwright.task.fault.RecordFaults;
@@ -187,8 +187,7 @@ public final class StoreFeed {
                 skipInProcessor(fetched, raw, held);
             }
             done++;
-            if (held != null
-                    || (deadlineMs != NO_DEADLINE && context.clock().monotonicMs() > deadlineMs)) {
+            if (held != null || (deadlineMs != NO_DEADLINE && context.clock().monotonicMs() > deadlineMs)) {
                 break;
             }
         }
@@ -270,8 +269,9 @@ public final class StoreFeed {
     }
 
     private boolean tryOut(TopicPartition partition, LogRecord raw) {
-        boolean passes =
-                decode(partition, raw, Mode.HOLD) == null && decoded != null && deliver(partition, raw, Mode.HOLD) == null;
+        boolean passes = decode(partition, raw, Mode.HOLD) == null
+                && decoded != null
+                && deliver(partition, raw, Mode.HOLD) == null;
         rollBack();
         return passes;
     }

@@ -1,7 +1,7 @@
 package io.streamwright.task.graph;
 
-import io.streamwright.loop.Clock;
 import io.streamwright.log.LogRecord;
+import io.streamwright.loop.Clock;
 import io.streamwright.processor.StateStore;
 import io.streamwright.processor.StateStoreContext;
 import io.streamwright.processor.TaskId;
@@ -48,7 +48,8 @@ import org.slf4j.LoggerFactory;
 public final class TaskContext implements TransactionalState {
     private static final Logger LOG = LoggerFactory.getLogger(TaskContext.class);
 
-    private final TaskEnvironment environment; private final Clock clock;
+    private final TaskEnvironment environment;
+    private final Clock clock;
     private final RollbackRegistry rollback = new RollbackRegistry();
     private final Cursor cursor = new Cursor();
     private final BackgroundWork work = new BackgroundWork();
@@ -85,7 +86,8 @@ public final class TaskContext implements TransactionalState {
             BiFunction<String, StateStoreContext, Optional<StateStore>> globals,
             List<TaskStore> stores,
             long memoryMaxBytes) {
-        this.environment = environment; this.clock = environment.clock();
+        this.environment = environment;
+        this.clock = environment.clock();
         this.subTopology = subTopology;
         this.internalInputs = subTopology.nodes().stream()
                 .flatMap(node -> node instanceof SourceNode source ? source.topics().stream() : Stream.empty())
@@ -110,9 +112,11 @@ public final class TaskContext implements TransactionalState {
         return environment;
     }
 
-    public Clock clock() { return clock; }
+    public Clock clock() {
+        return clock;
+    }
 
-public RollbackRegistry rollback() {
+    public RollbackRegistry rollback() {
         return rollback;
     }
 

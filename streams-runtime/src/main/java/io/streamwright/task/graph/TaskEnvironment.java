@@ -48,8 +48,6 @@ public record TaskEnvironment(
         return Strictness.of(configs);
     }
 
-
-
     Serde<?> requiredKeySerde() {
         return required(keySerde, "key");
     }

@@ -89,24 +89,28 @@ public record CommittedTime(long partitionTime, Map<String, Long> closings, Save
     }
 
     /** Returns the offset metadata that has nothing but a partition time. */
-public static String encode(long partitionTime) {
-return Base64.getEncoder().encodeToString(start(partitionTime, 0).array());
-}
+    public static String encode(long partitionTime) {
+        return Base64.getEncoder().encodeToString(start(partitionTime, 0).array());
+    }
 
-/** Encodes this as offset metadata. */
+    /** Encodes this as offset metadata. */
     public String encode() {
         int size = saved.sizeBytes() + sizeBytes(closings);
-        if (size == 0) { return encode(partitionTime); }
-ByteBuffer bytes = start(partitionTime, Integer.BYTES + size).putInt(closings.size());
-closings.forEach((store, closeMs) -> {
-byte[] name = store.getBytes(StandardCharsets.UTF_8);
-bytes.putInt(name.length).put(name).putLong(closeMs);
-});
-saved.writeTo(bytes);
-return Base64.getEncoder().encodeToString(bytes.array()); }
+        if (size == 0) {
+            return encode(partitionTime);
+        }
+        ByteBuffer bytes = start(partitionTime, Integer.BYTES + size).putInt(closings.size());
+        closings.forEach((store, closeMs) -> {
+            byte[] name = store.getBytes(StandardCharsets.UTF_8);
+            bytes.putInt(name.length).put(name).putLong(closeMs);
+        });
+        saved.writeTo(bytes);
+        return Base64.getEncoder().encodeToString(bytes.array());
+    }
 
-private static ByteBuffer start(long partitionTime, int moreBytes) {
-return ByteBuffer.allocate(1 + Long.BYTES + moreBytes).put(VERSION).putLong(partitionTime); }
+    private static ByteBuffer start(long partitionTime, int moreBytes) {
+        return ByteBuffer.allocate(1 + Long.BYTES + moreBytes).put(VERSION).putLong(partitionTime);
+    }
 
     /**
      * Decodes offset metadata. Returns {@link #NONE} if it is empty or unreadable. The latter is only logged, since it

@@ -1,8 +1,8 @@
 package io.streamwright.task.input;
 
-import io.streamwright.processor.api.Record;
 import io.streamwright.log.FetchedRecords;
 import io.streamwright.log.LogRecord;
+import io.streamwright.processor.api.Record;
 import io.streamwright.topology.Prefetch;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -165,7 +165,10 @@ public final class InputQueue {
         List<LogRecord> all = records.records();
         int count = append(all, maxBytes);
         fetchedOffset =
-                count == all.size() ? records.nextOffset() : all.get(count).offset(); if (handOver != null) { refill(handOver); }
+                count == all.size() ? records.nextOffset() : all.get(count).offset();
+        if (handOver != null) {
+            refill(handOver);
+        }
         return fetchedOffset;
     }
 
@@ -194,12 +197,12 @@ public final class InputQueue {
     /** Takes batches from memory once the topic is consumed up to an offset. */
     public void startHandOver(long afterOffset, Supplier<List<LogRecord>> batches) {
         handOver = batches;
-        handOverAfterOffset = afterOffset; refill(batches);
+        handOverAfterOffset = afterOffset;
+        refill(batches);
     }
 
-    private void refill(Supplier<List<LogRecord>> batches) { if (size == 0
-                && fetchedOffset >= handOverAfterOffset
-                && append(batches.get(), Long.MAX_VALUE) > 0) {
+    private void refill(Supplier<List<LogRecord>> batches) {
+        if (size == 0 && fetchedOffset >= handOverAfterOffset && append(batches.get(), Long.MAX_VALUE) > 0) {
             offsetBeforeHanded = fetchedOffset;
             kept = null; // after a rewind, these come through the topic
         }
@@ -250,9 +253,11 @@ public final class InputQueue {
                 firstBatch.prefetch(nextInFirst);
             }
             LogRecord raw = kept == null ? first() : KeptInput.copyOf(first());
-firstBatch.rawHead = raw;
-firstBatch.head = source.decode(partition, raw, partitionTime);
-if (firstBatch.head == null) { drop(); }
+            firstBatch.rawHead = raw;
+            firstBatch.head = source.decode(partition, raw, partitionTime);
+            if (firstBatch.head == null) {
+                drop();
+            }
         }
         return firstBatch.head;
     }
@@ -263,9 +268,11 @@ if (firstBatch.head == null) { drop(); }
     }
 
     /** Returns the serialized form of the record that {@link #peek} returned. */
-public LogRecord nextRaw() { return Objects.requireNonNull(firstBatch.rawHead); }
+    public LogRecord nextRaw() {
+        return Objects.requireNonNull(firstBatch.rawHead);
+    }
 
-/** Returns whether {@link #peek} would deserialize nothing, and so call no exception handler. */
+    /** Returns whether {@link #peek} would deserialize nothing, and so call no exception handler. */
     boolean isPeeked() {
         return size == 0 || firstBatch.head != null;
     }
@@ -335,12 +342,18 @@ public LogRecord nextRaw() { return Objects.requireNonNull(firstBatch.rawHead); 
         size--;
         lookedAhead = Math.max(0, lookedAhead - 1);
         if (++nextInFirst == firstBatch.records.size()) {
-            removeFirstBatch(); if (handOver != null) { refill(handOver); }
+            removeFirstBatch();
+            if (handOver != null) {
+                refill(handOver);
+            }
         }
     }
 
     private void removeFirstBatch() {
-        if (hasHandedRecords()) { handedRecords += nextInFirst; offsetBeforeHanded = NOT_HANDED; }
+        if (hasHandedRecords()) {
+            handedRecords += nextInFirst;
+            offsetBeforeHanded = NOT_HANDED;
+        }
         bytes -= fetched.remove().bytes;
         firstBatch = fetched.isEmpty() ? new Batch(List.of(), 0) : fetched.element();
         nextInFirst = 0;
@@ -356,7 +369,7 @@ public LogRecord nextRaw() { return Objects.requireNonNull(firstBatch.rawHead); 
          */
         private @Nullable Record<@Nullable Object, @Nullable Object> head;
 
-private @Nullable LogRecord rawHead;
+        private @Nullable LogRecord rawHead;
 
         /** Keeps the compiler from removing the reads of {@link #prefetch}. */
         @SuppressWarnings("UnusedVariable")

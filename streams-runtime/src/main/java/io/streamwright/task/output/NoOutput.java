@@ -1,8 +1,6 @@
 package io.streamwright.task.output;
 
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.header.Header;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Rejects all records. Used by processors that maintain a store outside a transaction.
@@ -10,6 +8,8 @@ import org.jspecify.annotations.Nullable;
  * @param part the sub-topology id, for messages
  */
 public record NoOutput(int part) implements Output {
-@Override
-public Topic topic(String name) { throw new KafkaException("sub-topology " + part + " keeps a store and writes no topic, not " + name); }
+    @Override
+    public Topic topic(String name) {
+        throw new KafkaException("sub-topology " + part + " keeps a store and writes no topic, not " + name);
+    }
 }

@@ -41,6 +41,11 @@ public interface Output {
          * @throws io.streamwright.transaction.LogCallFailedException if the log failed
          */
         @Nullable
-        KafkaException send(@Nullable Integer partition, long timestamp, byte @Nullable [] key, byte @Nullable [] value, Header[] headers);
+        KafkaException send(
+                @Nullable Integer partition,
+                long timestamp,
+                byte @Nullable [] key,
+                byte @Nullable [] value,
+                Header[] headers);
     }
 }

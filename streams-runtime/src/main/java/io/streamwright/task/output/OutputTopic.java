@@ -1,21 +1,19 @@
 package io.streamwright.task.output;
 
-import java.util.Objects;
-import org.apache.kafka.common.header.Header;
-import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
-import org.apache.kafka.common.errors.RecordTooLargeException;
-import org.apache.kafka.common.errors.InvalidTopicException;
-import org.apache.kafka.common.errors.InvalidPartitionsException;
-import org.apache.kafka.common.KafkaException;
-import java.util.function.Function;
-import java.util.Map;
-import java.util.HashMap;
-import io.streamwright.transaction.LogCallFailedException;
-import io.streamwright.log.RecordRejectedException;
 import io.streamwright.log.KeyPartitioner;
+import io.streamwright.log.RecordRejectedException;
+import io.streamwright.transaction.LogCallFailedException;
 import java.util.Arrays;
+import java.util.Objects;
+import java.util.function.Function;
 import java.util.function.IntSupplier;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.InvalidPartitionsException;
+import org.apache.kafka.common.errors.InvalidTopicException;
+import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,29 +26,38 @@ final class OutputTopic implements Output.Topic {
 
     private final String name;
     private final TransactionOutput.Appending transaction;
-private final Function<String, IntSupplier> lookup;
+    private final Function<String, IntSupplier> lookup;
 
-/** Null while the topic is not known to exist. */
-private @Nullable IntSupplier partitionCount;
+    /** Null while the topic is not known to exist. */
+    private @Nullable IntSupplier partitionCount;
 
     private TopicPartition[] partitions = {};
     private int recordsWithoutKey;
 
     OutputTopic(String name, TransactionOutput.Appending transaction, Function<String, IntSupplier> lookup) {
-this.name = name; this.transaction = transaction; this.lookup = lookup; }
+        this.name = name;
+        this.transaction = transaction;
+        this.lookup = lookup;
+    }
 
-@Override
-public @Nullable KafkaException lookUp() {
-try {
-if (partitionCount == null) { partitionCount = lookup.apply(name); }
-return null;
-} catch (UnknownTopicOrPartitionException | InvalidTopicException refusal) { return refusal;
-} catch (KafkaException failure) { throw LogCallFailedException.beforeWriting(failure); }
-}
+    @Override
+    public @Nullable KafkaException lookUp() {
+        try {
+            if (partitionCount == null) {
+                partitionCount = lookup.apply(name);
+            }
+            return null;
+        } catch (UnknownTopicOrPartitionException | InvalidTopicException refusal) {
+            return refusal;
+        } catch (KafkaException failure) {
+            throw LogCallFailedException.beforeWriting(failure);
+        }
+    }
 
-@Override
-public int partitionCount() {
-int count = Objects.requireNonNull(partitionCount, "the topic was not looked up").getAsInt();
+    @Override
+    public int partitionCount() {
+        int count = Objects.requireNonNull(partitionCount, "the topic was not looked up")
+                .getAsInt();
         if (count > partitions.length) {
             partitions = new TopicPartition[count];
             Arrays.setAll(partitions, partition -> new TopicPartition(name, partition));
@@ -58,37 +65,50 @@ int count = Objects.requireNonNull(partitionCount, "the topic was not looked up"
         return count;
     }
 
-
-
     @Override
-public @Nullable KafkaException send(@Nullable Integer partition, long timestamp, byte @Nullable [] key, byte @Nullable [] value, Header[] headers) {
-KafkaException unknown = partitionCount == null ? lookUp() : null;
-if (unknown != null) { return unknown; }
-int count = partitionCount();
-int chosen = partition != null ? partition : key == null ? nextWithoutKey(count) : KeyPartitioner.partition(key, count);
-if (chosen < 0 || chosen >= count) {
-return new InvalidPartitionsException("partition " + chosen + " was chosen of topic " + name + ", which has partitions 0 to " + (count - 1));
-}
-try {
-transaction.append(partitions[chosen], timestamp, key, value, headers);
-return null;
-} catch (LogCallFailedException call) { return refusal(call); }
-}
+    public @Nullable KafkaException send(
+            @Nullable Integer partition,
+            long timestamp,
+            byte @Nullable [] key,
+            byte @Nullable [] value,
+            Header[] headers) {
+        KafkaException unknown = partitionCount == null ? lookUp() : null;
+        if (unknown != null) {
+            return unknown;
+        }
+        int count = partitionCount();
+        int chosen = partition != null
+                ? partition
+                : key == null ? nextWithoutKey(count) : KeyPartitioner.partition(key, count);
+        if (chosen < 0 || chosen >= count) {
+            return new InvalidPartitionsException("partition " + chosen + " was chosen of topic " + name
+                    + ", which has partitions 0 to " + (count - 1));
+        }
+        try {
+            transaction.append(partitions[chosen], timestamp, key, value, headers);
+            return null;
+        } catch (LogCallFailedException call) {
+            return refusal(call);
+        }
+    }
 
-/**
- * Returns the reason for a failed write if only that record was rejected and the transaction can continue: an
- * unknown topic, or an oversized or invalid record. Otherwise rethrows {@code call}.
- */
-private KafkaException refusal(LogCallFailedException call) {
-if (call.failure() instanceof UnknownTopicOrPartitionException unknown) {
-partitionCount = null; // it may be recreated
-return unknown; }
-if (call.failure() instanceof RecordTooLargeException tooLarge) { return tooLarge; }
-if (call.failure() instanceof RecordRejectedException rejected) { return rejected.reason(); }
-throw call;
-}
-
-
+    /**
+     * Returns the reason for a failed write if only that record was rejected and the transaction can continue: an
+     * unknown topic, or an oversized or invalid record. Otherwise rethrows {@code call}.
+     */
+    private KafkaException refusal(LogCallFailedException call) {
+        if (call.failure() instanceof UnknownTopicOrPartitionException unknown) {
+            partitionCount = null; // it may be recreated
+            return unknown;
+        }
+        if (call.failure() instanceof RecordTooLargeException tooLarge) {
+            return tooLarge;
+        }
+        if (call.failure() instanceof RecordRejectedException rejected) {
+            return rejected.reason();
+        }
+        throw call;
+    }
 
     /**
      * Returns the partition, out of {@code count}, for the next record without a key. Such records go to one partition

@@ -1,17 +1,10 @@
 package io.streamwright.task.output;
 
-import io.streamwright.log.RecordRejectedException;
-import io.streamwright.transaction.LogCallFailedException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
-import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.InvalidPartitionsException;
-import org.apache.kafka.common.errors.InvalidTopicException;
-import org.apache.kafka.common.errors.RecordTooLargeException;
-import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +20,6 @@ public final class TransactionOutput implements Output {
     private final Map<String, OutputTopic> known = new HashMap<>();
     private final Appending transaction;
     private final Function<String, IntSupplier> partitionCount;
-    
 
     /**
      * Creates an output.
@@ -41,9 +33,11 @@ public final class TransactionOutput implements Output {
     }
 
     @Override
-public Topic topic(String name) { return known.computeIfAbsent(name, any -> new OutputTopic(name, transaction, partitionCount)); }
+    public Topic topic(String name) {
+        return known.computeIfAbsent(name, any -> new OutputTopic(name, transaction, partitionCount));
+    }
 
-/** Appends serialized output records to the task's open transaction. */
+    /** Appends serialized output records to the task's open transaction. */
     public interface Appending {
         void append(
                 TopicPartition partition,

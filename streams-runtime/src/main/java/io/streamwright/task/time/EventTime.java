@@ -261,7 +261,8 @@ public final class EventTime implements TableGate.Upstream {
 
     /** Notes that a transaction is open, whose commit will advance time. */
     public void transactionOpened(long nowMs) {
-        if (!transactionOpen && (needsReadings || !outputs.isEmpty())) { monitor.noteActivity();
+        if (!transactionOpen && (needsReadings || !outputs.isEmpty())) {
+            monitor.noteActivity();
         }
         transactionOpen = true;
         openedAtMs = nowMs;
@@ -331,7 +332,8 @@ public final class EventTime implements TableGate.Upstream {
                 taskTime.advance(nextMs);
                 streamTimeLimitMs = watermarkMs().orElse(Long.MAX_VALUE);
             }
-        } else { flushCaches.run();
+        } else {
+            flushCaches.run();
         }
         if (!outputs.isEmpty()) {
             clocks.readInputs();
@@ -363,12 +365,17 @@ public final class EventTime implements TableGate.Upstream {
     }
 
     /** Returns false if {@link #save} has nothing to add to the partition time of an input. */
-public boolean hasTimesToSave(InputQueue queue) {
-return passes || !outputs.isEmpty() || !clocks.clocks().isEmpty() || clocks.isPaused() || queue.handedRecords() > 0 || taskTime.streamTime() != partitionTimeMs();
-}
+    public boolean hasTimesToSave(InputQueue queue) {
+        return passes
+                || !outputs.isEmpty()
+                || !clocks.clocks().isEmpty()
+                || clocks.isPaused()
+                || queue.handedRecords() > 0
+                || taskTime.streamTime() != partitionTimeMs();
+    }
 
-/**
- * Returns the times to save in the offset metadata of the partition that {@code queue} buffers.
+    /**
+     * Returns the times to save in the offset metadata of the partition that {@code queue} buffers.
      *
      * @param compact whether the only entries whose number depends on the topology must be those of the {@link #table}
      */

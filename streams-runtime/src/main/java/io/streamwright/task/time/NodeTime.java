@@ -1,6 +1,5 @@
 package io.streamwright.task.time;
 
-import io.streamwright.topology.SinkNode;
 import static io.streamwright.task.time.Watermark.UNKNOWN;
 
 import com.google.common.collect.Sets;
@@ -9,6 +8,7 @@ import io.streamwright.task.input.SavedTimes;
 import io.streamwright.topology.OperatorClock;
 import io.streamwright.topology.OperatorWork;
 import io.streamwright.topology.ProcessorNode;
+import io.streamwright.topology.SinkNode;
 import io.streamwright.topology.TopologyNode;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -35,7 +35,8 @@ public final class NodeTime {
     private final OperatorClocks task;
     private final List<NodeTime> parents;
     private final boolean builtIn;
-    private final boolean hasStores; private final boolean repartitions;
+    private final boolean hasStores;
+    private final boolean repartitions;
     /** The calls and timers that its records have passed, parents first. */
     private final Set<OperatorWork> workBefore = new LinkedHashSet<>();
     /** The nodes with which this one shares a store that expires entries by time, itself included. */
@@ -75,7 +76,10 @@ public final class NodeTime {
         this.parents = parents;
         ProcessorNode processor = node instanceof ProcessorNode found ? found : null;
         this.builtIn = processor == null || processor.work().isBuiltIn();
-        this.hasStores = processor != null && !processor.stores().isEmpty(); this.repartitions = node instanceof SinkNode sink && sink.target() instanceof SinkNode.FixedTopic fixed && fixed.topic().internal();
+        this.hasStores = processor != null && !processor.stores().isEmpty();
+        this.repartitions = node instanceof SinkNode sink
+                && sink.target() instanceof SinkNode.FixedTopic fixed
+                && fixed.topic().internal();
     }
 
     /** Returns whether the node is a source, a sink or a DSL operator, as opposed to a user's processor. */
@@ -84,12 +88,14 @@ public final class NodeTime {
     }
 
     /**
- * Returns whether any time depends on {@link #received} and {@link #forwarded}: the shift of a user's processor, the expiry
- * of a store, or the progress on a repartition topic.
- */
-public boolean needsRecords() { return !builtIn || !storeUsers.isEmpty() || repartitions; }
+     * Returns whether any time depends on {@link #received} and {@link #forwarded}: the shift of a user's processor, the expiry
+     * of a store, or the progress on a repartition topic.
+     */
+    public boolean needsRecords() {
+        return !builtIn || !storeUsers.isEmpty() || repartitions;
+    }
 
-/** Notes a record that has reached the node. */
+    /** Notes a record that has reached the node. */
     public void received(long timestamp) {
         keepForMark();
         newestMs = Math.max(newestMs, timestamp);

@@ -45,7 +45,8 @@ final class PendingUpdatesTest {
             PendingUpdates<K, String> pending, TableStore<K, String> rows, Record<K, Change<String>> update) {
         StoredRow<K, String> before = rows.write(update.key(), update.value().oldValue(), 1, null);
         String value = update.value().newValue();
-pending.send(update, value, update.timestamp(), before, rows.write(update.key(), value, update.timestamp(), before));
+        pending.send(
+                update, value, update.timestamp(), before, rows.write(update.key(), value, update.timestamp(), before));
     }
 
     private static Record<String, Change<String>> update(String key, String newValue, String oldValue, long timestamp) {

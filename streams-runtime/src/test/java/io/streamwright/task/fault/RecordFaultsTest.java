@@ -430,25 +430,34 @@ class RecordFaultsTest {
         final List<String> sent = new ArrayList<>();
         final List<KafkaException> refusals = new ArrayList<>();
 
-        @Override public Topic topic(String topic) { return new Topic() { @Override public KafkaException lookUp() {
-            return null;
-        }
-
         @Override
-        public int partitionCount() {
-            return 1;
-        }
+        public Topic topic(String topic) {
+            return new Topic() {
+                @Override
+                public KafkaException lookUp() {
+                    return null;
+                }
 
-        @Override
-        public KafkaException send( Integer partition, long timestamp, byte[] key, byte[] value, Header[] headers) {
-            if (!refusals.isEmpty()) {
-                return refusals.remove(0);
-            }
-            StringBuilder row = new StringBuilder(topic + "-" + partition + "@" + timestamp + " "
-                    + new String(key, UTF_8) + "=" + new String(value, UTF_8));
-            for (Header header : headers) {
-                row.append(' ').append(header.key()).append('=').append(new String(header.value(), UTF_8));
-            }
-            sent.add(row.toString()); return null; } }; }
+                @Override
+                public int partitionCount() {
+                    return 1;
+                }
+
+                @Override
+                public KafkaException send(
+                        Integer partition, long timestamp, byte[] key, byte[] value, Header[] headers) {
+                    if (!refusals.isEmpty()) {
+                        return refusals.remove(0);
+                    }
+                    StringBuilder row = new StringBuilder(topic + "-" + partition + "@" + timestamp + " "
+                            + new String(key, UTF_8) + "=" + new String(value, UTF_8));
+                    for (Header header : headers) {
+                        row.append(' ').append(header.key()).append('=').append(new String(header.value(), UTF_8));
+                    }
+                    sent.add(row.toString());
+                    return null;
+                }
+            };
+        }
     }
 }

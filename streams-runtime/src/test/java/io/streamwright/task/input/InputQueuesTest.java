@@ -187,10 +187,9 @@ class InputQueuesTest {
     private static InputSource source() {
         return new InputSource() {
             @Override
-            public @Nullable Record<@Nullable Object, @Nullable Object> decode(TopicPartition partition, LogRecord record, long partitionTime) {
-                return record.timestamp() < 0
-                        ? null
-                        : new Record<>(record.key(), record.value(), record.timestamp());
+            public @Nullable Record<@Nullable Object, @Nullable Object> decode(
+                    TopicPartition partition, LogRecord record, long partitionTime) {
+                return record.timestamp() < 0 ? null : new Record<>(record.key(), record.value(), record.timestamp());
             }
 
             @Override

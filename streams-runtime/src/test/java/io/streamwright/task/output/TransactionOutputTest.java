@@ -132,6 +132,7 @@ class TransactionOutputTest {
     }
 
     private KafkaException send(String topic, Integer partition, String key) {
-        return output.topic(topic).send( partition, 0, key == null ? null : key.getBytes(UTF_8), null, LogRecord.NO_HEADERS);
+        return output.topic(topic)
+                .send(partition, 0, key == null ? null : key.getBytes(UTF_8), null, LogRecord.NO_HEADERS);
     }
 }

@@ -1,21 +1,18 @@
 package io.streamwright.dsl.operator.stateless;
 
-import io.streamwright.topology.ValueStep;
-import io.streamwright.processor.api.Record;
 import io.streamwright.dsl.operator.DroppedRecords;
 import io.streamwright.kstream.Predicate;
-import io.streamwright.processor.api.ContextualFixedKeyProcessor;
 import io.streamwright.processor.api.FixedKeyProcessorSupplier;
-import io.streamwright.processor.api.FixedKeyRecord;
+import io.streamwright.processor.api.Record;
 import io.streamwright.topology.DropReason;
 import io.streamwright.topology.OperatorNotes;
+import io.streamwright.topology.ValueStep;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Implements {@code KStream.filter} and {@code filterNot}. */
-public final class FilterRecords<K extends @Nullable Object, V extends @Nullable Object>
-        extends ValueStep<K, V, V> {
+public final class FilterRecords<K extends @Nullable Object, V extends @Nullable Object> extends ValueStep<K, V, V> {
     private static final Logger logger = LoggerFactory.getLogger(FilterRecords.class);
 
     private final Predicate<? super K, ? super V> predicate;

@@ -1,17 +1,15 @@
 package io.streamwright.dsl.operator.stateless;
 
-import io.streamwright.topology.ValueStep;
-import io.streamwright.dsl.operator.Change;
 import io.streamwright.KeyValue;
+import io.streamwright.dsl.operator.Change;
 import io.streamwright.kstream.ForeachAction;
 import io.streamwright.kstream.KeyValueMapper;
 import io.streamwright.kstream.ValueMapperWithKey;
-import io.streamwright.processor.api.ContextualFixedKeyProcessor;
 import io.streamwright.processor.api.ContextualProcessor;
 import io.streamwright.processor.api.FixedKeyProcessorSupplier;
-import io.streamwright.processor.api.FixedKeyRecord;
 import io.streamwright.processor.api.ProcessorSupplier;
 import io.streamwright.processor.api.Record;
+import io.streamwright.topology.ValueStep;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +34,7 @@ public final class RecordSteps {
             @Override
             public void process(Record<K, V> record) {
                 action.apply(record.key(), record.value());
-children.accept(record.withValue(record.value()));
+                children.accept(record.withValue(record.value()));
             }
         };
     }
@@ -78,16 +76,16 @@ children.accept(record.withValue(record.value()));
     }
 
     /** Implements {@code KTable.toStream}. */
-public static <K, V> FixedKeyProcessorSupplier<K, Change<V>, @Nullable V> newValues() {
-return () -> new ValueStep<K, Change<V>, @Nullable V>() {
-@Override
-public void process(Record<K, Change<V>> record) {
-children.accept(record.<@Nullable V>withValue(record.value().newValue()));
-}
-};
-}
+    public static <K, V> FixedKeyProcessorSupplier<K, Change<V>, @Nullable V> newValues() {
+        return () -> new ValueStep<K, Change<V>, @Nullable V>() {
+            @Override
+            public void process(Record<K, Change<V>> record) {
+                children.accept(record.<@Nullable V>withValue(record.value().newValue()));
+            }
+        };
+    }
 
-/** Implements {@code KStream.map}. */
+    /** Implements {@code KStream.map}. */
     public static <
                     K extends @Nullable Object,
                     V extends @Nullable Object,

@@ -1,6 +1,5 @@
 package io.streamwright.dsl.operator.window;
 
-import io.streamwright.topology.StoredRow;
 import com.google.common.math.LongMath;
 import io.streamwright.KeyValue;
 import io.streamwright.dsl.operator.AggregateStep;
@@ -25,6 +24,7 @@ import io.streamwright.state.SessionStore;
 import io.streamwright.topology.FormerProgress;
 import io.streamwright.topology.OperatorClock;
 import io.streamwright.topology.OperatorNotes;
+import io.streamwright.topology.StoredRow;
 import io.streamwright.topology.TableStore;
 import java.util.ArrayList;
 import java.util.List;
@@ -187,8 +187,8 @@ public final class AggregateSessions<K, V extends @Nullable Object, A>
         TableStore<Windowed<K>, A> rows = TableStores.serialized(current.store);
         long endMs = session.window().end();
         StoredRow<Windowed<K>, A> before = rows.row(session);
-StoredRow<Windowed<K>, A> written = rows.write(session, after, endMs, before);
-current.updates.send(cause.withKey(session).withTimestamp(endMs), after, endMs, before, written);
+        StoredRow<Windowed<K>, A> written = rows.write(session, after, endMs, before);
+        current.updates.send(cause.withKey(session).withTimestamp(endMs), after, endMs, before, written);
     }
 
     @Override

@@ -45,7 +45,9 @@ final class WindowRows<K, V extends @Nullable Object, A> {
         this.context = context;
         this.store = TableStores.table(context, role.store().orElseThrow());
         this.updates = TableUpdates.of(context, role);
-        this.rows = windowing.isSliding() ? TableStores.serialized(store) : updates.aggregatesIn(store, context, role, adding);
+        this.rows = windowing.isSliding()
+                ? TableStores.serialized(store)
+                : updates.aggregatesIn(store, context, role, adding);
         this.adding = adding;
         this.closed = new ClosedWindows<>(windowing, store, context);
         this.forwardsChanges = emission == EmitStrategy.StrategyType.ON_WINDOW_UPDATE;
@@ -90,7 +92,7 @@ final class WindowRows<K, V extends @Nullable Object, A> {
 
     private void write(
             Record<K, ?> cause, Windowed<K> key, StoredRow<Windowed<K>, A> before, @Nullable A after, long timestamp) {
-        StoredRow<Windowed<K>, A> written = rows.write( key, after, timestamp, before);
+        StoredRow<Windowed<K>, A> written = rows.write(key, after, timestamp, before);
         if (forwardsChanges) {
             updates.send(cause.withKey(key), after, timestamp, before, written);
         } else {
