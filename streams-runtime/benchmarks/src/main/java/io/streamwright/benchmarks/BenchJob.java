@@ -47,6 +47,12 @@ public final class BenchJob extends Job {
     @Option(names = "--nexmark", description = "Add the queries of Nexmark to the workloads.")
     boolean nexmark;
 
+    @Option(
+            names = "--backlog",
+            description =
+                    "Run the queries of Nexmark from a new JVM to their last result (default: q7, q8, q17, q19 and the large ones).")
+    boolean backlog;
+
     @Option(names = "--quick", description = "One run of the four main workloads, with ks-tuned as the only peer.")
     boolean quick;
 
@@ -56,7 +62,8 @@ public final class BenchJob extends Job {
     @Option(
             names = "--runs",
             paramLabel = "N",
-            description = "Runs of each engine on each workload (default: 3; 1 for Nexmark or partitions alone).")
+            description =
+                    "Runs of each engine on each workload (default: 3; 1 for Nexmark, a backlog or partitions alone).")
     @Between(max = 100)
     Optional<Integer> runCount = Optional.empty();
 
@@ -136,7 +143,7 @@ public final class BenchJob extends Job {
         Map<Workload, List<Engine>> plan = plan();
         boolean ledgerOnly = plan.keySet().equals(Set.of(Workload.PARTITIONS));
         boolean nexmarkOnly = Workload.NEXMARK.containsAll(plan.keySet());
-        int runs = runCount.orElse(quick || ledgerOnly || nexmarkOnly ? 1 : 3);
+        int runs = runCount.orElse(quick || backlog || ledgerOnly || nexmarkOnly ? 1 : 3);
         int seconds = measuredSeconds.orElse(nexmarkOnly ? NEXMARK_SECONDS : ledgerOnly ? LEDGER_SECONDS : 5);
         List<Input> ledgerInputs = ledgerInputs(seconds);
         Path parent = data.orElse(console.home().resolve("data")).toAbsolutePath();
@@ -167,7 +174,11 @@ public final class BenchJob extends Job {
                 console.err().println(testbed.warmUpBroker() + " transactions");
             }
             for (Map.Entry<Workload, List<Engine>> part : plan.entrySet()) {
-                suite.run(part.getKey(), part.getValue());
+                if (isBacklog(part.getKey())) {
+                    suite.backlog(part.getKey(), part.getValue());
+                } else {
+                    suite.run(part.getKey(), part.getValue());
+                }
             }
             suite.printNexmarkMeans();
             return suite.allPassed();
@@ -183,7 +194,7 @@ public final class BenchJob extends Job {
                 ? List.of(Engine.values())
                 : engineNames.stream().distinct().map(BenchJob::engine).toList();
         if (workloads.isEmpty()) {
-            workloads = quick ? Workload.QUICK : List.of(Workload.values());
+            workloads = backlog ? Workload.BACKLOG : quick ? Workload.QUICK : List.of(Workload.values());
         }
         if (chosen.isEmpty() && quick) {
             chosen = List.of(Engine.KS_TUNED, Engine.STREAMWRIGHT_KAFKA, Engine.STREAMWRIGHT_EMBEDDED);
@@ -191,13 +202,22 @@ public final class BenchJob extends Job {
         Map<Workload, List<Engine>> plan = new EnumMap<>(Workload.class);
         for (Workload workload : workloads) {
             Collection<Engine> engines = chosen.isEmpty() ? workload.defaultEngines() : chosen;
-            plan.put(workload, engines.stream().filter(workload::supports).toList());
+            plan.put(
+                    workload,
+                    engines.stream()
+                            .filter(workload::supports)
+                            .filter(engine -> !isBacklog(workload) || BacklogRun.supports(engine))
+                            .toList());
         }
         plan.values().removeIf(List::isEmpty);
         if (plan.isEmpty()) {
             throw new UsageException("none of the engines " + chosen + " runs " + workloads);
         }
         return plan;
+    }
+
+    private boolean isBacklog(Workload workload) {
+        return backlog && Workload.NEXMARK.contains(workload);
     }
 
     private List<Input> ledgerInputs(int seconds) {

@@ -147,7 +147,7 @@ final class LedgerRun {
                 System.nanoTime(),
                 Throughput.cpuOf(process.pid()),
                 Throughput.cpuOf(trial.brokerPid()),
-                CompilerThreads.cpuSeconds(process.pid()) + CompilerThreads.cpuSeconds(trial.brokerPid()));
+                JvmThreads.COMPILERS.cpuSeconds(process.pid()) + JvmThreads.COMPILERS.cpuSeconds(trial.brokerPid()));
     }
 
     /** Kafka Streams commits the totals together with the last balances. Streamwright waits for the watermark. */

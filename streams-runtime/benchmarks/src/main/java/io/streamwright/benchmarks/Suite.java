@@ -57,6 +57,7 @@ final class Suite {
     private final boolean ledgerIdles;
     private Results<Throughput> sumAtFourPartitions = new Results<>();
     private final List<Results<SteadyState>> queries = new ArrayList<>();
+    private final List<Results<BacklogCost>> backlogs = new ArrayList<>();
     private boolean allPassed = true;
 
     Suite(Testbed testbed, Console console, int runs, int scalePercent, List<Input> ledgerInputs, boolean ledgerIdles) {
@@ -78,6 +79,7 @@ final class Suite {
             case PASS_THROUGH, WORD_COUNT, SUM, JOIN, JSON, CALLS_200, CALLS_5, BEYOND_MEMORY, PARTITIONS_64 ->
                 throughput(workload, engines, input);
             case Q5, Q7, Q8, Q11, Q17, Q19, UNIQUE_KEYS -> nexmark(workload, engines, input);
+            case LARGE_JOIN, LARGE_SESSIONS -> backlog(workload, engines);
             case KEYED_CALLS_200, KEYED_CALLS_5 -> throughput(workload, engines, input);
             case CALL_LATENCY -> {
                 latency(workload, engines, "without a key", Map.of(EngineSettings.KEYED_CALLS, "false"));
@@ -148,30 +150,55 @@ final class Suite {
                 .print(console);
     }
 
+    void backlog(Workload query, List<Engine> engines) throws IOException, InterruptedException {
+        Input input = query.backlog().scaled(scalePercent);
+        Map<String, String> settings = Workload.LARGE_STATE.contains(query)
+                ? Map.of(EngineSettings.STATE_BUDGET, Long.toString(BacklogRun.rowBytes(input) / 10))
+                : Map.of();
+        Results<BacklogCost> results = repeat(
+                engines, Trial.Mode.BACKLOG, engine -> input, settings, trial -> BacklogRun.measure(testbed, trial));
+        if (Workload.NEXMARK.contains(query)) {
+            backlogs.add(results);
+        }
+        new Table<>(String.format(Locale.ROOT, "%s, a backlog of %,d records", query, input.records()), results)
+                .median("seconds", "%.1f", BacklogCost::seconds)
+                .spread(BacklogCost::seconds)
+                .ratio("speed vs ks", Engine::isKafkaStreams, BacklogCost::recordsPerSecond)
+                .median("CPU s/M", "%.1f", BacklogCost::cpuSecondsPerMillion)
+                .ratio("CPU vs ks", Engine::isKafkaStreams, BacklogCost::cpuSecondsPerMillion)
+                .median("broker s", "%.1f", BacklogCost::brokerCpuSeconds)
+                .median("JIT s", "%.1f", BacklogCost::jitSeconds)
+                .median("GC s", "%.1f", BacklogCost::gcSeconds)
+                .median("RocksDB s", "%.1f", BacklogCost::rocksDbSeconds)
+                .median("state MB", "%.0f", run -> run.stateBytes() / 1e6)
+                .median("written MB", "%.0f", run -> run.writtenBytes() / 1e6)
+                .median("compacted MB", "%.0f", run -> run.compactedBytes() / 1e6)
+                .median("peak RSS MB", "%.0f", BacklogCost::peakRssMegabytes)
+                .ratio("RSS vs ks", Engine::isKafkaStreams, BacklogCost::peakRssMegabytes)
+                .print(console);
+    }
+
     void printNexmarkMeans() {
-        if (queries.size() > 1) {
-            new Table<>("geometric means of " + queries.size() + " queries", queries.get(0))
-                    .column(
-                            "vs ks",
-                            "%.2fx",
-                            engine -> meanRatio(engine, Engine::isKafkaStreams, SteadyState::recordsPerSecond))
-                    .column(
-                            "vs Flink",
-                            "%.2fx",
-                            engine -> meanRatio(engine, Engine::isFlink, SteadyState::recordsPerSecond))
-                    .column(
-                            "CPU vs ks",
-                            "%.2fx",
-                            engine -> meanRatio(engine, Engine::isKafkaStreams, SteadyState::cpuSecondsPerMillion))
+        printMeans(queries, SteadyState::recordsPerSecond, SteadyState::cpuSecondsPerMillion);
+        printMeans(backlogs, BacklogCost::recordsPerSecond, BacklogCost::cpuSecondsPerMillion);
+    }
+
+    private <R> void printMeans(List<Results<R>> all, ToDoubleFunction<R> rate, ToDoubleFunction<R> cpu) {
+        if (all.size() > 1) {
+            new Table<>("geometric means of " + all.size() + " queries", all.get(0))
+                    .column("vs ks", "%.2fx", engine -> meanRatio(all, engine, Engine::isKafkaStreams, rate))
+                    .column("vs Flink", "%.2fx", engine -> meanRatio(all, engine, Engine::isFlink, rate))
+                    .column("CPU vs ks", "%.2fx", engine -> meanRatio(all, engine, Engine::isKafkaStreams, cpu))
                     .print(console);
         }
     }
 
-    private double meanRatio(Engine engine, Predicate<Engine> peers, ToDoubleFunction<SteadyState> figure) {
-        return Math.exp(queries.stream()
+    private static <R> double meanRatio(
+            List<Results<R>> all, Engine engine, Predicate<Engine> peers, ToDoubleFunction<R> figure) {
+        return Math.exp(all.stream()
                         .mapToDouble(query -> Math.log(query.ratio(engine, peers, figure)))
                         .sum()
-                / queries.size());
+                / all.size());
     }
 
     private void database(List<Engine> engines, int rows) throws IOException, InterruptedException {

@@ -19,6 +19,9 @@ enum Workload {
     Q17,
     Q19,
     UNIQUE_KEYS,
+    /** Backlogs whose state is ten times its budget. */
+    LARGE_JOIN,
+    LARGE_SESSIONS,
     PASS_THROUGH,
     WORD_COUNT,
     SUM,
@@ -50,6 +53,9 @@ enum Workload {
     static final List<Workload> QUICK = List.of(PASS_THROUGH, WORD_COUNT, SUM, JOIN);
     static final List<Workload> NEXMARK = List.of(Q5, Q7, Q8, Q11, Q17, Q19);
 
+    static final List<Workload> LARGE_STATE = List.of(LARGE_JOIN, LARGE_SESSIONS);
+    static final List<Workload> BACKLOG = List.of(Q7, Q8, Q17, Q19, LARGE_JOIN, LARGE_SESSIONS);
+
     private static final int MILLION = 1_000_000;
 
     /** Returns the input. The embedded log gets more records where it would otherwise finish during warm-up. */
@@ -71,10 +77,20 @@ enum Workload {
             case Q5, Q7, Q11, Q17, Q19, UNIQUE_KEYS ->
                 new Input(Pipeline.valueOf(name()), (embedded ? 20 : 90) * MILLION, Nexmark.PARTITIONS, 0);
             case Q8 -> new Input(Pipeline.Q8, (embedded ? 10 : 30) * MILLION, Nexmark.PARTITIONS, 0);
+            case LARGE_JOIN, LARGE_SESSIONS -> backlog();
             case WATERMARKS -> new Input(Pipeline.JSON, MILLION / 2, 4, 0);
             case BEYOND_MEMORY -> new Input(Pipeline.WIDE_SUM, 4 * MILLION, 4, MILLION);
             case PARTITIONS -> throw new IllegalStateException("the input of the ledger depends on the options");
         };
+    }
+
+    /** Returns the backlog for a query of Nexmark. */
+    Input backlog() {
+        int millions = switch (this) {
+            case Q7, Q17, Q19 -> 20;
+            default -> 5;
+        };
+        return new Input(Pipeline.valueOf(name()), millions * MILLION, Nexmark.PARTITIONS, 0);
     }
 
     /** Returns the engines that run unless the command line names others. */
@@ -88,7 +104,7 @@ enum Workload {
                     case SUM -> EnumSet.allOf(Engine.class);
                     case JOIN -> Set.of(Engine.KS_DEFAULT, Engine.KS_TUNED, Engine.FLINK_HEAP, Engine.FLINK_ROCKSDB);
                     case JSON -> Set.of(Engine.KS_TUNED, Engine.FLINK_HEAP);
-                    case Q5, Q7, Q8, Q11, Q17, Q19 -> Set.of(Engine.KS_TUNED);
+                    case Q5, Q7, Q8, Q11, Q17, Q19, LARGE_JOIN, LARGE_SESSIONS -> Set.of(Engine.KS_TUNED);
                     case UNIQUE_KEYS -> Set.of(Engine.STREAMWRIGHT_COMBINING);
                     case CALLS_200, CALLS_5 -> Set.of(Engine.FLINK_HEAP);
                     case BEYOND_MEMORY -> Set.of(Engine.KS_SAME_MEMORY, Engine.FLINK_ROCKSDB);
@@ -127,7 +143,8 @@ enum Workload {
             case LATENCY, LATENCY_64, UNIQUE_KEYS -> engine != Engine.PLAIN_CLIENTS && !engine.isFlink();
             case WATERMARKS, INSPECTOR, SKIPS, DATABASE, KEYED_CALLS_200, KEYED_CALLS_5, CALL_LATENCY ->
                 engine == Engine.STREAMWRIGHT_KAFKA || engine.isEmbedded();
-            case PARTITIONS, RECOVERY, RESTORE -> engine.isKafkaStreams() || engine == Engine.STREAMWRIGHT_KAFKA;
+            case PARTITIONS, RECOVERY, RESTORE, LARGE_JOIN, LARGE_SESSIONS ->
+                engine.isKafkaStreams() || engine == Engine.STREAMWRIGHT_KAFKA;
         };
     }
 

@@ -18,7 +18,7 @@ public record Input(Pipeline pipeline, int records, int partitions, int keys, in
             case SUM, WIDE_SUM -> amounts();
             case JOIN -> new Events(records, partitions);
             case JSON -> new Orders(records, partitions);
-            case Q5, Q7, Q8, Q11, Q17, Q19, UNIQUE_KEYS -> nexmark();
+            case Q5, Q7, Q8, Q11, Q17, Q19, UNIQUE_KEYS, LARGE_JOIN, LARGE_SESSIONS -> nexmark();
             case LEDGER -> payments();
             case ROWS -> throw new IllegalStateException("rows are written to a changelog, and are no input");
         };
@@ -32,7 +32,8 @@ public record Input(Pipeline pipeline, int records, int partitions, int keys, in
     /** Returns the same value for all inputs that consist of the same records. */
     public Input content() {
         return switch (pipeline) {
-            case Q7, Q11, Q17, Q19, UNIQUE_KEYS -> new Input(Pipeline.Q5, records, partitions, keys);
+            case Q7, Q11, Q17, Q19, UNIQUE_KEYS, LARGE_SESSIONS -> new Input(Pipeline.Q5, records, partitions, keys);
+            case LARGE_JOIN -> new Input(Pipeline.Q8, records, partitions, keys);
             default -> this;
         };
     }

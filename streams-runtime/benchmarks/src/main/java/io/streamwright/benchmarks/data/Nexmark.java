@@ -44,6 +44,11 @@ public record Nexmark(Pipeline query, List<Long> nextEvents) implements Dataset 
         this(query, Collections.nCopies(PARTITIONS, (long) records));
     }
 
+    /** Returns a grace that covers a whole backlog, so that no order of processing makes a record late. */
+    public static Duration graceOfBacklog(int records) {
+        return Duration.ofMillis(Math.max(Duration.ofHours(2).toMillis(), records / EVENTS_PER_MS));
+    }
+
     /** Returns numbers as the key or value of a result. */
     public static byte[] bytes(long... numbers) {
         ByteBuffer bytes = ByteBuffer.allocate(numbers.length * Long.BYTES);
@@ -71,7 +76,7 @@ public record Nexmark(Pipeline query, List<Long> nextEvents) implements Dataset 
     }
 
     private AuctionEvent event(int number) {
-        int cycle = query == Pipeline.Q8 ? 1 + AUCTIONS_PER_PERSON : 50;
+        int cycle = query.joinsSellers() ? 1 + AUCTIONS_PER_PERSON : 50;
         int lastPerson = number / cycle;
         int place = number % cycle;
         int lastAuction = lastPerson * AUCTIONS_PER_PERSON + Math.min(place, AUCTIONS_PER_PERSON) - 1;
@@ -113,7 +118,7 @@ public record Nexmark(Pipeline query, List<Long> nextEvents) implements Dataset 
     @Override
     public long check(Iterable<ConsumerRecord<byte[], byte[]>> output) {
         var found = new ResultDigest();
-        boolean updates = query != Pipeline.Q8 && query != Pipeline.UNIQUE_KEYS;
+        boolean updates = !query.joinsSellers() && query != Pipeline.UNIQUE_KEYS;
         for (ConsumerRecord<byte[], byte[]> record : output) {
             if (updates) {
                 found.update(record.key(), record.value());

@@ -41,10 +41,11 @@ final class NexmarkModel {
                         (bids, window) -> results.add(
                                 bytes(window * WINDOW_MS),
                                 Collections.min(bids, BEST_FIRST).toBytes()));
-            case Q8 -> group(input.events(), AuctionEvent::person, Nexmark.RECENT_PERSONS, this::newSeller);
+            case Q8, LARGE_JOIN -> group(input.events(), AuctionEvent::person, Nexmark.RECENT_PERSONS, this::newSeller);
             case Q11 -> group(bids(), AuctionEvent::person, Nexmark.RECENT_PERSONS, this::sessions);
             case Q17 -> group(bids(), AuctionEvent::auction, Nexmark.RECENT_AUCTIONS, this::statistics);
             case Q19 -> group(bids(), AuctionEvent::auction, Nexmark.RECENT_AUCTIONS, this::topTen);
+            case LARGE_SESSIONS -> group(bids(), AuctionEvent::auction, Nexmark.RECENT_AUCTIONS, this::auctionSession);
             case UNIQUE_KEYS -> bids().forEach(bid -> results.add(bytes(bid.number()), bytes(1)));
             default -> throw new IllegalArgumentException(input.query() + " is no query of Nexmark");
         }
@@ -122,8 +123,15 @@ final class NexmarkModel {
     }
 
     private void topTen(List<AuctionEvent> bids, long auction) {
-        results.add(
-                bytes(auction),
-                new TopBids(bids.stream().collect(Comparators.least(TopBids.SIZE, BEST_FIRST))).toBytes());
+        results.add(bytes(auction), best(bids));
+    }
+
+    /** An auction gets all its bids within less than the gap. */
+    private void auctionSession(List<AuctionEvent> bids, long auction) {
+        results.add(bytes(auction, timeMs(bids.get(0)), timeMs(Iterables.getLast(bids))), best(bids));
+    }
+
+    private static byte[] best(List<AuctionEvent> bids) {
+        return new TopBids(bids.stream().collect(Comparators.least(TopBids.SIZE, BEST_FIRST))).toBytes();
     }
 }

@@ -30,9 +30,18 @@ public enum Pipeline {
     /** The ten best bids of each auction. */
     Q19,
     /** A count of bids by a key that never repeats: the worst case for combining. Not implemented for Flink. */
-    UNIQUE_KEYS;
+    UNIQUE_KEYS,
+    /** The join of {@link #Q8} on keys that do not grow with time. Not implemented for Flink. */
+    LARGE_JOIN,
+    /** The ten best bids in each session of an auction, on such keys. Not implemented for Flink. */
+    LARGE_SESSIONS;
 
     public static final List<Pipeline> NEXMARK = List.of(Q5, Q7, Q8, Q11, Q17, Q19);
+
+    /** Returns whether it joins the persons and auctions of Nexmark. */
+    public boolean joinsSellers() {
+        return this == Q8 || this == LARGE_JOIN;
+    }
 
     /** Returns the service that the pipeline calls, if any. */
     public Optional<Service> service() {

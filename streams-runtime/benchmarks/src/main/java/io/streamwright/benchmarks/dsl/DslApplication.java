@@ -52,9 +52,14 @@ public final class DslApplication {
             case WIDE_SUM -> sum(builder, trial, STRING);
             case JOIN -> join(builder, trial);
             case JSON -> json(builder, trial);
-            case Q5, Q7, Q8, Q11, Q17, Q19, UNIQUE_KEYS ->
+            case Q5, Q7, Q8, Q11, Q17, Q19, UNIQUE_KEYS, LARGE_JOIN, LARGE_SESSIONS ->
                 NexmarkQueries.addTo(
-                        builder, trial.input().pipeline(), trial.inputTopic(), trial.outputTopic(), Merging.UNDECLARED);
+                        builder,
+                        trial.input().pipeline(),
+                        trial.inputTopic(),
+                        trial.outputTopic(),
+                        trial.grace(),
+                        Merging.UNDECLARED);
             case LEDGER -> ledger(builder, trial);
             case ROWS -> RowLookups.addTo(builder, trial);
             case SLOW_CALLS, FAST_CALLS ->

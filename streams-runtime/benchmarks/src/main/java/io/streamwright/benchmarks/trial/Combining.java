@@ -22,7 +22,12 @@ final class Combining implements Merging {
         settings.putIfAbsent(StreamsConfig.REPARTITION_HAND_OVER_CONFIG, "true");
         StreamsBuilder builder = new StreamsBuilder();
         NexmarkQueries.addTo(
-                builder, trial.input().pipeline(), trial.inputTopic(), trial.outputTopic(), new Combining());
+                builder,
+                trial.input().pipeline(),
+                trial.inputTopic(),
+                trial.outputTopic(),
+                trial.grace(),
+                new Combining());
         return DslApplication.start(builder, trial, settings);
     }
 

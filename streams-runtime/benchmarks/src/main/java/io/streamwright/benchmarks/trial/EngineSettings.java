@@ -64,7 +64,7 @@ public final class EngineSettings {
         if (pipeline == Pipeline.SUM || pipeline == Pipeline.WIDE_SUM) {
             settings.setProperty(RECORD_CACHE, "0"); // keys rarely repeat within a commit interval
         }
-        if (Pipeline.NEXMARK.contains(pipeline)) {
+        if (Pipeline.NEXMARK.contains(pipeline) || trial.mode() == Trial.Mode.BACKLOG) {
             settings.setProperty(RECORD_CACHE, Long.toString(stateBudgetBytes(trial)));
         }
         if (trial.mode() == Trial.Mode.RECOVERY) {

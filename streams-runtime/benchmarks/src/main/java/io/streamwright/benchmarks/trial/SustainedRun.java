@@ -2,20 +2,15 @@ package io.streamwright.benchmarks.trial;
 
 import com.google.common.collect.Comparators;
 import com.google.common.collect.Maps;
-import io.streamwright.benchmarks.data.Nexmark;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.Logs;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.ToLongFunction;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import javax.management.JMException;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +32,7 @@ final class SustainedRun {
 
     private final Trial trial;
     private final LogTopics topics;
+    private final TrialProgress progress;
     private final @Nullable BrokerMeter broker;
     private final List<TopicPartition> inputs;
     private final long startNanos = System.nanoTime();
@@ -48,7 +44,8 @@ final class SustainedRun {
         this.trial = trial;
         this.topics = topics;
         this.broker = broker;
-        this.inputs = partitions(Stream.of(trial.inputTopic()));
+        this.progress = new TrialProgress(trial, topics);
+        this.inputs = progress.inputs();
     }
 
     @SuppressWarnings("try") // the engine runs on its own threads
@@ -91,9 +88,9 @@ final class SustainedRun {
                 done = inputs.stream().mapToLong(InputGate::nextOffset).sum();
                 continue;
             }
-            Map<TopicPartition, Long> ends = topics.stableOffsets(repartitions());
-            ToLongFunction<TopicPartition> committed = committedOffsets();
-            long backlog = lag(ends, committed);
+            Map<TopicPartition, Long> ends = topics.stableOffsets(progress.repartitions());
+            ToLongFunction<TopicPartition> committed = progress.committedOffsets();
+            long backlog = TrialProgress.lag(ends, committed);
             done = inputs.stream().mapToLong(committed).sum() - backlog;
             double rate = 1e9 * (double) done / (double) (System.nanoTime() - startNanos);
             InputGate.setOpen(backlog < Math.max(MIN_BACKLOG_RECORDS, MAX_BACKLOG_SECONDS * rate));
@@ -103,38 +100,9 @@ final class SustainedRun {
     /** Waits until all is committed and no topic has grown since. The embedded log has no gate, so it reads all input. */
     private void drain() throws InterruptedException {
         InputGate.setOpen(false);
-        for (Map<TopicPartition, Long> reached = Map.of(); ; Thread.sleep(POLL_INTERVAL_MS)) {
-            Map<TopicPartition, Long> ends = new HashMap<>(topics.endOffsets(repartitions()));
-            ends.putAll(broker == null ? topics.endOffsets(inputs) : Maps.toMap(inputs, InputGate::nextOffset));
-            if (ends.equals(reached)) {
-                return;
-            }
-            if (lag(ends, committedOffsets()) == 0) {
-                reached = ends;
-            }
+        while (!progress.hasCommitted(
+                broker == null ? topics.endOffsets(inputs) : Maps.toMap(inputs, InputGate::nextOffset))) {
+            Thread.sleep(POLL_INTERVAL_MS);
         }
-    }
-
-    private ToLongFunction<TopicPartition> committedOffsets() {
-        Map<TopicPartition, OffsetAndMetadata> committed = topics.lastCommittedOffsets(trial.id());
-        return partition ->
-                committed.getOrDefault(partition, new OffsetAndMetadata(0)).offset();
-    }
-
-    private static long lag(Map<TopicPartition, Long> ends, ToLongFunction<TopicPartition> committed) {
-        return ends.entrySet().stream()
-                .mapToLong(end -> Math.max(0, end.getValue() - committed.applyAsLong(end.getKey())))
-                .sum();
-    }
-
-    private List<TopicPartition> repartitions() {
-        return partitions(topics.names().stream()
-                .filter(name -> name.startsWith(trial.id() + "-") && name.endsWith("-repartition")));
-    }
-
-    private static List<TopicPartition> partitions(Stream<String> names) {
-        return names.flatMap(topic -> IntStream.range(0, Nexmark.PARTITIONS)
-                        .mapToObj(partition -> new TopicPartition(topic, partition)))
-                .toList();
     }
 }

@@ -1,6 +1,7 @@
 package io.streamwright.benchmarks.trial;
 
 import io.streamwright.benchmarks.data.Input;
+import io.streamwright.benchmarks.data.Nexmark;
 import io.streamwright.log.TopicReader;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,6 +39,11 @@ public record Trial(
         return Duration.ofSeconds(2L * seconds);
     }
 
+    /** Returns the grace of the windows of Nexmark. */
+    public Duration grace() {
+        return mode == Mode.BACKLOG ? Nexmark.graceOfBacklog(input.records()) : Nexmark.GRACE;
+    }
+
     public Path resultFile() {
         return directory.resolve("result.json");
     }
@@ -62,6 +68,8 @@ public record Trial(
         REHEARSED,
         /** Like {@link #STEADY}, for a query of Nexmark, which has several stages. See {@link SustainedRun}. */
         SUSTAINED,
+        /** Works off the whole input in a new JVM, until the driver has seen the last result. The driver measures. */
+        BACKLOG,
         /** Warms up on a backlog, then measures with and without requests to the inspector. */
         INSPECTED,
         /** Feeds the input at a fixed rate and measures when its results become visible. */

@@ -30,7 +30,7 @@ public final class TrialMain {
             Object result = switch (trial.mode()) {
                 case LATENCY -> Latency.measure(trial);
                 case INSPECTED -> PageCost.measure(trial);
-                case DRIVEN -> Footprint.measure(trial, requests);
+                case DRIVEN, BACKLOG -> Footprint.measure(trial, requests);
                 case SUSTAINED -> SustainedRun.measure(trial);
                 default -> Throughput.measure(trial);
             };

@@ -21,20 +21,20 @@ final class DatasetTest {
     private static final int PARTITIONS = 4;
 
     @ParameterizedTest
-    @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = "LEDGER|ROWS|UNIQUE_KEYS|Q\\d+")
+    @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = "LEDGER|ROWS|UNIQUE_KEYS|LARGE_.*|Q\\d+")
     void exactlyOnce_isAccepted(Pipeline pipeline) {
         assertThat(dataset(pipeline).check(process(pipeline, 1)))
                 .isEqualTo(dataset(pipeline).steps());
     }
 
     @ParameterizedTest
-    @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = "LEDGER|ROWS|UNIQUE_KEYS|Q\\d+")
+    @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = "LEDGER|ROWS|UNIQUE_KEYS|LARGE_.*|Q\\d+")
     void lostRecord_isRefused(Pipeline pipeline) {
         assertThatThrownBy(() -> dataset(pipeline).check(process(pipeline, 0))).isInstanceOf(VerifyException.class);
     }
 
     @ParameterizedTest
-    @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = "LEDGER|ROWS|UNIQUE_KEYS|Q\\d+")
+    @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = "LEDGER|ROWS|UNIQUE_KEYS|LARGE_.*|Q\\d+")
     void repeatedRecord_isRefused(Pipeline pipeline) {
         assertThatThrownBy(() -> dataset(pipeline).check(process(pipeline, 2))).isInstanceOf(VerifyException.class);
     }
@@ -91,7 +91,7 @@ final class DatasetTest {
                             .filter(match -> Math.abs(match.timeMs - row.timeMs) <= Events.WINDOW.toMillis())
                             .map(match -> Events.join(Longs.fromByteArray(row.value), Longs.fromByteArray(match.value)))
                             .forEach(pair -> emit(row.key, Longs.toByteArray(pair)));
-                case Q5, Q7, Q8, Q11, Q17, Q19, UNIQUE_KEYS ->
+                case Q5, Q7, Q8, Q11, Q17, Q19, UNIQUE_KEYS, LARGE_JOIN, LARGE_SESSIONS ->
                     throw new IllegalArgumentException("NexmarkTest checks the queries");
                 case LEDGER -> throw new IllegalArgumentException("PaymentsTest has the model of the ledger");
                 case ROWS -> throw new IllegalArgumentException("rows are no input");

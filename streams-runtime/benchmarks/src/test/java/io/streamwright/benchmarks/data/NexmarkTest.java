@@ -18,11 +18,11 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 final class NexmarkTest {
     @ParameterizedTest
-    @EnumSource(mode = EnumSource.Mode.MATCH_ALL, names = "UNIQUE_KEYS|Q\\d+")
+    @EnumSource(mode = EnumSource.Mode.MATCH_ALL, names = "UNIQUE_KEYS|LARGE_.*|Q\\d+")
     void checkAcceptsTheResultsOfTheTopology_butNoWrongOrMissingOne(Pipeline query) {
         var input = new Nexmark(query, List.of(5_000L, 4_200L, 4_900L, 4_600L));
         var builder = new StreamsBuilder();
-        NexmarkQueries.addTo(builder, query, "in", "out", Merging.UNDECLARED);
+        NexmarkQueries.addTo(builder, query, "in", "out", Nexmark.GRACE, Merging.UNDECLARED);
         List<ConsumerRecord<byte[], byte[]>> output = new ArrayList<>();
         try (var driver = new TopologyTestDriver(builder.build())) {
             var events = driver.createInputTopic("in", new ByteArraySerializer(), new ByteArraySerializer());

@@ -1,0 +1,95 @@
+package io.streamwright.benchmarks;
+
+import com.google.common.collect.Streams;
+import com.google.common.io.Files;
+import io.streamwright.benchmarks.data.Input;
+import io.streamwright.benchmarks.trial.Engine;
+import io.streamwright.benchmarks.trial.Footprint;
+import io.streamwright.benchmarks.trial.Throughput;
+import io.streamwright.benchmarks.trial.Trial;
+import io.streamwright.benchmarks.trial.TrialProgress;
+import io.streamwright.log.LogClient;
+import io.streamwright.log.LogTopics;
+import io.streamwright.log.Logs;
+import java.io.File;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import org.apache.kafka.common.TopicPartition;
+
+/** Times a new JVM from its launch to the last result of its input. The driver watches the offsets, so the JVM runs nothing but the engine. */
+final class BacklogRun {
+    private static final long POLL_INTERVAL_MS = 250;
+    private static final Duration MAX_STALL = Duration.ofMinutes(2);
+
+    // The stored keys and values for each input record.
+    private static final int JOIN_BYTES = 128;
+    private static final int SESSION_BYTES = 46;
+
+    private BacklogRun() {}
+
+    static boolean supports(Engine engine) {
+        return !engine.isEmbedded() && !engine.isFlink();
+    }
+
+    /** Returns the size of the rows that the large join or the large sessions hold at the end. */
+    static long rowBytes(Input input) {
+        return (long) input.records() * (input.pipeline().joinsSellers() ? JOIN_BYTES : SESSION_BYTES);
+    }
+
+    static BacklogCost measure(Testbed testbed, Trial trial) throws IOException, InterruptedException {
+        BacklogCost cost;
+        try (LogClient log = Logs.open(trial.address(), Map.of())) {
+            double brokerBefore = Throughput.cpuOf(trial.brokerPid());
+            long startNanos = System.nanoTime();
+            try (TrialProcess process = testbed.launch(trial)) {
+                long lastResultNanos = awaitEnd(log.topics(), trial, process);
+                long pid = process.pid();
+                cost = new BacklogCost(
+                        trial.input().records(),
+                        (lastResultNanos - startNanos) / 1e9,
+                        Throughput.cpuOf(trial.brokerPid()) - brokerBefore,
+                        Throughput.cpuOf(pid),
+                        JvmThreads.COMPILERS.cpuSeconds(pid),
+                        JvmThreads.COLLECTORS.cpuSeconds(pid),
+                        JvmThreads.ROCKSDB.cpuSeconds(pid),
+                        (double) sizeOf(trial.directory().resolve("state").toFile()),
+                        JvmThreads.writtenBytesOfAll(pid),
+                        JvmThreads.ROCKSDB.readBytes(pid),
+                        Throughput.peakRssOf(pid));
+                process.requestResult();
+                process.awaitResult(Footprint.class);
+            }
+        }
+        testbed.check(trial, trial.input().records());
+        return cost;
+    }
+
+    /** Waits until all input and repartitioned records are committed, and returns when the output last grew. */
+    private static long awaitEnd(LogTopics topics, Trial trial, TrialProcess process)
+            throws IOException, InterruptedException {
+        var progress = new TrialProgress(trial, topics);
+        Map<TopicPartition, Long> output = Map.of();
+        long lastResultNanos = System.nanoTime();
+        for (boolean isDone = false; !isDone; ) {
+            Thread.sleep(POLL_INTERVAL_MS);
+            process.requireNoFailure();
+            isDone = progress.hasCommitted(topics.endOffsets(progress.inputs()));
+            Map<TopicPartition, Long> next = topics.stableOffsets(progress.outputs());
+            if (!next.equals(output)) {
+                output = next;
+                lastResultNanos = System.nanoTime();
+            } else if (System.nanoTime() - lastResultNanos > MAX_STALL.toNanos()) {
+                throw process.failure("no result for " + MAX_STALL.toSeconds() + " s");
+            }
+        }
+        return lastResultNanos;
+    }
+
+    /** A file that RocksDB deletes meanwhile counts as empty. */
+    private static long sizeOf(File directory) {
+        return Streams.stream(Files.fileTraverser().breadthFirst(directory))
+                .mapToLong(File::length)
+                .sum();
+    }
+}

@@ -1,0 +1,73 @@
+package io.streamwright.benchmarks.trial;
+
+import io.streamwright.benchmarks.data.Nexmark;
+import io.streamwright.log.LogTopics;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.ToLongFunction;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+
+/** Reads from the offsets how far a query of Nexmark has come. Confined to one thread. */
+public final class TrialProgress {
+    private final Trial trial;
+    private final LogTopics topics;
+
+    /** The end offsets that were last found committed. */
+    private Map<TopicPartition, Long> reached = Map.of();
+
+    public TrialProgress(Trial trial, LogTopics topics) {
+        this.trial = trial;
+        this.topics = topics;
+    }
+
+    public List<TopicPartition> inputs() {
+        return partitions(Stream.of(trial.inputTopic()));
+    }
+
+    public List<TopicPartition> outputs() {
+        return partitions(Stream.of(trial.outputTopic()));
+    }
+
+    /** Returns whether an earlier call has found the input and the repartition topics committed, and none has grown since. */
+    public boolean hasCommitted(Map<TopicPartition, Long> inputEnds) {
+        if (lag(inputEnds, committedOffsets()) > 0) {
+            return false;
+        }
+        Map<TopicPartition, Long> ends = new HashMap<>(topics.endOffsets(repartitions()));
+        ends.putAll(inputEnds);
+        if (ends.equals(reached)) {
+            return true;
+        }
+        if (lag(ends, committedOffsets()) == 0) {
+            reached = ends;
+        }
+        return false;
+    }
+
+    ToLongFunction<TopicPartition> committedOffsets() {
+        Map<TopicPartition, OffsetAndMetadata> committed = topics.lastCommittedOffsets(trial.id());
+        return partition ->
+                committed.getOrDefault(partition, new OffsetAndMetadata(0)).offset();
+    }
+
+    static long lag(Map<TopicPartition, Long> ends, ToLongFunction<TopicPartition> committed) {
+        return ends.entrySet().stream()
+                .mapToLong(end -> Math.max(0, end.getValue() - committed.applyAsLong(end.getKey())))
+                .sum();
+    }
+
+    List<TopicPartition> repartitions() {
+        return partitions(topics.names().stream()
+                .filter(name -> name.startsWith(trial.id() + "-") && name.endsWith("-repartition")));
+    }
+
+    private static List<TopicPartition> partitions(Stream<String> names) {
+        return names.flatMap(topic -> IntStream.range(0, Nexmark.PARTITIONS)
+                        .mapToObj(partition -> new TopicPartition(topic, partition)))
+                .toList();
+    }
+}
