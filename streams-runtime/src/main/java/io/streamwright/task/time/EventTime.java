@@ -157,11 +157,22 @@ public final class EventTime implements TableGate.Upstream {
                 .filter(merged -> merged.size() > 1)
                 .forEach(awaited::addAll);
         passes = hasWatermark || !waiting.isEmpty() || advancesWhenIdle;
-        // Operators that emit every update need time only to drop late records and to expire state.
         isUrgent = clocks.nodes().stream().anyMatch(NodeTime::holdsResults) || !outputs.isEmpty();
         boolean needsShifts = !outputs.isEmpty() && !clocks.nodes().stream().allMatch(NodeTime::isBuiltIn);
         if (!awaited.isEmpty() || advancesWhenIdle || needsShifts) {
             requestReadings();
+        }
+    }
+
+    /**
+     * Decides whether a result can depend on the next few readings. Time does not pass the newest record, so none can while that is
+     * far from the first held result. Operators that emit every update need time only to drop late records and to expire state.
+     */
+    private void decideUrgency() {
+        if (outputs.isEmpty() && !advancesWhenIdle) {
+            long writtenMs = highest(InputTime::writtenMs);
+            isUrgent = clocks.clocks().stream()
+                    .anyMatch(clock -> clock.isNearResults(writtenMs, UpstreamMonitor.SLOW_INTERVAL_MS));
         }
     }
 
@@ -203,6 +214,7 @@ public final class EventTime implements TableGate.Upstream {
             long earlierLeaderMs = highest(input -> input.update(latest));
             inputs.values().forEach(input -> input.follow(latest, earlierLeaderMs));
             clocks.share(latest.shared());
+            decideUrgency();
         }
         if ((applyReadings() && hasMovedOffsets()) || changed) {
             passAfterMs = previewPass(othersWait);
@@ -341,6 +353,9 @@ public final class EventTime implements TableGate.Upstream {
             outputs.forEach(output -> output.advance(number, sharedNewestMs(output), clocks.isPaused()));
             awaited.stream().filter(any -> !clocks.isPaused()).forEach(InputTime::passed);
             processed.poll(Maps.toMap(queues, InputQueue::consumedOffset), () -> true, clocks.work(any -> true));
+        }
+        if (needsReadings) {
+            decideUrgency();
         }
         passAfterMs = OptionalLong.empty();
         savedOffsetSum = offsetSum();

@@ -118,6 +118,11 @@ final class InputTime {
         return Longs.max(queue.partitionTime(), approachedMs, applied.floorMs);
     }
 
+    /** Returns the highest time that any of the input's writers is known to have reached. */
+    long writtenMs() {
+        return Longs.max(newestMs(), latest.newestMs(), latest.leaderMs());
+    }
+
     /** Notes that the task is about to take a record. */
     void approach(long timestamp) {
         approachedMs = Math.max(approachedMs, timestamp - 1);

@@ -142,6 +142,26 @@ final class SharedClock implements OperatorClock {
                 || (dueMs() > timeMs && dueMs() <= nextMs);
     }
 
+    /**
+     * Returns whether the oldest record that the operator can hold may be due if the time went {@code aheadMs} beyond the newest
+     * timestamp, here or in the inputs.
+     */
+    boolean isNearResults(long inputsNewestMs, long aheadMs) {
+        if (dueMs == null) {
+            return false;
+        }
+        long oldestMs = timeMs == NONE ? Long.MIN_VALUE : earliestResult.applyAsLong(timeMs);
+        if (oldestMs == Long.MIN_VALUE) {
+            return true;
+        }
+        long firstDueMs = dueMs.applyAsLong(Math.max(0, oldestMs));
+        if (firstDueMs != dueMs()) {
+            return true; // the operator announces its last result, and others can be due at any time
+        }
+        return firstDueMs != NONE
+                && firstDueMs - aheadMs <= Longs.max(timeMs, newestMs, sharedNewestMs(), inputsNewestMs);
+    }
+
     private long sharedNewestMs() {
         return task.shared(TimedNodes.newestKey(lastUser().name), NONE);
     }

@@ -38,9 +38,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class UpstreamMonitor {
     static final long INTERVAL_MS = 100;
+    static final long SLOW_INTERVAL_MS = 500;
 
     private static final Logger LOG = LoggerFactory.getLogger(UpstreamMonitor.class);
-    private static final long SLOW_INTERVAL_MS = 500;
+
     private static final long IDLE_INTERVAL_MS = 5_000;
 
     /** With more partitions than this, the shortest interval grows in proportion, since each reading covers them all. */

@@ -35,6 +35,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongUnaryOperator;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -75,6 +76,9 @@ class UpstreamMonitorTest {
     private int startOffsetRequests;
     private Object requestedPartitions;
     private boolean holdsResults;
+
+    private LongUnaryOperator dueMs = newestMs -> newestMs + 1;
+    private OperatorClock operatorClock;
 
     @BeforeEach
     void createMonitor() {
@@ -233,6 +237,29 @@ class UpstreamMonitorTest {
 
         for (; clock.nowMs() < 1_000; clock.advanceMs(EventTime.POLL_INTERVAL_MS)) {
             time.poll(clock.nowMs(), punctuates);
+        }
+
+        assertThat(samples).isEqualTo(perSecond);
+    }
+
+    /** A suppressed result is due at 60 s, and the slower writer holds the time at 1 s. */
+    @ParameterizedTest
+    @CsvSource({"2000, 2000, 2", "59600, 2000, 10", "61000, 2000, 10", "2000, 61000, 10"})
+    void heldResults_needFrequentSamples_onlyOnceARecordIsNearTheirTime(
+            long writtenMs, long receivedMs, int perSecond) {
+
+        dueMs = any -> 60_000;
+        EventTime time = downstreamTime(new TaskTime());
+        commit(0, 1, writtenMs);
+        commit(1, 1, 1_000);
+        endOffsets.put(source(1), 2L);
+        time.poll(clock.nowMs(), false);
+        operatorClock.observe(receivedMs);
+        time.advance(((SharedClock) operatorClock)::advance, (node, timeMs) -> {});
+        assertThat(operatorClock.timeMs()).isEqualTo(1_000);
+
+        for (; clock.nowMs() < 1_000; clock.advanceMs(EventTime.POLL_INTERVAL_MS)) {
+            time.poll(clock.nowMs(), false);
         }
 
         assertThat(samples).isEqualTo(perSecond);
@@ -490,10 +517,9 @@ class UpstreamMonitorTest {
         var clocks = new OperatorClocks(subTopology);
         var time = new EventTime(reader.id(), reader.inputs(), List.of(queue), taskTime, clocks, monitor);
         time.rewind(new SavedTimes(), () -> {
-            OperatorClock operatorClock =
-                    Iterables.getLast(clocks.nodes()).open("store", -1, -1, timeMs -> timeMs, () -> {});
+            operatorClock = Iterables.getLast(clocks.nodes()).open("store", -1, -1, timeMs -> timeMs, () -> {});
             if (holdsResults) {
-                operatorClock.holdsResultsUntil(newestMs -> newestMs + 1);
+                operatorClock.holdsResultsUntil(dueMs);
             }
         });
         return time;
