@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TransactionAbortableException;
 import org.apache.kafka.common.header.Header;
@@ -42,6 +43,11 @@ public interface GroupCommitSupport {
     /** Like {@link #recordCheck(TopicPartition)}, for a task that commits under this transactional id or pattern of ids. */
     default RecordCheck recordCheck(String transactionalId, TopicPartition partition) {
         return recordCheck(partition);
+    }
+
+    /** Returns {@link #recordCheck(String, TopicPartition)} as a function, which a task keeps for all its transactions. */
+    default Function<TopicPartition, RecordCheck> recordChecks(String transactionalId) {
+        return partition -> recordCheck(transactionalId, partition);
     }
 
     /**
@@ -91,6 +97,16 @@ public interface GroupCommitSupport {
 
     /** A committer's writer. If tasks share it, it must implement {@link #flush}. */
     interface Writer extends TransactionalWriter {
+
+        /**
+         * Tries to show from this writer's own knowledge that its last transaction is closed in all partitions. May block briefly.
+         *
+         * @return false if the id must be {@linkplain GroupCommitSupport#settle settled} by the log
+         */
+        default boolean trySettle() {
+            return false;
+        }
+
         /**
          * Flushes, and then commits if {@code mayCommit} agrees. If it does not, the future fails and the transaction stays open.
          * Until the future completes, only {@link #unacknowledged}, {@link #throttleTimeMs} and {@link #close} may be called.

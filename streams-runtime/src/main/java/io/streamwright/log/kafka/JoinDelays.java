@@ -30,13 +30,9 @@ final class JoinDelays {
             return Optional.empty();
         }
         var ended = new CountDownLatch(1);
+        delays.removeIf(delay -> delay.getCount() == 0);
         delays.add(ended);
-        return Optional.of(() -> end(ended));
-    }
-
-    private synchronized void end(CountDownLatch delay) {
-        delays.remove(delay);
-        delay.countDown();
+        return Optional.of(ended::countDown);
     }
 
     /** Refuses further delays, and waits for the current ones. One that outlasts the limit delays no later join. */

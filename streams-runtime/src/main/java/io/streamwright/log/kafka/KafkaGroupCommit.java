@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
@@ -59,6 +60,11 @@ record KafkaGroupCommit(
     @Override
     public RecordCheck recordCheck(TopicPartition partition) {
         return checks.of(partition);
+    }
+
+    @Override
+    public Function<TopicPartition, RecordCheck> recordChecks(String transactionalId) {
+        return checks::of;
     }
 
     @Override

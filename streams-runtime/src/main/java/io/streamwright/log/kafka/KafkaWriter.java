@@ -72,13 +72,20 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
     private final Executor blockingCalls;
     private final Executor inOrder;
     private final TransactionEnds ends;
+    private final MissingMarkers markers;
+    private final StableOffsets stableOffsets;
     private final WriterOptions options;
+    private final WriterOptions.Completion completion;
+    private final long timeoutNanos;
     private final Clock clock;
     private final String transactionalId;
     private final WriterCallOrder<OpenTransaction> order;
     private final CountDownLatch producerClosed = new CountDownLatch(1);
 
     private OpenTransaction latest = new OpenTransaction();
+
+    /** Whether {@link #trySettle} has succeeded since the producer's last transaction. */
+    private boolean isSettled;
 
     // Volatile: the owner and the producer's dying thread each set one and then read the other, so one sees both.
     private volatile @Nullable CompletableFuture<?> lastReply;
@@ -113,7 +120,11 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
         this.blockingCalls = blockingCalls;
         this.inOrder = MoreExecutors.newSequentialExecutor(blockingCalls);
         this.ends = ends;
+        this.markers = ends.missingMarkers();
+        this.stableOffsets = markers.stableOffsets();
         this.options = options;
+        this.completion = options.completion();
+        this.timeoutNanos = options.transactionTimeout().toNanos();
         this.clock = clock;
         this.order = new WriterCallOrder<>(transactionalId);
     }
@@ -178,7 +189,7 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
             Callback callback = DeadLetterHeaders.areIn(headers)
                     ? learningLimit(open, partition.topic(), bytes, destination)
                     : destination;
-            var sent = destination.check().fingerprints()
+            var sent = destination.check().fingerprints
                     ? open.validation(checks).send(producer, record, callback)
                     : producer.send(record, callback);
             if (window != null) {
@@ -248,11 +259,14 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
 
     private void start(OpenTransaction open) {
         if (!open.isBegun()) {
-            ends.missingMarkers().requireSettled(options);
+            if (!isSettled) {
+                markers.requireSettled(options);
+            }
+            isSettled = false;
             producer.beginTransaction();
             open.begun(clock.nanoTime());
             lastBegun = open.targets();
-            ends.missingMarkers().begun(transactionalId, open.targets());
+            markers.begun(transactionalId, open.targets());
         }
     }
 
@@ -287,12 +301,8 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
         return open;
     }
 
-    private boolean isTooOld(OpenTransaction open) {
-        return open.isOlderThan(options.transactionTimeout().toNanos(), clock.nanoTime());
-    }
-
     private void failIfTooOld(OpenTransaction open) {
-        if (isTooOld(open)) {
+        if (open.isOlderThan(timeoutNanos, clock.nanoTime())) {
             open.fail(new TransactionAbortableException("transaction of " + transactionalId
                     + " was open for longer than its timeout of "
                     + options.transactionTimeout().toMillis()
@@ -433,16 +443,22 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
             throw refusedId(KafkaFailures.of(failure));
         }
         CommitResult result = open.result();
-        ends.missingMarkers().committed(open.targets(), result);
+        open.targets().committed(stableOffsets.proofOf(result, open.targets().group()));
         ended(open);
         return result;
     }
 
     private void ended(OpenTransaction open) {
-        switch (options.completion()) {
+        switch (completion) {
             case VISIBLE -> ends.awaitVisible(transactionalId, open.targets());
             case DECIDED -> ends.defer(transactionalId, open.targets());
         }
+    }
+
+    @Override
+    public boolean trySettle() {
+        isSettled = ends.settleByOffsets(transactionalId, latest.targets());
+        return isSettled;
     }
 
     @Override
@@ -469,9 +485,10 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
             throw KafkaFailures.ofAbort(transactionalId, failure);
         }
         ended(open);
-        if (isTooOld(open)) { // a restarting broker may have aborted it, and skipped the markers
-            var unused = ends.missingMarkers()
-                    .settle(Set.of(transactionalId), options, open.targets().group());
+        if (open.isOlderThan(
+                timeoutNanos, clock.nanoTime())) { // a restarting broker may have aborted it, and skipped the markers
+            var unused = markers.settle(
+                    Set.of(transactionalId), options, open.targets().group());
         }
         return null;
     }
@@ -513,8 +530,7 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
     public void close() {
         if (!order.isClosed()) {
             order.close();
-            Optional.ofNullable(lastBegun)
-                    .ifPresent(last -> ends.missingMarkers().writerClosed(transactionalId, last));
+            Optional.ofNullable(lastBegun).ifPresent(last -> markers.writerClosed(transactionalId, last));
             // The producer waits for its I/O thread, which may be waiting for a frozen broker.
             try {
                 blockingCalls.execute(this::closeProducer);

@@ -9,7 +9,6 @@ import com.google.common.cache.CacheBuilder;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import com.google.common.primitives.Ints;
-import io.streamwright.log.CommitResult;
 import io.streamwright.log.WriterOptions;
 import io.streamwright.log.client.CommitterIds;
 import io.streamwright.log.client.Refusals;
@@ -111,7 +110,7 @@ final class MissingMarkers {
         this.clock = clock;
         this.partitions = new OpenPartitions(admin);
         this.blocked = new BlockedPartitions(partitions, new MarkerRepair(admin), clock);
-        this.stable = new StableOffsets(admin, clock);
+        this.stable = new StableOffsets(admin, partitions, clock);
     }
 
     BlockedPartitions blocked() {
@@ -134,18 +133,9 @@ final class MissingMarkers {
         written.put(transactionalId, transaction);
     }
 
-    /** Notes a commit. Its proof is requested when it is first needed, and only once. */
-    void committed(TransactionTargets transaction, CommitResult result) {
-        long endedMs = clock.monotonicMs();
-        transaction.committed(Suppliers.memoize(() -> {
-            try {
-                return stable.awaitPassed(
-                        partitions.of(transaction), result.nextOffsets(), endedMs, StableOffsets.MARKER_WAIT_MS);
-            } catch (ApiException unknown) {
-                LOG.debug("the partition of the group's offsets is not known", unknown);
-                return false;
-            }
-        }));
+    /** Returns the source of the first proof. */
+    StableOffsets stableOffsets() {
+        return stable;
     }
 
     /** Waits briefly until readers can see all that the partitions hold now. For clusters that describe no transactions. */
@@ -221,16 +211,19 @@ final class MissingMarkers {
 
     /** See {@link GroupCommitSupport#settle}. */
     Map<String, Set<TopicPartition>> settle(Set<String> ids, WriterOptions like, Optional<String> group) {
-        Set<String> unproven = new HashSet<>();
-        for (String id : ids) {
-            TransactionTargets last = written.get(id);
-            if (last != null && !last.isAbandoned() && last.isStable()) {
-                written.remove(id, last);
-            } else {
-                unproven.add(id);
-            }
-        }
+        Set<String> unproven = new HashSet<>(ids);
+        unproven.removeIf(this::settleByOffsets);
         return unproven.isEmpty() ? Map.of() : settleByCoordinators(unproven, like, group);
+    }
+
+    /** Seeks the first proof, and returns whether it has settled the id. */
+    boolean settleByOffsets(String id) {
+        TransactionTargets last = written.get(id);
+        if (last == null || last.isAbandoned() || !last.isStable()) {
+            return false;
+        }
+        written.remove(id, last);
+        return true;
     }
 
     /** Seeks the second proof. Every id needs it before it is opened, so this sees the topics of all writers. */

@@ -96,7 +96,8 @@ final class OpenPartitions {
         return seesOffsetsTopic ? existing(Set.of(OFFSETS_TOPIC)).size() : 0;
     }
 
-    private Optional<TopicPartition> offsetsPartition(String group) {
+    /** Returns the partition that holds a group's offsets; empty if its topic may not be described. */
+    Optional<TopicPartition> offsetsPartition(String group) {
         int count = offsetsPartitions.getAsInt();
         int hash = (int) (Math.abs((long) group.hashCode()) & Integer.MAX_VALUE); // as the brokers compute it
         return count == 0 ? Optional.empty() : Optional.of(new TopicPartition(OFFSETS_TOPIC, hash % count));

@@ -13,6 +13,7 @@ import io.streamwright.loop.Clock;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
@@ -36,6 +37,9 @@ final class RecordChecks {
      */
     private static final long MAX_SETTINGS_AGE_MS = 1_000;
 
+    /** How long a check serves new transactions. It is small beside the tolerance of {@link RecordRules} for clocks. */
+    private static final long CHECK_VALID_MS = 10_000;
+
     private static final long FINGERPRINTING_MS = Duration.ofMinutes(5).toMillis();
     private static final long REJECTION_VALID_MS = Duration.ofMinutes(1).toMillis();
     private static final int MAX_REJECTIONS = 20_000;
@@ -46,6 +50,7 @@ final class RecordChecks {
 
     private final RecordLimits limits;
     private final Clock clock;
+    private final Map<TopicPartition, PartitionCheck> checks = new ConcurrentHashMap<>();
     private final Map<String, Long> settingsReadAtMs = new ConcurrentHashMap<>();
     private final Map<String, Long> fingerprintUntilMs = new ConcurrentHashMap<>();
     private final Cache<HashCode, Rejection> rejections = CacheBuilder.newBuilder()
@@ -70,7 +75,12 @@ final class RecordChecks {
      * @throws UnknownTopicOrPartitionException if the partition does not exist
      */
     PartitionCheck of(TopicPartition partition) {
-        return new PartitionCheck(partition);
+        PartitionCheck check = checks.get(partition);
+        if (check == null || check.isOutdated.get() || Math.abs(clock.nowMs() - check.startMs) > CHECK_VALID_MS) {
+            check = new PartitionCheck(partition);
+            checks.put(partition, check);
+        }
+        return check;
     }
 
     /** Makes the next transaction reload the topic's settings. */
@@ -80,14 +90,14 @@ final class RecordChecks {
 
     /** Starts remembering the failed records of a topic. */
     void batchRejected(String topic) {
-        limits.forget(topic);
         fingerprintUntilMs.put(topic, clock.nowMs() + FINGERPRINTING_MS);
+        limits.forget(topic); // last, so that it outdates every check that has missed the change
     }
 
     /** Rejects a topic's dead letters from this size on, so that their tasks shorten them. */
     void deadLetterTooLarge(String topic, long bytes) {
-        limits.forget(topic);
         oversizedBytes.merge(topic, bytes, Math::min);
+        limits.forget(topic); // last, as above
     }
 
     /** Returns whether an identical record has failed, and may be invalid. */
@@ -126,27 +136,37 @@ final class RecordChecks {
         return hasher.hash();
     }
 
-    /** Checks one transaction's records for a partition, against the limits at the time of its first. */
+    /** Checks the records for a partition, against the limits at its creation. Tasks and writers share it. */
     final class PartitionCheck implements GroupCommitSupport.RecordCheck {
         private final TopicPartition partition;
         private final TopicLimits.Limit limit;
 
-        /** The wall clock at the first record, which saves reading it for each. */
+        /** The wall clock at its creation, which saves reading it for each record. */
         private final long startMs = clock.nowMs();
 
-        private final boolean fingerprints;
+        /** Whether a broker has lately rejected a batch of the topic. */
+        final boolean fingerprints;
+
         private final long oversizedFrom;
+        private final AtomicBoolean isOutdated;
+
+        // The bounds within which a record is certainly accepted.
+        private final long safeBytes;
+        private final long minTimestamp;
+        private final long maxTimestamp;
+        private final boolean needsKey;
 
         private PartitionCheck(TopicPartition partition) {
             this.partition = partition;
             this.limit = limits.lookUp(partition);
             this.oversizedFrom = oversizedBytes.getOrDefault(partition.topic(), Long.MAX_VALUE);
             this.fingerprints = startMs < fingerprintUntilMs.getOrDefault(partition.topic(), Long.MIN_VALUE);
-        }
-
-        /** Returns whether a broker has lately rejected a batch of the topic. */
-        boolean fingerprints() {
-            return fingerprints;
+            this.isOutdated = limit.isOutdated();
+            this.safeBytes =
+                    Math.min(limit.maxMessageBytes(), limits.maxRequestBytes()) - (long) RecordSize.BATCH_HEADER;
+            this.minTimestamp = limit.rules().minTimestamp(startMs);
+            this.maxTimestamp = limit.rules().maxTimestamp(startMs);
+            this.needsKey = limit.rules().compacted();
         }
 
         @Override
@@ -160,13 +180,16 @@ final class RecordChecks {
                 throw new IllegalArgumentException(
                         "negative timestamp " + timestamp + " of a record for partition " + partition);
             }
-            long bytes = limits.checkedSize(limit, partition, key, value, headers);
+            long bytes = RecordSize.MAX_FRAMING + (key == null ? 0L : key.length) + (value == null ? 0L : value.length);
+            if (bytes > safeBytes || headers.length > 0) {
+                bytes = limits.checkedSize(limit, partition, key, value, headers);
+            }
             if (bytes >= oversizedFrom && DeadLetterHeaders.areIn(headers)) {
                 throw new RecordTooLargeException(
                         "a dead letter takes " + bytes + " bytes, and topic " + partition.topic()
                                 + " has rejected one of " + oversizedFrom + ": raise its max.message.bytes");
             }
-            if (!limit.rules().accepts(key, timestamp, startMs)) {
+            if (timestamp < minTimestamp || timestamp > maxTimestamp || (key == null && needsKey)) {
                 checkCurrentRules(key, timestamp);
             }
             if (fingerprints) {

@@ -6,6 +6,7 @@ import static org.apache.kafka.common.config.TopicConfig.MESSAGE_TIMESTAMP_AFTER
 import static org.apache.kafka.common.config.TopicConfig.MESSAGE_TIMESTAMP_BEFORE_MAX_MS_CONFIG;
 import static org.apache.kafka.common.config.TopicConfig.MESSAGE_TIMESTAMP_TYPE_CONFIG;
 
+import com.google.common.math.LongMath;
 import java.time.Instant;
 import java.util.Map;
 import org.apache.kafka.common.InvalidRecordException;
@@ -42,9 +43,15 @@ record RecordRules(boolean compacted, long maxBeforeMs, long maxAfterMs) {
     }
 
     boolean accepts(byte @Nullable [] key, long timestamp, long nowMs) {
-        return (key != null || !compacted)
-                && timestamp - nowMs - CLOCK_TOLERANCE_MS <= maxAfterMs
-                && nowMs - CLOCK_TOLERANCE_MS - timestamp <= maxBeforeMs;
+        return (key != null || !compacted) && timestamp >= minTimestamp(nowMs) && timestamp <= maxTimestamp(nowMs);
+    }
+
+    long minTimestamp(long nowMs) {
+        return Math.max(0, LongMath.saturatedSubtract(nowMs - CLOCK_TOLERANCE_MS, maxBeforeMs));
+    }
+
+    long maxTimestamp(long nowMs) {
+        return LongMath.saturatedAdd(nowMs + CLOCK_TOLERANCE_MS, maxAfterMs);
     }
 
     /** Returns the error for a record that is not accepted. */

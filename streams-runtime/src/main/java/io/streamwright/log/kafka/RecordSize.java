@@ -17,6 +17,9 @@ final class RecordSize {
     /** The producer's fixed estimate of a record's size without key, value and headers. */
     private static final int MAX_RECORD_OVERHEAD = 21;
 
+    /** The most that a record without headers adds to a batch besides its key and value: also their lengths, and the header count. */
+    static final int MAX_FRAMING = MAX_RECORD_OVERHEAD + 5 + 5 + 1;
+
     private RecordSize() {}
 
     /** Returns the size of a batch that holds this record alone. */

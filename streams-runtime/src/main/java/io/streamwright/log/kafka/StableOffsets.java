@@ -1,21 +1,27 @@
 package io.streamwright.log.kafka;
 
+import com.google.common.base.Suppliers;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
+import io.streamwright.log.CommitResult;
 import io.streamwright.loop.Clock;
 import io.streamwright.loop.Pause;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.ApiException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,28 +35,62 @@ import org.slf4j.LoggerFactory;
  */
 final class StableOffsets {
     /** Markers follow a commit within this time, unless a broker is overloaded or unavailable. */
-    static final long MARKER_WAIT_MS = 100;
+    private static final long MARKER_WAIT_MS = 100;
 
     private static final Logger LOG = LoggerFactory.getLogger(StableOffsets.class);
     private static final double MIN_WAIT_MS = 2;
     private static final long RESPONSE_WAIT_MS = 500;
 
     private final Admin admin;
+    private final OpenPartitions lookups;
     private final Clock clock;
+
+    /** The partition of each group's offsets. It is looked up again after a proof has failed. */
+    private final Map<String, TopicPartition> offsetsPartitions = new ConcurrentHashMap<>();
 
     // Volatile: set by any thread that waits.
     private volatile double usualWaitMs = MIN_WAIT_MS;
 
-    StableOffsets(Admin admin, Clock clock) {
+    StableOffsets(Admin admin, OpenPartitions lookups, Clock clock) {
         this.admin = admin;
+        this.lookups = lookups;
         this.clock = clock;
+    }
+
+    /** Returns the proof for a transaction that has just committed. It is requested when it is first needed, and only once. */
+    Supplier<Boolean> proofOf(CommitResult result, Optional<String> group) {
+        if (result.nextOffsets().containsValue(0L)) {
+            return () ->
+                    false; // a partition has acknowledged without an offset, and any last stable offset has passed 0
+        }
+        long endedMs = clock.monotonicMs();
+        return Suppliers.memoize(() -> {
+            try {
+                TopicPartition ofOffsets = group.isEmpty()
+                        ? null
+                        : offsetsPartitions.computeIfAbsent(
+                                group.get(), id -> lookups.offsetsPartition(id).orElse(null));
+                if (awaitPassed(
+                        ofOffsets == null ? Set.of() : Set.of(ofOffsets),
+                        result.nextOffsets(),
+                        endedMs,
+                        MARKER_WAIT_MS)) {
+                    return true;
+                }
+            } catch (ApiException unknown) {
+                LOG.debug("the partition of the group's offsets is not known", unknown);
+            }
+            group.ifPresent(offsetsPartitions::remove);
+            return false;
+        });
     }
 
     /**
      * Returns whether all partitions have become stable in time. If not, a marker is late or missing, a leader does not
      * respond, or another producer's transaction is open there.
      *
-     * @param nextOffsets the offsets after the transaction's records; for other partitions, the end offset is requested
+     * @param partitions those whose end offsets must be passed
+     * @param nextOffsets the offsets that must be passed in further partitions
      * @param endedMs when the transaction ended, by the monotonic clock
      * @param limitMs how long after that the last request is sent
      */
@@ -58,7 +98,7 @@ final class StableOffsets {
             Set<TopicPartition> partitions, Map<TopicPartition, Long> nextOffsets, long endedMs, long limitMs) {
         try {
             Map<TopicPartition, Long> awaited = new HashMap<>(nextOffsets);
-            awaited.putAll(latest(Sets.difference(partitions, nextOffsets.keySet()), IsolationLevel.READ_UNCOMMITTED));
+            awaited.putAll(latest(partitions, IsolationLevel.READ_UNCOMMITTED));
             for (double waitMs = usualWaitMs; ; waitMs = Math.min(1.5 * waitMs, (double) limitMs)) {
                 Pause.forMs(Math.max(0, endedMs + Math.round(waitMs) - clock.monotonicMs()));
                 boolean isLast = waitMs >= limitMs || clock.monotonicMs() - endedMs >= limitMs;
@@ -70,7 +110,10 @@ final class StableOffsets {
                 }
             }
         } catch (ExecutionException | TimeoutException unknown) {
-            LOG.debug("the last stable offsets of {} are not known", partitions, unknown);
+            LOG.debug(
+                    "the last stable offsets of {} are not known",
+                    Sets.union(partitions, nextOffsets.keySet()),
+                    unknown);
             return false;
         } catch (InterruptedException interrupt) {
             throw KafkaFailures.of(interrupt);

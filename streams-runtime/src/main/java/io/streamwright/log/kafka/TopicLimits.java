@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
@@ -79,7 +80,10 @@ final class TopicLimits {
     private Limit load(String topic) {
         Limit limit = Limit.of(
                 topics.partitionCount(topic), topics.effectiveConfig(topic).orElse(Map.of()));
-        known.put(topic, limit);
+        Limit former = known.put(topic, limit);
+        if (former != null) {
+            former.isOutdated.set(true);
+        }
         leastMessageBytes.accumulateAndGet(limit.maxMessageBytes(), Math::min);
         return limit;
     }
@@ -112,6 +116,7 @@ final class TopicLimits {
     /** Invalidates the topic's cached limits. */
     void forget(String topic) {
         known.computeIfPresent(topic, (any, limit) -> {
+            limit.isOutdated.set(true);
             outdated.put(topic, limit);
             return null;
         });
@@ -121,14 +126,16 @@ final class TopicLimits {
      * The limits of one topic.
      *
      * @param maxMessageBytes the maximum size of a single-record batch
+     * @param isOutdated set when the cache drops or replaces these limits
      */
-    record Limit(int partitions, int maxMessageBytes, RecordRules rules) {
+    record Limit(int partitions, int maxMessageBytes, RecordRules rules, AtomicBoolean isOutdated) {
         static Limit of(int partitions, Map<String, String> settings) {
             String maxBytes = settings.get(TopicConfig.MAX_MESSAGE_BYTES_CONFIG);
             return new Limit(
                     partitions,
                     maxBytes == null ? Integer.MAX_VALUE : Integer.parseInt(maxBytes),
-                    RecordRules.of(settings));
+                    RecordRules.of(settings),
+                    new AtomicBoolean());
         }
 
         void check(TopicPartition partition, byte @Nullable [] key, byte @Nullable [] value, Header[] headers) {

@@ -84,6 +84,15 @@ final class TransactionEnds {
         }
     }
 
+    /** Settles an id if last stable offsets show that its commit is visible, and returns whether they do. */
+    boolean settleByOffsets(String transactionalId, TransactionTargets last) {
+        boolean isSettled = missingMarkers.settleByOffsets(transactionalId);
+        if (isSettled) {
+            deferred.remove(transactionalId, last);
+        }
+        return isSettled;
+    }
+
     /**
      * Waits until brokers have written the end markers of all commits registered with {@code defer} before this call,
      * which makes them visible to readers.

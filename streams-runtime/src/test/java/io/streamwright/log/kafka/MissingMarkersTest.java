@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.clients.admin.AbortTransactionOptions;
 import org.apache.kafka.clients.admin.AbortTransactionResult;
@@ -42,9 +43,15 @@ import org.apache.kafka.clients.admin.TransactionDescription;
 import org.apache.kafka.clients.admin.TransactionState;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.Callback;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -60,6 +67,7 @@ final class MissingMarkersTest {
     private final LogClient log = Logs.open(broker.address(), Map.of());
     private final Admin admin = Admin.create(Map.of(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, broker.address()));
     private final List<String> calls = new CopyOnWriteArrayList<>();
+    private boolean hidesOffsets;
 
     @AfterEach
     void close() {
@@ -227,6 +235,47 @@ final class MissingMarkersTest {
         }
     }
 
+    @Test
+    void writerOfACommit_settlesItsId_butNotAfterAnAbort() {
+        try (LogClient noting = openNoting()) {
+            var writer = GroupCommitSupport.of(noting).openSharedWriter(createTopic("markers-own", LONG));
+            begin(writer, "committed");
+            writer.commit().join();
+            calls.clear();
+
+            assertThat(writer.trySettle()).isTrue();
+            begin(writer, "aborted");
+            assertThat(calls).containsExactly("listOffsets");
+
+            writer.flush().join();
+            writer.abort().join();
+            calls.clear();
+
+            assertThat(writer.trySettle()).isFalse();
+            begin(writer, "next");
+            assertThat(calls).contains("describeProducers");
+            writer.abort().join();
+        }
+    }
+
+    /** A producer reports no offset for a batch that the broker has recognized as a duplicate, but no longer remembers. */
+    @Test
+    void recordsAcknowledgedWithoutAnOffset_areSettledByTheCoordinator() {
+        WriterOptions options = createTopic("markers-offsetless", LONG);
+        hidesOffsets = true;
+        try (LogClient noting = openNoting()) {
+            TransactionalWriter writer = noting.openWriter(options);
+            begin(writer, "committed");
+            writer.commit().join();
+            calls.clear();
+
+            assertThat(GroupCommitSupport.of(noting).settle(Set.of("markers-offsetless"), options, "group"))
+                    .isEmpty();
+
+            assertThat(calls).contains("describeTransactions", "describeProducers");
+        }
+    }
+
     /** Offsets cannot tell the other producer's transaction from one that lacks its marker. */
     @Test
     void transactionOpenInThePartitionOfTheOffsets_isLookedUp() {
@@ -251,6 +300,20 @@ final class MissingMarkersTest {
     /** Opens a client whose admin client adds the name of each method that is called to {@link #calls}. */
     private LogClient openNoting() {
         var clients = new DefaultKafkaClientSupplier() {
+            @Override
+            public Producer<byte[], byte[]> getProducer(Map<String, Object> config) {
+                return new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer()) {
+                    @Override
+                    public Future<RecordMetadata> send(ProducerRecord<byte[], byte[]> record, Callback callback) {
+                        var offsetless = new RecordMetadata(new TopicPartition(record.topic(), 0), -1, 0, -1, 0, 0);
+                        return super.send(
+                                record,
+                                (written, failure) ->
+                                        callback.onCompletion(hidesOffsets ? offsetless : written, failure));
+                    }
+                };
+            }
+
             @Override
             public Admin getAdmin(Map<String, Object> config) {
                 return Proxies.around(Admin.class, Admin.create(config), (method, arguments, call) -> {
