@@ -8,7 +8,7 @@ import io.streamwright.transaction.TaskWriter;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
@@ -24,7 +24,8 @@ class BufferingWriter<B extends RecordBuffer> implements TaskWriter {
     private final int memberSince;
     private final String transactionalId;
     private final CommitRoute route;
-    private final Supplier<B> buffers;
+    private final CommitQueue queue;
+    private final UnaryOperator<B> nextBuffer;
 
     /** The records of the open transaction. */
     B records;
@@ -39,13 +40,20 @@ class BufferingWriter<B extends RecordBuffer> implements TaskWriter {
     /** Whether a commit has failed since the last one that succeeded, so that the next should fail no bundle. */
     private boolean suspect;
 
-    BufferingWriter(TaskId task, int memberSince, String transactionalId, CommitRoute route, Supplier<B> buffers) {
+    BufferingWriter(
+            TaskId task,
+            int memberSince,
+            String transactionalId,
+            CommitRoute route,
+            B first,
+            UnaryOperator<B> nextBuffer) {
         this.task = task;
         this.memberSince = memberSince;
         this.transactionalId = transactionalId;
         this.route = route;
-        this.buffers = buffers;
-        this.records = buffers.get();
+        this.queue = route.queue();
+        this.nextBuffer = nextBuffer;
+        this.records = first;
     }
 
     @Override
@@ -91,7 +99,7 @@ class BufferingWriter<B extends RecordBuffer> implements TaskWriter {
             records.seal();
             pending = new TaskCommit(task, records, offsets, memberSince);
             isQueued = false;
-            records = buffers.get();
+            records = nextBuffer.apply(records);
         }
     }
 
@@ -114,7 +122,7 @@ class BufferingWriter<B extends RecordBuffer> implements TaskWriter {
         }
         isQueued = true;
         CompletableFuture<CommitResult> reply = commit.nextReply();
-        route.add(commit, suspect || commit.records.isLarge());
+        queue.add(commit, suspect || commit.records.isLarge());
         return reply;
     }
 
@@ -158,7 +166,7 @@ class BufferingWriter<B extends RecordBuffer> implements TaskWriter {
     /** Drops the open transaction and withdraws the committing one. */
     private CompletableFuture<Boolean> discard() {
         records.release();
-        records = buffers.get();
+        records = nextBuffer.apply(records);
         if (pending == null) {
             return CompletableFuture.completedFuture(true);
         }

@@ -32,8 +32,8 @@ import org.slf4j.LoggerFactory;
  * the offsets were sent.</b> The broker checks the generation in which they are sent. {@link #mayCommit} checks the rest,
  * afterwards: the member has missed no rebalance, and no task has withdrawn its commit in order to close.
  *
- * <p><b>Invariant: an id begins a transaction only once its last one is closed in all of its partitions.</b> The {@link
- * ProducerSource} checks that after each transaction, while other committers take the next bundles.
+ * <p><b>Invariant: an id begins a transaction only once its last one is closed in all of its partitions.</b> The writer or the
+ * {@link ProducerSource} checks that after each transaction, while other committers take the next bundles.
  *
  * <p><b>Rule for waiting: a commit waits only for what it needs itself.</b> Whenever a transaction has had no
  * acknowledgement for the {@link StallLimit}, it is given up if it {@linkplain #holdsUpACommit holds up a commit}, and
@@ -161,10 +161,9 @@ final class Committer implements SteppedLoop {
         }
         Attempt current = new Attempt(bundle, nowMs + timeoutMs);
         attempt = current;
-        deletedInputs.checkAgain(bundle);
-        boolean isSendable = !bundle.commits.isEmpty();
+        boolean isSendable = !bundle.commits.isEmpty() && !deletedInputs.areStillIn(bundle);
         for (TaskCommit commit : bundle.commits) {
-            isSendable &= obstacleTo(commit).isEmpty();
+            isSendable &= isHeld(commit) && bundle.obstacleTo(commit).isEmpty();
         }
         if (!isSendable) {
             sendAgain();
@@ -395,7 +394,7 @@ final class Committer implements SteppedLoop {
 
     private void settle() {
         try {
-            if (producers.isSettled()) {
+            if (writer().trySettle() || producers.isSettled()) {
                 state = State.IDLE;
                 return;
             }

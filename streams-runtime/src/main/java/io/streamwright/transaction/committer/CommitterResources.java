@@ -1,7 +1,6 @@
 package io.streamwright.transaction.committer;
 
 import io.streamwright.log.GroupCommitSupport;
-import io.streamwright.log.GroupCommitSupport.RecordCheck;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.WriterOptions;
@@ -10,7 +9,6 @@ import io.streamwright.processor.TaskId;
 import io.streamwright.transaction.ErrorRules;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Function;
 import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.common.TopicPartition;
 
@@ -32,11 +30,6 @@ public record CommitterResources(
     /** Returns those of the ids whose last transaction cannot be closed yet; see {@link GroupCommitSupport#settle}. */
     Map<String, Set<TopicPartition>> settle(Set<String> transactionalIds, WriterOptions like) {
         return support.settle(transactionalIds, like, membership.groupId());
-    }
-
-    /** Returns the checks of a task that commits under this transactional id, or pattern of ids. */
-    Function<TopicPartition, RecordCheck> checksFor(String transactionalId) {
-        return partition -> support.recordCheck(transactionalId, partition);
     }
 
     CommitFailedException droppedOut(TaskId task) {

@@ -22,12 +22,11 @@ final class DeletedInputs {
         this.topics = topics;
     }
 
-    /** Looks again if the bundle has offsets for a topic that was missing when it was last looked up. */
-    void checkAgain(Bundle bundle) {
-        if (!deleted.isEmpty()
-                && bundle.commits.stream().anyMatch(commit -> errorOf(commit).isPresent())) {
-            boolean unused = areFoundIn(bundle);
-        }
+    /** Returns whether the bundle has offsets for a topic that was missing when it was last looked up, and one still is. */
+    boolean areStillIn(Bundle bundle) {
+        return !deleted.isEmpty()
+                && bundle.commits.stream().anyMatch(commit -> errorOf(commit).isPresent())
+                && areFoundIn(bundle);
     }
 
     /** Looks up the bundle's input topics, and returns whether one is missing. */
@@ -43,9 +42,7 @@ final class DeletedInputs {
 
     /** Returns why a commit cannot be sent; empty if none of its inputs is known to be deleted. */
     Optional<RuntimeException> errorOf(TaskCommit commit) {
-        if (deleted.isEmpty()) {
-            return Optional.empty();
-        }
+
         return commit.offsets.keySet().stream()
                 .filter(input -> deleted.contains(input.topic()))
                 .findFirst()

@@ -71,9 +71,8 @@ final class OwnCommitter implements CommitRoute, SteppedLoop {
     }
 
     @Override
-    public void add(TaskCommit commit, boolean alone) {
-        queue.add(commit, alone);
-        signal.raise(); // the queue wakes only a committer that has a producer
+    public CommitQueue queue() {
+        return queue;
     }
 
     @Override

@@ -30,13 +30,14 @@ public final class OwnCommitters implements Committers {
     @Override
     public TaskWriter writerFor(TaskId task, WriterLoad load) {
         String id = resources.settings().ownId(task);
-        Function<TopicPartition, RecordCheck> checks = resources.checksFor(id);
+        Function<TopicPartition, RecordCheck> checks = resources.support().recordChecks(id);
         return new BufferingWriter<>(
                 task,
                 resources.membership().memberSince(),
                 id,
                 new OwnCommitter(task, load, resources, loops),
-                () -> new RecordBuffer(budget, checks));
+                new RecordBuffer(budget, checks),
+                RecordBuffer::new);
     }
 
     @Override

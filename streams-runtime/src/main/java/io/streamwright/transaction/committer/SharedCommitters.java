@@ -91,15 +91,15 @@ public final class SharedCommitters implements Committers {
     @Override
     public TaskWriter writerFor(TaskId task, WriterLoad load) {
         String pattern = resources.settings().sharedIdPrefix(instance) + "*";
-        Function<TopicPartition, RecordCheck> checks = resources.checksFor(pattern);
+        Function<TopicPartition, RecordCheck> checks = resources.support().recordChecks(pattern);
         int memberSince = resources.membership().memberSince();
         if (offeredTopics.isEmpty()) {
             return new BufferingWriter<>(
-                    task, memberSince, pattern, new Route(task), () -> new RecordBuffer(budget, checks));
+                    task, memberSince, pattern, new Route(task), new RecordBuffer(budget, checks), RecordBuffer::new);
         }
         OfferedTopics topics = offeredTopics.get();
         return new OfferingWriter(
-                task, memberSince, pattern, new Route(task), () -> new OfferingBuffer(budget, checks, topics), topics);
+                task, memberSince, pattern, new Route(task), new OfferingBuffer(budget, checks, topics), topics);
     }
 
     @Override
@@ -150,8 +150,8 @@ public final class SharedCommitters implements Committers {
         }
 
         @Override
-        public void add(TaskCommit commit, boolean alone) {
-            queue.add(commit, alone);
+        public CommitQueue queue() {
+            return queue;
         }
     }
 }
