@@ -110,6 +110,7 @@ public interface GroupCommitSupport {
         /**
          * Flushes, and then commits if {@code mayCommit} agrees. If it does not, the future fails and the transaction stays open.
          * Until the future completes, only {@link #unacknowledged}, {@link #throttleTimeMs} and {@link #close} may be called.
+         * The caller must not cancel or complete it.
          *
          * @param mayCommit may be called by any thread
          * @param owner runs an action on the calling thread, for a writer that has no thread for the whole sequence

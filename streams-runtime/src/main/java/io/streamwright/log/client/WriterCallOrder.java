@@ -138,9 +138,7 @@ public final class WriterCallOrder<T> {
      */
     public <V extends @Nullable Object, R extends @Nullable Object> CompletableFuture<R> end(
             boolean isCommit, CompletableFuture<V> reply, Function<V, R> toResult) {
-        endRequested = true;
-        ending = reply;
-        endsByCommit = isCommit;
+        endsWith(isCommit, reply);
         CompletableFuture<R> result = new CompletableFuture<>();
         // Not thenApply: it would wrap the failure, and callers expect the log's own exception.
         var unused = reply.whenComplete((value, failure) -> {
@@ -151,6 +149,13 @@ public final class WriterCallOrder<T> {
             }
         });
         return result;
+    }
+
+    /** Like {@link #end}, for a caller that can be given the reply itself, because it neither cancels nor completes it. */
+    public void endsWith(boolean isCommit, CompletableFuture<?> reply) {
+        endRequested = true;
+        ending = reply;
+        endsByCommit = isCommit;
     }
 
     public void close() {

@@ -388,7 +388,7 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
     @Override
     public CompletableFuture<CommitResult> commitIf(BooleanSupplier mayCommit, Executor owner) {
         OpenTransaction open = writable();
-        return order.end(true, call(() -> {
+        CompletableFuture<CommitResult> reply = call(() -> {
             flush(open);
             failIfTooOld(open);
             throwFailureOf(open);
@@ -396,7 +396,9 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
                 throw new TransactionAbortableException("the commit was withdrawn");
             }
             return commit(open);
-        }));
+        });
+        order.endsWith(true, reply);
+        return reply;
     }
 
     @Override
