@@ -4,6 +4,8 @@ import io.streamwright.log.embedded.coordinator.CoordinatorRecord.CoordinatorSta
 import io.streamwright.log.embedded.coordinator.CoordinatorRecord.IdExpired;
 import io.streamwright.log.embedded.coordinator.CoordinatorRecord.IdUpdated;
 import io.streamwright.log.embedded.coordinator.CoordinatorRecord.ProducerIdsAssigned;
+import io.streamwright.log.embedded.protocol.Decision;
+import io.streamwright.log.embedded.protocol.TransactionEnd;
 import io.streamwright.log.embedded.protocol.WriteMarkers;
 import java.util.Collection;
 import java.util.HashMap;
@@ -142,10 +144,28 @@ final class CoordinatorState {
      */
     List<WriteMarkers> undelivered(int withEpoch) {
         return prepared().stream()
-                .map(metadata -> new WriteMarkers(
-                        metadata.marker(withEpoch),
-                        List.copyOf(metadata.participants().unacknowledged())))
+                .map(metadata -> markersOf(metadata, withEpoch))
                 .toList();
+    }
+
+    /**
+     * Returns the changes for a commit or abort, without making them: a PREPARE record and end markers for the
+     * transaction's partitions and groups, or immediate completion if it has none.
+     */
+    <O> Decision<CoordinatorRecord, O> ending(
+            TransactionMetadata metadata, TransactionEnd end, EndedTransaction.Cause cause, long nowMs, O outcome) {
+        TransactionMetadata prepared = metadata.prepared(end, cause, nowMs);
+        if (prepared.participants().unacknowledged().isEmpty()) {
+            TransactionMetadata complete = prepared.progressed(prepared.participants(), nowMs);
+            return Decision.write(List.of(new IdUpdated(prepared), new IdUpdated(complete)), outcome);
+        }
+        return new Decision<>(
+                List.of(new IdUpdated(prepared)), List.of(markersOf(prepared, coordinatorEpoch)), outcome);
+    }
+
+    private static WriteMarkers markersOf(TransactionMetadata prepared, int epoch) {
+        return new WriteMarkers(
+                prepared.marker(epoch), List.copyOf(prepared.participants().unacknowledged()));
     }
 
     long nextProducerId() {

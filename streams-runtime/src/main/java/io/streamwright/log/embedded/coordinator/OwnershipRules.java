@@ -14,14 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Confined to the log's event loop. Reads the coordinator's state and never changes it.
  */
-final class OwnershipRules {
-    private final CoordinatorState state;
-    private final CoordinatorLimits limits;
-
-    OwnershipRules(CoordinatorState state, CoordinatorLimits limits) {
-        this.state = state;
-        this.limits = limits;
-    }
+record OwnershipRules(CoordinatorState state, CoordinatorLimits limits) {
 
     Decision<CoordinatorRecord, InitOutcome> decideInit(InitRequest request, long nowMs) {
         if (request.timeoutMs() < 1 || request.timeoutMs() > limits.maxTransactionTimeoutMs()) {
@@ -87,13 +80,8 @@ final class OwnershipRules {
     private Decision<CoordinatorRecord, InitOutcome> abortOngoing(
             TransactionMetadata metadata, @Nullable ProducerIdentity known, long nowMs) {
         EndedTransaction.Cause cause = known == null ? EndedTransaction.Cause.TAKEOVER : EndedTransaction.Cause.OWNER;
-        return Endings.end(
-                state,
-                metadata,
-                TransactionEnd.ABORT,
-                cause,
-                nowMs,
-                new InitOutcome.TryLater(TransactionState.PREPARE_ABORT));
+        return state.ending(
+                metadata, TransactionEnd.ABORT, cause, nowMs, new InitOutcome.TryLater(TransactionState.PREPARE_ABORT));
     }
 
     private static Decision<CoordinatorRecord, InitOutcome> raise(

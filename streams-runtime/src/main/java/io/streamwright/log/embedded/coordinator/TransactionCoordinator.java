@@ -12,9 +12,11 @@ import io.streamwright.log.embedded.protocol.TransactionKey;
 import io.streamwright.log.embedded.protocol.WriteMarkers;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The state machine that drives every transaction of the embedded log to completion (KIP-98, KIP-890).
@@ -31,13 +33,11 @@ public final class TransactionCoordinator {
     private final CoordinatorLimits limits;
     private final CoordinatorState state = new CoordinatorState();
     private final OwnershipRules ownership;
-    private final TransactionRules transactions;
 
     /** Creates an empty coordinator. Apply the stored records, then start it. */
     public TransactionCoordinator(CoordinatorLimits limits) {
         this.limits = limits;
         this.ownership = new OwnershipRules(state, limits);
-        this.transactions = new TransactionRules(state);
     }
 
     /**
@@ -72,7 +72,40 @@ public final class TransactionCoordinator {
     /** Decides to add partitions or groups to the producer's transaction, beginning it if necessary. */
     public Decision<CoordinatorRecord, AddOutcome> decideAdd(
             ProducerIdentity producer, Set<Participant> participants, long nowMs) {
-        return transactions.decideAdd(producer, participants, nowMs);
+        TransactionMetadata metadata = state.byProducer(producer.producerId());
+        if (metadata == null || producer.epoch() > metadata.producer().epoch()) {
+            return Decision.reply(new Refusal.UnknownIdentity(producer));
+        }
+        if (producer.epoch() < metadata.producer().epoch()) {
+            return Decision.reply(refusalOfOldEpoch(metadata, producer));
+        }
+        if (metadata.state().isPrepared()) {
+            return Decision.reply(new Refusal.TryLater(metadata.state()));
+        }
+        boolean isListed = metadata.state() == TransactionState.ONGOING
+                && metadata.participants().all().containsAll(participants);
+        return isListed
+                ? Decision.reply(new AddOutcome.Listed())
+                : Decision.write(
+                        List.of(new IdUpdated(metadata.joinedBy(participants, nowMs))), new AddOutcome.Listed());
+    }
+
+    private static Refusal refusalOfOldEpoch(TransactionMetadata metadata, ProducerIdentity producer) {
+        return hasTimedOut(metadata, producer)
+                ? new Refusal.TimedOut(metadata.producer())
+                : new Refusal.Fenced(metadata.producer());
+    }
+
+    /**
+     * Returns whether the transaction of {@code producer} was aborted at its timeout, and no other producer has taken
+     * over the transactional id since.
+     */
+    private static boolean hasTimedOut(TransactionMetadata metadata, ProducerIdentity producer) {
+        EndedTransaction ended = metadata.ended();
+        return ended != null
+                && ended.dataEpoch() == producer.epoch()
+                && ended.cause() == EndedTransaction.Cause.TIMEOUT
+                && producer.epoch() >= metadata.ownerSinceEpoch();
     }
 
     /**
@@ -82,7 +115,33 @@ public final class TransactionCoordinator {
      */
     public Decision<CoordinatorRecord, EndOutcome> decideEnd(
             ProducerIdentity producer, TransactionEnd end, long nowMs) {
-        return transactions.decideEnd(producer, end, nowMs);
+        TransactionMetadata metadata = state.byProducer(producer.producerId());
+        if (metadata == null || producer.epoch() > metadata.producer().epoch()) {
+            return Decision.reply(new Refusal.UnknownIdentity(producer));
+        }
+        if (producer.epoch() < metadata.producer().epoch()) {
+            return Decision.reply(respondToLateEnd(metadata, producer, end));
+        }
+        if (metadata.state().isPrepared()) {
+            return Decision.reply(new Refusal.TryLater(metadata.state()));
+        }
+        return state.ending(metadata, end, EndedTransaction.Cause.OWNER, nowMs, new EndOutcome.Ended(producer.next()));
+    }
+
+    /**
+     * Responds to a commit or abort request with an old producer epoch. It succeeds only if that transaction was the
+     * last to end and ended as requested.
+     */
+    private static EndOutcome respondToLateEnd(
+            TransactionMetadata metadata, ProducerIdentity producer, TransactionEnd end) {
+        EndedTransaction ended = metadata.ended();
+        if (ended != null
+                && ended.dataEpoch() == producer.epoch()
+                && ended.end() == end
+                && ended.cause() != EndedTransaction.Cause.TAKEOVER) {
+            return new EndOutcome.Ended(producer.next());
+        }
+        return refusalOfOldEpoch(metadata, producer);
     }
 
     /**
@@ -91,7 +150,19 @@ public final class TransactionCoordinator {
      */
     public Decision<CoordinatorRecord, AcknowledgeOutcome> decideAcknowledged(
             TransactionKey transaction, Collection<? extends Participant> participants, long nowMs) {
-        return transactions.decideAcknowledged(transaction, participants, nowMs);
+        TransactionMetadata metadata = state.byProducer(transaction.producerId());
+        if (metadata == null || !isPrepared(metadata, transaction)) {
+            return Decision.reply(AcknowledgeOutcome.NOT_PENDING);
+        }
+        TransactionMetadata next =
+                metadata.progressed(metadata.participants().acknowledgedBy(new LinkedHashSet<>(participants)), nowMs);
+        AcknowledgeOutcome outcome =
+                next.state().isPrepared() ? AcknowledgeOutcome.PENDING : AcknowledgeOutcome.COMPLETED;
+        return next.equals(metadata) ? Decision.reply(outcome) : Decision.write(List.of(new IdUpdated(next)), outcome);
+    }
+
+    private static boolean isPrepared(TransactionMetadata metadata, TransactionKey transaction) {
+        return metadata.state().isPrepared() && metadata.preparedTransaction().equals(transaction);
     }
 
     /**
@@ -104,7 +175,10 @@ public final class TransactionCoordinator {
         if (view.coordinatorEpoch() > state.coordinatorEpoch()) {
             return AcknowledgeOutcome.STEP_DOWN;
         }
-        return transactions.isPrepared(transaction) ? AcknowledgeOutcome.PENDING : AcknowledgeOutcome.NOT_PENDING;
+        TransactionMetadata metadata = state.byProducer(transaction.producerId());
+        return metadata != null && isPrepared(metadata, transaction)
+                ? AcknowledgeOutcome.PENDING
+                : AcknowledgeOutcome.NOT_PENDING;
     }
 
     /**
@@ -114,7 +188,24 @@ public final class TransactionCoordinator {
      * @return a decision whose outcome lists the transactions that this completes
      */
     public Decision<CoordinatorRecord, List<TransactionKey>> decideDeleted(Participant participant, long nowMs) {
-        return transactions.decideDeleted(participant, nowMs);
+        List<CoordinatorRecord> records = new ArrayList<>();
+        List<TransactionKey> completed = new ArrayList<>();
+        Stream.concat(state.ongoing().stream(), state.prepared().stream())
+                .filter(metadata -> metadata.participants().all().contains(participant))
+                .forEach(metadata -> {
+                    TransactionMetadata.Participants rest =
+                            metadata.participants().without(participant);
+                    if (!metadata.state().isPrepared()) {
+                        records.add(new IdUpdated(metadata.reduced(rest)));
+                        return;
+                    }
+                    TransactionMetadata next = metadata.progressed(rest, nowMs);
+                    records.add(new IdUpdated(next));
+                    if (!next.state().isPrepared()) {
+                        completed.add(metadata.preparedTransaction());
+                    }
+                });
+        return Decision.write(records, completed);
     }
 
     /**
@@ -124,7 +215,22 @@ public final class TransactionCoordinator {
      * @return a decision whose outcome lists the aborted transactions
      */
     public Decision<CoordinatorRecord, List<TransactionKey>> decideTimeouts(long nowMs) {
-        return transactions.decideTimeouts(nowMs);
+        List<CoordinatorRecord> records = new ArrayList<>();
+        List<WriteMarkers> effects = new ArrayList<>();
+        List<TransactionKey> aborted = new ArrayList<>();
+        for (TransactionMetadata metadata : state.ongoing()) {
+            if (metadata.isFromTheFuture(nowMs)) {
+                records.add(new IdUpdated(metadata.agingFrom(nowMs)));
+            } else if (nowMs >= metadata.deadlineMs()) {
+                TransactionKey transaction = metadata.producer().transaction();
+                Decision<CoordinatorRecord, TransactionKey> ending = state.ending(
+                        metadata, TransactionEnd.ABORT, EndedTransaction.Cause.TIMEOUT, nowMs, transaction);
+                records.addAll(ending.records());
+                effects.addAll(ending.effects());
+                aborted.add(ending.outcome());
+            }
+        }
+        return new Decision<>(records, effects, aborted);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.streamwright.log.embedded.coordinator;
 
+import com.google.common.collect.Sets;
 import io.streamwright.log.embedded.protocol.EndMarker;
 import io.streamwright.log.embedded.protocol.Participant;
 import io.streamwright.log.embedded.protocol.ProducerIdentity;
@@ -55,23 +56,17 @@ public record TransactionMetadata(
         }
 
         Participants with(Set<Participant> added) {
-            Set<Participant> next = new LinkedHashSet<>(all);
-            next.addAll(added);
+            Set<Participant> next = Sets.union(all, added);
             return new Participants(next, next);
         }
 
         Participants acknowledgedBy(Set<Participant> acknowledged) {
-            Set<Participant> rest = new LinkedHashSet<>(unacknowledged);
-            rest.removeAll(acknowledged);
-            return new Participants(all, rest);
+            return new Participants(all, Sets.difference(unacknowledged, acknowledged));
         }
 
         Participants without(Participant deleted) {
-            Set<Participant> restOfAll = new LinkedHashSet<>(all);
-            restOfAll.remove(deleted);
-            Set<Participant> rest = new LinkedHashSet<>(unacknowledged);
-            rest.remove(deleted);
-            return new Participants(restOfAll, rest);
+            Set<Participant> gone = Set.of(deleted);
+            return new Participants(Sets.difference(all, gone), Sets.difference(unacknowledged, gone));
         }
     }
 

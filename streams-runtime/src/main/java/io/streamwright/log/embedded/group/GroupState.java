@@ -1,21 +1,33 @@
 package io.streamwright.log.embedded.group;
 
 import io.streamwright.log.embedded.group.GroupRecord.CoordinatorSeen;
+import io.streamwright.log.embedded.group.GroupRecord.GroupProducer;
 import io.streamwright.log.embedded.group.GroupRecord.MembershipChanged;
 import io.streamwright.log.embedded.group.GroupRecord.OffsetCommitted;
 import io.streamwright.log.embedded.group.GroupRecord.OffsetRemoved;
 import io.streamwright.log.embedded.group.GroupRecord.ProducerExpired;
 import io.streamwright.log.embedded.group.GroupRecord.ProducerIdle;
 import io.streamwright.log.embedded.group.GroupRecord.ProducerUpdated;
+import io.streamwright.log.embedded.group.GroupRecord.WrittenOffset;
 import io.streamwright.log.embedded.protocol.Decision;
 import io.streamwright.log.embedded.protocol.EndMarker;
 import io.streamwright.log.embedded.protocol.GroupId;
 import io.streamwright.log.embedded.protocol.MarkerOutcome;
+import io.streamwright.log.embedded.protocol.ParticipantView;
 import io.streamwright.log.embedded.protocol.ProducerIdentity;
+import io.streamwright.log.embedded.protocol.TransactionKey;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -31,14 +43,20 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GroupState {
     private final GroupId id;
-    private final GroupOffsets offsets;
+    private final Map<TopicPartition, WrittenOffset> committed = new HashMap<>();
+    private final NavigableMap<Long, GroupProducer> producers = new TreeMap<>();
     private int generation;
     private @Nullable String memberId;
+    private int coordinatorEpoch;
+    /**
+     * The sequence number for the next offset write, which tells the later of two writes. It is above all numbers in
+     * use; recovery may lower it, since only the order matters.
+     */
+    private long nextPosition;
 
     /** Creates an empty group, to which stored records can be applied. */
     public GroupState(GroupId id) {
         this.id = id;
-        this.offsets = new GroupOffsets(id.name());
     }
 
     // ---- membership
@@ -86,17 +104,45 @@ public final class GroupState {
                 return Decision.reply(new TxnOffsetOutcome.IllegalGeneration(member.generation(), generation));
             }
         }
-        return offsets.decideAdd(request, nowMs);
+        return decideAdd(request, nowMs);
+    }
+
+    private Decision<GroupRecord, TxnOffsetOutcome> decideAdd(TxnOffsets request, long nowMs) {
+        ProducerIdentity writer = request.producer();
+        GroupProducer known = producers.get(writer.producerId());
+        if (known != null && writer.epoch() < known.epoch()) {
+            return Decision.reply(new TxnOffsetOutcome.Fenced(viewOf(writer.producerId())));
+        }
+        if (known != null && known.isOpen() && known.epoch() != writer.epoch()) {
+            return Decision.reply(new TxnOffsetOutcome.OtherTransactionOpen(viewOf(writer.producerId())));
+        }
+        GroupProducer opened = known != null && known.isOpen() ? known : null;
+        if (opened == null && !request.listed()) {
+            return Decision.reply(new TxnOffsetOutcome.NotListed());
+        }
+        int expectedSequence = opened == null ? 0 : opened.nextSequence();
+        if (request.sequence() > expectedSequence) {
+            return Decision.reply(new TxnOffsetOutcome.OutOfOrder(expectedSequence));
+        }
+        if (request.sequence() < expectedSequence) {
+            return Decision.reply(new TxnOffsetOutcome.Accepted());
+        }
+        Map<TopicPartition, WrittenOffset> pending = new HashMap<>(opened == null ? Map.of() : opened.pending());
+        request.offsets()
+                .forEach((partition, offset) -> pending.put(partition, new WrittenOffset(offset, nextPosition)));
+        GroupProducer updated = new GroupProducer(
+                writer.producerId(), writer.epoch(), true, Math.addExact(expectedSequence, 1), pending, nowMs);
+        return Decision.write(List.of(new ProducerUpdated(id.name(), updated)), new TxnOffsetOutcome.Accepted());
     }
 
     /**
      * Decides whether to accept a non-transactional offset commit.
      *
      * @param member the committer; {@link GroupMember#NONE} for a tool
-     * @param committed the next offset to consume, by partition
+     * @param offsets the next offset to consume, by partition
      */
     public Decision<GroupRecord, CommitOutcome> decideCommit(
-            GroupMember member, Map<TopicPartition, OffsetAndMetadata> committed) {
+            GroupMember member, Map<TopicPartition, OffsetAndMetadata> offsets) {
         boolean isTool = member.equals(GroupMember.NONE);
         if (isTool ? memberId != null : !member.memberId().equals(memberId)) {
             return Decision.reply(new CommitOutcome.UnknownMember(member.memberId()));
@@ -104,7 +150,11 @@ public final class GroupState {
         if (!isTool && member.generation() != generation) {
             return Decision.reply(new CommitOutcome.IllegalGeneration(member.generation(), generation));
         }
-        return Decision.write(offsets.commitRecords(committed), new CommitOutcome.Committed());
+        List<GroupRecord> records = offsets.entrySet().stream()
+                .<GroupRecord>map(entry -> new OffsetCommitted(
+                        id.name(), entry.getKey(), new WrittenOffset(entry.getValue(), nextPosition)))
+                .toList();
+        return Decision.write(records, new CommitOutcome.Committed());
     }
 
     /**
@@ -112,7 +162,43 @@ public final class GroupState {
      * written later are already committed; an abort drops them.
      */
     public Decision<GroupRecord, MarkerOutcome> decideMarker(EndMarker marker, long nowMs) {
-        return offsets.decideMarker(marker, nowMs);
+        TransactionKey named = marker.transaction();
+        if (marker.coordinatorEpoch() < coordinatorEpoch) {
+            return Decision.reply(new MarkerOutcome.StaleCoordinator(viewOf(named.producerId())));
+        }
+        GroupProducer known = producers.get(named.producerId());
+        if (known != null && known.isOpen() && known.epoch() < named.dataEpoch()) {
+            return Decision.reply(new MarkerOutcome.OtherTransactionOpen(viewOf(named.producerId())));
+        }
+        if (known != null && known.epoch() >= named.nextEpoch()) {
+            return Decision.reply(new MarkerOutcome.AlreadyEnded());
+        }
+        List<GroupRecord> records = new ArrayList<>();
+        if (marker.coordinatorEpoch() > coordinatorEpoch) {
+            records.add(new CoordinatorSeen(id.name(), marker.coordinatorEpoch()));
+        }
+        if (known != null && known.isOpen() && marker.isCommit()) {
+            records.addAll(winners(known.pending()));
+        }
+        // Recorded even if nothing was pending: offsets that are still on their way must be refused.
+        records.add(new ProducerUpdated(
+                id.name(), new GroupProducer(named.producerId(), named.nextEpoch(), false, 0, Map.of(), nowMs)));
+        return Decision.write(records, new MarkerOutcome.Ended());
+    }
+
+    /**
+     * Returns the state changes that commit a transaction's {@code pending} offsets, skipping partitions where an
+     * offset written later is already committed (KAFKA-5247).
+     */
+    private List<OffsetCommitted> winners(Map<TopicPartition, WrittenOffset> pending) {
+        return pending.entrySet().stream()
+                .filter(entry -> {
+                    WrittenOffset present = committed.get(entry.getKey());
+                    return present == null
+                            || present.position() < entry.getValue().position();
+                })
+                .map(entry -> new OffsetCommitted(id.name(), entry.getKey(), entry.getValue()))
+                .toList();
     }
 
     /**
@@ -121,7 +207,26 @@ public final class GroupState {
      * @return a decision whose outcome is how many committed offsets there were
      */
     public Decision<GroupRecord, Integer> decideTopicDeleted(String topic) {
-        return offsets.decideTopicDeleted(topic);
+        List<GroupRecord> records = new ArrayList<>();
+        committed.keySet().stream()
+                .filter(partition -> partition.topic().equals(topic))
+                .forEach(partition -> records.add(new OffsetRemoved(id.name(), partition)));
+        int count = records.size();
+        producers.values().forEach(producer -> {
+            Map<TopicPartition, WrittenOffset> rest = new HashMap<>(producer.pending());
+            if (rest.keySet().removeIf(partition -> partition.topic().equals(topic))) {
+                records.add(new ProducerUpdated(
+                        id.name(),
+                        new GroupProducer(
+                                producer.producerId(),
+                                producer.epoch(),
+                                producer.isOpen(),
+                                producer.nextSequence(),
+                                rest,
+                                producer.lastWriteMs())));
+            }
+        });
+        return Decision.write(records, count);
     }
 
     /**
@@ -131,7 +236,20 @@ public final class GroupState {
      * @return a decision whose outcome is the number of expired producers
      */
     public Decision<GroupRecord, Integer> decideExpireProducers(long nowMs, long expiryMs) {
-        return offsets.decideExpireProducers(nowMs, expiryMs);
+        List<GroupRecord> records = new ArrayList<>();
+        int expired = 0;
+        for (GroupProducer producer : producers.values()) {
+            if (producer.isOpen()) {
+                continue;
+            }
+            if (producer.lastWriteMs() > nowMs) {
+                records.add(new ProducerIdle(id.name(), producer.producerId(), producer.epoch(), nowMs));
+            } else if (nowMs - producer.lastWriteMs() >= expiryMs) {
+                records.add(new ProducerExpired(id.name(), producer.producerId()));
+                expired++;
+            }
+        }
+        return Decision.write(records, expired);
     }
 
     // ---- state
@@ -155,37 +273,49 @@ public final class GroupState {
 
             @Override
             public @Nullable Void coordinatorSeen(CoordinatorSeen seen) {
-                offsets.apply(seen);
+                check(seen.coordinatorEpoch() >= coordinatorEpoch, seen);
+                coordinatorEpoch = seen.coordinatorEpoch();
                 return null;
             }
 
             @Override
-            public @Nullable Void offsetCommitted(OffsetCommitted committed) {
-                offsets.apply(committed);
+            public @Nullable Void offsetCommitted(OffsetCommitted commit) {
+                committed.put(commit.partition(), commit.committed());
+                use(commit.committed().position());
                 return null;
             }
 
             @Override
             public @Nullable Void offsetRemoved(OffsetRemoved removed) {
-                offsets.apply(removed);
+                committed.remove(removed.partition());
                 return null;
             }
 
             @Override
             public @Nullable Void producerUpdated(ProducerUpdated updated) {
-                offsets.apply(updated);
+                GroupProducer next = updated.producer();
+                GroupProducer known = producers.get(next.producerId());
+                check(known == null || known.epoch() <= next.epoch(), updated);
+                producers.put(next.producerId(), next);
+                next.pending().values().forEach(offset -> use(offset.position()));
                 return null;
             }
 
             @Override
             public @Nullable Void producerIdle(ProducerIdle idle) {
-                offsets.apply(idle);
+                GroupProducer known = producers.get(idle.producerId());
+                check(known == null || (!known.isOpen() && known.epoch() <= idle.epoch()), idle);
+                producers.put(
+                        idle.producerId(),
+                        new GroupProducer(idle.producerId(), idle.epoch(), false, 0, Map.of(), idle.sinceMs()));
                 return null;
             }
 
             @Override
             public @Nullable Void producerExpired(ProducerExpired expired) {
-                offsets.apply(expired);
+                GroupProducer known = producers.get(expired.producerId());
+                check(known == null || !known.isOpen(), expired);
+                producers.remove(expired.producerId());
                 return null;
             }
         });
@@ -198,6 +328,18 @@ public final class GroupState {
         }
         generation = changed.generation();
         memberId = changed.memberId();
+    }
+
+    private void use(long position) {
+        nextPosition = Math.max(nextPosition, position + 1);
+    }
+
+    private void check(boolean holds, GroupRecord record) {
+        if (!holds) {
+            throw new IllegalStateException(
+                    "group " + id.name() + " with coordinatorEpoch=" + coordinatorEpoch + " cannot take " + record
+                            + ": its records are not those that were written; restore the log from a copy");
+        }
     }
 
     // ---- queries
@@ -217,12 +359,30 @@ public final class GroupState {
 
     /** Returns the committed offsets of the partitions, or which of them a transaction may be about to change (KIP-447). */
     public FetchOutcome fetch(Set<TopicPartition> partitions) {
-        return offsets.fetch(partitions);
+        Set<TopicPartition> unstable = new HashSet<>();
+        producers
+                .values()
+                .forEach(producer -> producer.pending().keySet().stream()
+                        .filter(partitions::contains)
+                        .forEach(unstable::add));
+        if (!unstable.isEmpty()) {
+            return new FetchOutcome.Unstable(unstable);
+        }
+        Map<TopicPartition, OffsetAndMetadata> found = new LinkedHashMap<>();
+        for (TopicPartition partition : partitions) {
+            WrittenOffset present = committed.get(partition);
+            if (present != null) {
+                found.put(partition, present.offset());
+            }
+        }
+        return new FetchOutcome.Offsets(found);
     }
 
     /** Returns all committed offsets, whatever transactions are open. */
     public Map<TopicPartition, OffsetAndMetadata> committed() {
-        return offsets.committed();
+        return committed.entrySet().stream()
+                .collect(Collectors.toUnmodifiableMap(
+                        Map.Entry::getKey, entry -> entry.getValue().offset()));
     }
 
     /**
@@ -230,16 +390,25 @@ public final class GroupState {
      * not add the group to it again.
      */
     public boolean isOpen(ProducerIdentity producer) {
-        return offsets.isOpen(producer);
+        GroupProducer known = producers.get(producer.producerId());
+        return known != null && known.isOpen() && known.epoch() == producer.epoch();
     }
 
     /** Returns the producer states, sorted by producer id. */
-    public List<GroupRecord.GroupProducer> producers() {
-        return offsets.producers();
+    public List<GroupProducer> producers() {
+        return List.copyOf(producers.values());
     }
 
     /** Returns the highest transaction coordinator epoch of the end markers that this group has applied. */
     public int coordinatorEpoch() {
-        return offsets.coordinatorEpoch();
+        return coordinatorEpoch;
+    }
+
+    private ParticipantView viewOf(long producerId) {
+        GroupProducer known = producers.get(producerId);
+        return new ParticipantView(
+                known == null ? OptionalLong.empty() : OptionalLong.of(known.epoch()),
+                known == null || !known.isOpen() ? OptionalLong.empty() : OptionalLong.of(known.epoch()),
+                coordinatorEpoch);
     }
 }
