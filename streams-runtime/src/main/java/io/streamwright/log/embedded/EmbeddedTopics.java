@@ -8,7 +8,6 @@ import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TransactionListing;
 import io.streamwright.log.embedded.execution.CoordinatorOperations;
 import io.streamwright.log.embedded.execution.TopicOperations;
-import io.streamwright.log.embedded.execution.TrimPartitions;
 import io.streamwright.log.embedded.read.CommittedReader;
 import io.streamwright.log.embedded.read.PartitionVisibility;
 import io.streamwright.log.embedded.read.TimeSearch;
@@ -199,10 +198,7 @@ record EmbeddedTopics(EmbeddedLog log) implements LogTopics {
         Map<PartitionKey, Long> byKey = new HashMap<>();
         offsets.forEach(
                 (partition, offset) -> byKey.put(log.topics().view(partition).key(), offset));
-        log.<@Nullable Void>call(
-                "records before " + offsets + " to be deleted",
-                EmbeddedLog.REPLY_TIMEOUT,
-                reply -> new TrimPartitions(byKey, reply));
+        log.<@Nullable Void>call("records before " + offsets + " to be deleted", TopicOperations.trim(byKey));
     }
 
     @Override

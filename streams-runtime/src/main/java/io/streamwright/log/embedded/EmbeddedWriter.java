@@ -6,6 +6,7 @@ import io.streamwright.log.GroupMembership;
 import io.streamwright.log.client.WriterCallOrder;
 import io.streamwright.log.embedded.execution.AddOffsets;
 import io.streamwright.log.embedded.execution.AppendBatch;
+import io.streamwright.log.embedded.execution.Call;
 import io.streamwright.log.embedded.execution.EndTransaction;
 import io.streamwright.log.embedded.execution.LogRequest;
 import io.streamwright.log.embedded.execution.RequestSequence;
@@ -207,7 +208,7 @@ final class EmbeddedWriter implements GroupCommitSupport.Writer {
     private <T extends @Nullable Object> CompletableFuture<T> end(
             WriterTransaction open, TransactionEnd how, Function<EndTransaction.Reply, T> result) {
         CompletableFuture<EndTransaction.Reply> reply = new CompletableFuture<>();
-        unsent.add(new EndTransaction(open, how, reply));
+        unsent.add(new Call<>(new EndTransaction(open, how), reply));
         lastEnd = reply;
         CompletableFuture<T> ended = order.end(how == TransactionEnd.COMMIT, reply, result);
         try {

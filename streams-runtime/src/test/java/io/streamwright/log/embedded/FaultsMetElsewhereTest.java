@@ -12,6 +12,7 @@ import io.streamwright.log.embedded.coordinator.CoordinatorRecordCodec;
 import io.streamwright.log.embedded.coordinator.TransactionMetadata;
 import io.streamwright.log.embedded.coordinator.TransactionState;
 import io.streamwright.log.embedded.execution.AppendBatch;
+import io.streamwright.log.embedded.execution.Call;
 import io.streamwright.log.embedded.execution.EndTransaction;
 import io.streamwright.log.embedded.execution.FaultPoints;
 import io.streamwright.log.embedded.execution.FaultPoints.FaultPoint;
@@ -296,10 +297,10 @@ final class FaultsMetElsewhereTest {
         WriterTransaction third = new WriterTransaction(ID, first.next().next());
         log.post(new RequestSequence(List.of(
                 append(written),
-                new EndTransaction(written, TransactionEnd.COMMIT, commit),
-                new EndTransaction(empty, TransactionEnd.ABORT, abort),
+                new Call<>(new EndTransaction(written, TransactionEnd.COMMIT), commit),
+                new Call<>(new EndTransaction(empty, TransactionEnd.ABORT), abort),
                 append(third),
-                new EndTransaction(third, TransactionEnd.COMMIT, next))));
+                new Call<>(new EndTransaction(third, TransactionEnd.COMMIT), next))));
         // then
         assertThat(commit.join().next()).isEqualTo(first.next());
         assertThat(abort.join().next()).isEqualTo(first.next().next());

@@ -4,6 +4,7 @@ import com.google.common.collect.AbstractIterator;
 import com.google.common.collect.Iterables;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.embedded.batch.RecordBatch;
+import io.streamwright.log.embedded.execution.Call;
 import io.streamwright.log.embedded.execution.CleanPartition;
 import io.streamwright.log.embedded.execution.LogRequest;
 import io.streamwright.log.embedded.partition.CleanerCheckpoint;
@@ -168,7 +169,7 @@ final class CleaningPass {
      */
     void apply(CleanPartition.Step step) {
         CompletableFuture<Optional<CleanerCheckpoint>> reply = new CompletableFuture<>();
-        loop.accept(new CleanPartition(view.key(), topic.spec(), checkpoint, step, reply));
+        loop.accept(new Call<>(new CleanPartition(view.key(), topic.spec(), checkpoint, step), reply));
         checkpoint = reply.join().orElseThrow(this::outdated);
     }
 

@@ -2,9 +2,10 @@ package io.streamwright.log.embedded.cleaner;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.streamwright.log.embedded.batch.RecordBatch;
+import io.streamwright.log.embedded.execution.Call;
 import io.streamwright.log.embedded.execution.CleanPartition;
 import io.streamwright.log.embedded.execution.LogRequest;
-import io.streamwright.log.embedded.execution.TrimPartitions;
+import io.streamwright.log.embedded.execution.TopicOperations;
 import io.streamwright.log.embedded.read.PartitionView;
 import io.streamwright.log.embedded.read.PartitionVisibility;
 import io.streamwright.log.embedded.read.PublishedTopic;
@@ -140,7 +141,7 @@ public final class LogCleaner {
     private void clean(PublishedTopic topic, PartitionView view, boolean throttled) {
         if (hasUndroppedBatches(view)) {
             CompletableFuture<@Nullable Void> reply = new CompletableFuture<>();
-            loop.accept(new TrimPartitions(Map.of(view.key(), 0L), reply));
+            loop.accept(new Call<@Nullable Void>(TopicOperations.trim(Map.of(view.key(), 0L)), reply));
             reply.join();
         }
         CleanupPolicy policy = topic.policy();

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A request to run an operation, whose sender waits for the result. */
 public record Call<T extends @Nullable Object>(Operation<T> operation, CompletableFuture<T> reply)
-        implements RequestWithReply<T> {
+        implements LogRequest {
 
     /** The work of a call. It runs on the log's loop, and ends by making the call succeed or by rejecting it. */
     public interface Operation<T extends @Nullable Object> {
@@ -16,6 +16,11 @@ public record Call<T extends @Nullable Object>(Operation<T> operation, Completab
     @Override
     public void execute(ProtocolExecutor log) {
         operation.execute(log, this);
+    }
+
+    @Override
+    public void fail(KafkaException failure) {
+        reply.completeExceptionally(failure);
     }
 
     /** Responds once the changes so far are written. */

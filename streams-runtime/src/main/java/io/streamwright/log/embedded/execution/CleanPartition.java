@@ -9,24 +9,17 @@ import io.streamwright.log.embedded.storage.StorageWrite;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.CompletableFuture;
 
 /**
  * A request to apply one retention or compaction change that the cleaner thread has prepared. It is skipped if the
  * topic's settings or the partition's old batches have changed since. It needs no sync: a crash can only undo whole
- * changes, latest first.
+ * changes, latest first. The result is the progress afterwards, or empty if the change was skipped.
  *
  * @param topic the settings that the change is based on
  * @param expected the partition's retention and compaction progress when the change was prepared
- * @param reply the progress afterwards; empty if the change was skipped
  */
-public record CleanPartition(
-        PartitionKey key,
-        TopicSpec topic,
-        CleanerCheckpoint expected,
-        Step step,
-        CompletableFuture<Optional<CleanerCheckpoint>> reply)
-        implements RequestWithReply<Optional<CleanerCheckpoint>> {
+public record CleanPartition(PartitionKey key, TopicSpec topic, CleanerCheckpoint expected, Step step)
+        implements Call.Operation<Optional<CleanerCheckpoint>> {
 
     /**
      * One change by the cleaner below the last stable offset: deleting or replacing batches, or storing its progress.
@@ -86,7 +79,7 @@ public record CleanPartition(
     }
 
     @Override
-    public void execute(ProtocolExecutor log) {
+    public void execute(ProtocolExecutor log, Call<Optional<CleanerCheckpoint>> call) {
         HostedPartition partition = log.state().find(key);
         StoredTopic stored = log.state().topic(key.topic());
         if (partition == null
@@ -94,11 +87,10 @@ public record CleanPartition(
                 || !stored.spec().equals(topic)
                 || !partition.usage().checkpoint().equals(expected)
                 || partition.state().startOffset() != expected.droppedOffset()) {
-            log.groupCommit().reply(this, () -> reply.complete(Optional.empty()));
+            call.succeed(log, Optional.empty());
             return;
         }
         step.apply(log, partition.state().id());
-        CleanerCheckpoint next = partition.usage().checkpoint();
-        log.groupCommit().reply(this, () -> reply.complete(Optional.of(next)));
+        call.succeed(log, Optional.of(partition.usage().checkpoint()));
     }
 }

@@ -4,12 +4,11 @@ import io.streamwright.log.CommitResult;
 import io.streamwright.log.embedded.coordinator.EndOutcome;
 import io.streamwright.log.embedded.protocol.ProducerIdentity;
 import io.streamwright.log.embedded.protocol.TransactionEnd;
-import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.KafkaException;
 
 /** Commits or aborts a transaction. */
-public record EndTransaction(WriterTransaction transaction, TransactionEnd end, CompletableFuture<Reply> reply)
-        implements RequestWithReply<EndTransaction.Reply> {
+public record EndTransaction(WriterTransaction transaction, TransactionEnd end)
+        implements Call.Operation<EndTransaction.Reply> {
 
     /**
      * The response to a successful commit or abort, sent once it is durable and, for a commit, visible to readers.
@@ -19,10 +18,10 @@ public record EndTransaction(WriterTransaction transaction, TransactionEnd end, 
     public record Reply(TransactionEnd end, ProducerIdentity next, CommitResult result) {}
 
     @Override
-    public void execute(ProtocolExecutor log) {
+    public void execute(ProtocolExecutor log, Call<Reply> call) {
         KafkaException known = transaction.failure();
         if (end == TransactionEnd.COMMIT && known != null) {
-            log.groupCommit().reject(this, known);
+            call.reject(log, known);
             return;
         }
         EndOutcome outcome =
@@ -30,10 +29,9 @@ public record EndTransaction(WriterTransaction transaction, TransactionEnd end, 
         log.groupCommit().requireSync();
         KafkaException refused = transaction.errorOf(outcome);
         if (outcome instanceof EndOutcome.Ended ended) {
-            Reply success = new Reply(end, ended.next(), transaction.result());
-            log.groupCommit().reply(this, () -> reply.complete(success));
+            call.succeed(log, new Reply(end, ended.next(), transaction.result()));
         } else if (refused != null) {
-            log.groupCommit().reject(this, refused);
+            call.reject(log, refused);
         }
     }
 }

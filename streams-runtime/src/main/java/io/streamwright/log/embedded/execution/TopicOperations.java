@@ -14,9 +14,11 @@ import io.streamwright.log.embedded.storage.PartitionKey;
 import io.streamwright.log.embedded.storage.StateTable;
 import io.streamwright.log.embedded.storage.StorageWrite;
 import io.streamwright.log.embedded.topic.TopicSettings;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
@@ -123,6 +125,24 @@ public final class TopicOperations {
             write.put(StateTable.PARTITIONS, NEXT_TOPIC_ID, Ints.toByteArray(state.nextTopicId()));
             whenDurable(log, call, () -> log.topics().remove(log.topics().existing(name)));
         });
+    }
+
+    /** Advances the log start offsets of partitions. It succeeds when the earlier records are no longer readable. */
+    public static Operation<@Nullable Void> trim(Map<PartitionKey, Long> startOffsets) {
+        Map<PartitionKey, Long> offsets = Map.copyOf(startOffsets);
+        return (ProtocolExecutor log, Call<@Nullable Void> call) -> {
+            List<HostedPartition> trimmed = new ArrayList<>();
+            offsets.forEach((key, offset) -> {
+                HostedPartition partition = log.state().find(key);
+                if (partition != null) {
+                    log.change(partition, partition.state().decideTrim(offset), null);
+                    trimmed.add(partition);
+                }
+            });
+            log.groupCommit().flush();
+            trimmed.forEach(partition -> log.groupCommit().dropTrimmed(partition, OptionalLong.empty()));
+            call.succeed(log, null);
+        };
     }
 
     private static void whenDurable(ProtocolExecutor log, Call<@Nullable Void> call, Runnable publish) {
