@@ -3,16 +3,13 @@ package io.streamwright.dsl.operator.regroup;
 import io.streamwright.bytes.FieldBytes;
 import io.streamwright.bytes.Varints;
 import io.streamwright.dsl.operator.Change;
-import io.streamwright.topology.DefaultSerdesAware;
-import io.streamwright.topology.HeldData;
 import io.streamwright.topology.RowKind;
+import io.streamwright.topology.WrappingDeserializer;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
-import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.errors.SerializationException;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.serialization.Deserializer;
-import org.apache.kafka.common.serialization.Serde;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,29 +19,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Confined to the task's thread.
  */
-public final class ChangeDeserializer<V> implements Deserializer<Change<V>>, DefaultSerdesAware, HeldData.OfTopic {
+public final class ChangeDeserializer<V> extends WrappingDeserializer<Change<V>, V> {
     private static final int FLAGS_WITH_LATEST = 3;
 
     private final String repartitionTopic;
-    private @Nullable Deserializer<V> values;
 
     /** Wraps a value deserializer; null selects the configured default. The topic name is for error messages. */
     public ChangeDeserializer(String repartitionTopic, @Nullable Deserializer<V> values) {
+        super(RowKind.CHANGES, values);
         this.repartitionTopic = repartitionTopic;
-        this.values = values;
-    }
-
-    @Override
-    public HeldData held(@Nullable Serde<?> keys) {
-        return HeldData.of(RowKind.CHANGES, keys, HeldData.serde(null, values));
-    }
-
-    @Override
-    @SuppressWarnings("unchecked") // the user must configure a default serde of the right type
-    public void useDefaults(@Nullable Serde<?> keySerde, @Nullable Serde<?> valueSerde) {
-        if (values == null && valueSerde != null) {
-            values = (Deserializer<V>) valueSerde.deserializer();
-        }
     }
 
     @Override
@@ -84,23 +67,14 @@ public final class ChangeDeserializer<V> implements Deserializer<Change<V>>, Def
         }
     }
 
-    private V value(String topic, Headers headers, ByteBuffer body, int length) {
-        if (values == null) {
-            throw new ConfigException("no value serde for repartition topic " + repartitionTopic
-                    + ": pass one with Grouped, or configure default.value.serde");
-        }
-        return values.deserialize(topic, headers, FieldBytes.takeRequired(body, length));
+    @Override
+    protected String missingSerde(String topic) {
+        return "no value serde for repartition topic " + repartitionTopic
+                + ": pass one with Grouped, or configure default.value.serde";
     }
 
     private static SerializationException malformed(String topic, String why) {
         return new SerializationException(
                 "record of repartition topic " + topic + " is not an update of a grouped table: " + why);
-    }
-
-    @Override
-    public void close() {
-        if (values != null) {
-            values.close();
-        }
     }
 }
