@@ -115,19 +115,4 @@ public final class DefaultedStoreBuilder implements SpecifiedStoreBuilder<StateS
     public StateStore build() {
         return usual.build();
     }
-
-    @Override
-    public Map<String, String> logConfig() {
-        return usual.logConfig();
-    }
-
-    @Override
-    public boolean loggingEnabled() {
-        return usual.loggingEnabled();
-    }
-
-    @Override
-    public String name() {
-        return usual.name();
-    }
 }

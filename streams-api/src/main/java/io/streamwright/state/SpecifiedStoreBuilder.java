@@ -1,6 +1,7 @@
 package io.streamwright.state;
 
 import io.streamwright.processor.StateStore;
+import java.util.Map;
 
 /**
  * A store builder that exposes the store's type, serdes and settings as a {@code StoreSpec}, so that the engine can
@@ -10,4 +11,19 @@ public interface SpecifiedStoreBuilder<T extends StateStore> extends StoreBuilde
 
     /** Returns the store's specification. */
     StoreSpec<?> spec();
+
+    @Override
+    default Map<String, String> logConfig() {
+        return spec().logConfig();
+    }
+
+    @Override
+    default boolean loggingEnabled() {
+        return spec().loggingEnabled();
+    }
+
+    @Override
+    default String name() {
+        return spec().name();
+    }
 }

@@ -53,19 +53,4 @@ final class StoreSpecBuilder<S extends StoreSpec<S>, T extends StateStore> imple
     public T build() {
         return maker.apply(spec);
     }
-
-    @Override
-    public Map<String, String> logConfig() {
-        return spec.logConfig();
-    }
-
-    @Override
-    public boolean loggingEnabled() {
-        return spec.loggingEnabled();
-    }
-
-    @Override
-    public String name() {
-        return spec.name();
-    }
 }

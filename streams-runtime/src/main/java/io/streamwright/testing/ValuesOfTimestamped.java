@@ -1,35 +1,23 @@
 package io.streamwright.testing;
 
 import io.streamwright.KeyValue;
-import io.streamwright.processor.StateStore;
-import io.streamwright.processor.StateStoreContext;
 import io.streamwright.state.KeyValueIterator;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.TimestampedKeyValueStore;
 import io.streamwright.state.ValueAndTimestamp;
 import io.streamwright.state.composite.MappedEntries;
+import io.streamwright.state.composite.StoreAdapter;
 import java.util.List;
 import org.apache.kafka.common.serialization.Serializer;
 import org.jspecify.annotations.Nullable;
 
 /** A view of a timestamped key-value store with plain values. Writes get timestamp 0. */
-final class ValuesOfTimestamped<K, V> implements KeyValueStore<K, V> {
+final class ValuesOfTimestamped<K, V> extends StoreAdapter<TimestampedKeyValueStore<K, V>>
+        implements KeyValueStore<K, V> {
     private static final long SMALLEST_TIMESTAMP = 0;
 
-    private final TimestampedKeyValueStore<K, V> store;
-
     ValuesOfTimestamped(TimestampedKeyValueStore<K, V> store) {
-        this.store = store;
-    }
-
-    @Override
-    public String name() {
-        return store.name();
-    }
-
-    @Override
-    public void init(StateStoreContext context, StateStore root) {
-        store.init(context, root);
+        super(store);
     }
 
     @Override
@@ -89,21 +77,6 @@ final class ValuesOfTimestamped<K, V> implements KeyValueStore<K, V> {
     @Override
     public long approximateNumEntries() {
         return store.approximateNumEntries();
-    }
-
-    @Override
-    public void close() {
-        store.close();
-    }
-
-    @Override
-    public boolean persistent() {
-        return store.persistent();
-    }
-
-    @Override
-    public boolean isOpen() {
-        return store.isOpen();
     }
 
     /** Strips the timestamps from an iterator's values. */

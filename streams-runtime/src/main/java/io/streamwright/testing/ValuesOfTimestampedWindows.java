@@ -1,34 +1,22 @@
 package io.streamwright.testing;
 
 import io.streamwright.kstream.Windowed;
-import io.streamwright.processor.StateStore;
-import io.streamwright.processor.StateStoreContext;
 import io.streamwright.state.KeyValueIterator;
 import io.streamwright.state.TimestampedWindowStore;
 import io.streamwright.state.ValueAndTimestamp;
 import io.streamwright.state.WindowStore;
 import io.streamwright.state.WindowStoreIterator;
 import io.streamwright.state.composite.MappedEntries;
+import io.streamwright.state.composite.StoreAdapter;
 import org.jspecify.annotations.Nullable;
 
 /** A view of a timestamped window store with plain values. Writes get timestamp 0. */
-final class ValuesOfTimestampedWindows<K, V> implements WindowStore<K, V> {
+final class ValuesOfTimestampedWindows<K, V> extends StoreAdapter<TimestampedWindowStore<K, V>>
+        implements WindowStore<K, V> {
     private static final long SMALLEST_TIMESTAMP = 0;
 
-    private final TimestampedWindowStore<K, V> store;
-
     ValuesOfTimestampedWindows(TimestampedWindowStore<K, V> store) {
-        this.store = store;
-    }
-
-    @Override
-    public String name() {
-        return store.name();
-    }
-
-    @Override
-    public void init(StateStoreContext context, StateStore root) {
-        store.init(context, root);
+        super(store);
     }
 
     @Override
@@ -80,20 +68,5 @@ final class ValuesOfTimestampedWindows<K, V> implements WindowStore<K, V> {
     @Override
     public KeyValueIterator<Windowed<K>, V> backwardAll() {
         return ValuesOfTimestamped.values(store.backwardAll());
-    }
-
-    @Override
-    public void close() {
-        store.close();
-    }
-
-    @Override
-    public boolean persistent() {
-        return store.persistent();
-    }
-
-    @Override
-    public boolean isOpen() {
-        return store.isOpen();
     }
 }

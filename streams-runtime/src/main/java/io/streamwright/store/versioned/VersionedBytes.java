@@ -1,12 +1,11 @@
 package io.streamwright.store.versioned;
 
 import io.streamwright.KeyValue;
-import io.streamwright.processor.StateStore;
-import io.streamwright.processor.StateStoreContext;
 import io.streamwright.state.KeyValueIterator;
 import io.streamwright.state.VersionedBytesStore;
 import io.streamwright.state.VersionedKeyValueStore;
 import io.streamwright.state.VersionedRecord;
+import io.streamwright.state.composite.StoreAdapter;
 import io.streamwright.store.committed.ValueLayout;
 import java.util.List;
 import java.util.Map;
@@ -20,12 +19,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Confined to the task's thread.
  */
-public final class VersionedBytes implements VersionedBytesStore {
-    private final VersionedKeyValueStore<Bytes, byte[]> store;
+public final class VersionedBytes extends StoreAdapter<VersionedKeyValueStore<Bytes, byte[]>>
+        implements VersionedBytesStore {
 
     /** Wraps a store that is not open yet. */
     public VersionedBytes(VersionedKeyValueStore<Bytes, byte[]> store) {
-        this.store = store;
+        super(store);
     }
 
     @Override
@@ -97,16 +96,6 @@ public final class VersionedBytes implements VersionedBytesStore {
     }
 
     @Override
-    public String name() {
-        return store.name();
-    }
-
-    @Override
-    public void init(StateStoreContext context, StateStore root) {
-        store.init(context, root);
-    }
-
-    @Override
     public void commit(Map<TopicPartition, Long> changelogOffsets) {
         store.commit(changelogOffsets);
     }
@@ -115,20 +104,5 @@ public final class VersionedBytes implements VersionedBytesStore {
     @Override
     public void flush() {
         store.flush();
-    }
-
-    @Override
-    public void close() {
-        store.close();
-    }
-
-    @Override
-    public boolean persistent() {
-        return store.persistent();
-    }
-
-    @Override
-    public boolean isOpen() {
-        return store.isOpen();
     }
 }

@@ -58,19 +58,4 @@ public class KeyValueStoreBuilder<K, V> implements SpecifiedStoreBuilder<KeyValu
     public KeyValueStore<K, V> build() {
         return builder.build();
     }
-
-    @Override
-    public Map<String, String> logConfig() {
-        return builder.logConfig();
-    }
-
-    @Override
-    public boolean loggingEnabled() {
-        return builder.loggingEnabled();
-    }
-
-    @Override
-    public String name() {
-        return builder.name();
-    }
 }
