@@ -69,27 +69,11 @@ final class EntryTreeEdit {
         }
         int compared = key.compareTo(node.key);
         if (compared == 0) {
-            return neighbours(node.left, node.right);
+            return joined(node.left, node.right);
         }
         return compared < 0
                 ? balanced(node, removed(node.left, key), node.right)
                 : balanced(node, node.left, removed(node.right, key));
-    }
-
-    /** Joins the two subtrees of a removed node, which have similar weights. */
-    private EntryTree.@Nullable Node neighbours(EntryTree.@Nullable Node left, EntryTree.@Nullable Node right) {
-        if (left == null) {
-            return right;
-        }
-        if (right == null) {
-            return left;
-        }
-        if (left.size > right.size) {
-            Node middle = last(left);
-            return balanced(middle, withoutLast(left), right);
-        }
-        Node middle = first(right);
-        return balanced(middle, left, withoutFirst(right));
     }
 
     private static Node first(Node node) {
@@ -100,20 +84,8 @@ final class EntryTreeEdit {
         return first;
     }
 
-    private static Node last(Node node) {
-        Node last = node;
-        while (last.right != null) {
-            last = last.right;
-        }
-        return last;
-    }
-
     private EntryTree.@Nullable Node withoutFirst(Node node) {
         return node.left == null ? node.right : balanced(node, withoutFirst(node.left), node.right);
-    }
-
-    private EntryTree.@Nullable Node withoutLast(Node node) {
-        return node.right == null ? node.left : balanced(node, node.left, withoutLast(node.right));
     }
 
     /** Returns a tree of the keys less than {@code end}. */
