@@ -7,7 +7,6 @@ import io.streamwright.store.TaskReplica;
 import io.streamwright.store.changelog.Replica;
 import io.streamwright.store.snapshot.Snapshots;
 import io.streamwright.store.view.TaskView;
-import io.streamwright.task.graph.StoreFeed;
 import io.streamwright.task.graph.TaskContext;
 import io.streamwright.task.graph.TaskEnvironment;
 import java.util.ArrayList;
@@ -23,7 +22,7 @@ public final class StandbyTask implements AutoCloseable {
     private final TaskId id;
     private final TaskContext context;
     private final List<Replica> replicas;
-    private final List<StoreFeed> feeds = new ArrayList<>();
+    private final StoreFeeds feeds;
 
     private @Nullable MetricGroup metrics;
 
@@ -43,18 +42,7 @@ public final class StandbyTask implements AutoCloseable {
                 0);
         this.replicas = TaskReplica.allOf(context.stores());
         try {
-            definition.restoredThrough().forEach((store, processor) -> {
-                StoreFeed feed = new StoreFeed(
-                        store,
-                        definition.subTopology().keeping(processor),
-                        context,
-                        settings.handlers(),
-                        settings.skipsWholeRecords(),
-                        settings.defaultExtractor(),
-                        definition.samples());
-                feeds.add(feed);
-                context.stores().restoreThrough(store, feed::restore, feed::close);
-            });
+            this.feeds = new StoreFeeds(definition, settings, context);
         } catch (Throwable e) {
             context.stores().close();
             throw e;
@@ -97,8 +85,7 @@ public final class StandbyTask implements AutoCloseable {
     /** Closes the stores, keeping their local state. */
     @Override
     public void close() {
-        List<Runnable> steps = new ArrayList<>();
-        feeds.forEach(feed -> steps.add(feed::close));
+        List<Runnable> steps = new ArrayList<>(feeds.closings());
         steps.add(context.stores()::close);
         if (metrics != null) {
             steps.add(metrics::close);

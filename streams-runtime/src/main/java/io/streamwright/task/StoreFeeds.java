@@ -48,4 +48,9 @@ final class StoreFeeds {
     void close() {
         feeds.forEach(StoreFeed::close);
     }
+
+    /** Returns a step for each feed that closes its processor. */
+    List<Runnable> closings() {
+        return feeds.stream().<Runnable>map(feed -> feed::close).toList();
+    }
 }
