@@ -6,6 +6,9 @@ import com.google.common.hash.Hasher;
 import com.google.common.io.ByteArrayDataOutput;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.jspecify.annotations.Nullable;
@@ -88,5 +91,14 @@ public final class FieldBytes {
             headers[index] = new RecordHeader(readText(in), readBytes(in));
         }
         return headers;
+    }
+
+    /** Reads a count (4), and that many elements. */
+    public static <T> List<T> readList(ByteBuffer in, Function<ByteBuffer, T> element) {
+        List<T> all = new ArrayList<>();
+        for (int left = in.getInt(); left > 0; left--) {
+            all.add(element.apply(in));
+        }
+        return all;
     }
 }

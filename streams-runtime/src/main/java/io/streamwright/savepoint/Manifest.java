@@ -1,5 +1,6 @@
 package io.streamwright.savepoint;
 
+import static io.streamwright.bytes.FieldBytes.readList;
 import static io.streamwright.bytes.FieldBytes.readText;
 import static io.streamwright.bytes.FieldBytes.writeText;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -18,7 +19,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -26,7 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.Uuid;
@@ -207,13 +206,5 @@ record Manifest(
 
     private static Map<String, String> readMap(ByteBuffer in) {
         return ImmutableMap.copyOf(readList(in, same -> Map.entry(readText(same), readText(same))));
-    }
-
-    private static <T> List<T> readList(ByteBuffer in, Function<ByteBuffer, T> element) {
-        List<T> all = new ArrayList<>();
-        for (int left = in.getInt(); left > 0; left--) {
-            all.add(element.apply(in));
-        }
-        return all;
     }
 }

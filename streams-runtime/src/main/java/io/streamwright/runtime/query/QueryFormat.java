@@ -1,5 +1,6 @@
 package io.streamwright.runtime.query;
 
+import static io.streamwright.bytes.FieldBytes.readList;
 import static io.streamwright.bytes.FieldBytes.readRequired;
 import static io.streamwright.bytes.FieldBytes.readText;
 import static io.streamwright.bytes.FieldBytes.writeText;
@@ -11,7 +12,6 @@ import io.streamwright.store.query.KeyEntry;
 import io.streamwright.store.query.KeyRead;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import org.apache.kafka.common.errors.SerializationException;
@@ -73,10 +73,8 @@ final class QueryFormat {
     static KeyResponse readResponse(byte[] message) {
         return read(message, in -> {
             var outcome = KeyResponse.Outcome.valueOf(readText(in));
-            List<KeyEntry> entries = new ArrayList<>();
-            for (int left = in.getInt(); left > 0; left--) {
-                entries.add(new KeyEntry(readRequired(in), in.getLong(), in.getLong()));
-            }
+            List<KeyEntry> entries =
+                    readList(in, entry -> new KeyEntry(readRequired(entry), entry.getLong(), entry.getLong()));
             return new KeyResponse(outcome, entries, readText(in));
         });
     }

@@ -1,5 +1,6 @@
 package io.streamwright.store.snapshot;
 
+import static io.streamwright.bytes.FieldBytes.readList;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.io.ByteArrayDataOutput;
@@ -7,9 +8,7 @@ import com.google.common.io.ByteStreams;
 import io.streamwright.store.committed.Checkpoint;
 import io.streamwright.store.committed.TimeMarks;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Supplier;
 import java.util.zip.CRC32C;
 import org.apache.kafka.common.Uuid;
 
@@ -68,17 +67,11 @@ public record SnapshotManifest(long position, Checkpoint checkpoint, List<Table>
                 in.getLong(),
                 in.getLong(),
                 in.getLong(),
-                new TimeMarks(in.getLong(), list(in, () -> new TimeMarks.Mark(in.getLong(), in.getLong()))));
+                new TimeMarks(in.getLong(), readList(in, mark -> new TimeMarks.Mark(mark.getLong(), mark.getLong()))));
         return new SnapshotManifest(
-                name.position(), checkpoint, list(in, () -> new Table(in.getInt(), in.getLong(), in.getLong())));
-    }
-
-    private static <T> List<T> list(ByteBuffer in, Supplier<T> element) {
-        List<T> elements = new ArrayList<>();
-        for (int left = in.getInt(); left > 0; left--) {
-            elements.add(element.get());
-        }
-        return elements;
+                name.position(),
+                checkpoint,
+                readList(in, table -> new Table(table.getInt(), table.getLong(), table.getLong())));
     }
 
     private static long checksum(SnapshotName name, ByteBuffer content) {

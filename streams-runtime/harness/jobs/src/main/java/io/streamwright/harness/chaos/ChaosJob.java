@@ -2,6 +2,8 @@ package io.streamwright.harness.chaos;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
 import io.streamwright.StreamsConfig;
 import io.streamwright.cli.launch.Between;
 import io.streamwright.cli.launch.Launcher;
@@ -23,7 +25,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -226,7 +227,7 @@ public final class ChaosJob extends Job {
         DataDirectory data = emptyDirectory();
         boolean passed = shop ? runShop(data) : runLedger(data);
         if (passed && keptDirectory.isEmpty()) {
-            delete(data.path());
+            MoreFiles.deleteRecursively(data.path(), RecursiveDeleteOption.ALLOW_INSECURE);
         }
         return passed;
     }
@@ -458,13 +459,5 @@ public final class ChaosJob extends Job {
                 LedgerBuild.current(all),
                 otherBuild.map(LedgerBuild::other),
                 databaseUrl);
-    }
-
-    private static void delete(Path directory) throws IOException {
-        try (Stream<Path> paths = Files.walk(directory)) {
-            for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(path);
-            }
-        }
     }
 }
