@@ -1,41 +1,28 @@
 package io.streamwright.harness.database;
 
 import com.google.common.base.Splitter;
-import com.google.common.io.MoreFiles;
-import com.google.common.io.RecursiveDeleteOption;
-import io.streamwright.harness.FreePorts;
 import java.io.File;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
  * A MariaDB server. It flushes its commits once a second, and its default is to truncate values. Confined to one thread.
  */
-public final class LocalMariaDb implements LocalDatabase {
+public final class LocalMariaDb extends LocalDatabase {
     /** Says what to do if {@link #program} finds none. */
     public static final String HOW_TO_INSTALL =
             "MariaDB is not installed: put its mariadbd on the PATH, or install Debian's package mariadb-server";
 
     private final Path program;
-    private final Path directory;
-    private final int port = FreePorts.next();
-    private final String password = UUID.randomUUID().toString();
-    private final Thread atExit = new Thread(this::discard, "stop-mariadb-at-exit");
-    private Process process;
 
     private LocalMariaDb(Path program) throws IOException, InterruptedException {
+        super("mariadb");
         this.program = program;
-        this.directory = Files.createTempDirectory("streamwright-mariadb-");
-        this.process = launch("mariadb-install-db", "--skip-test-db");
-        if (process.waitFor() != 0) {
-            throw new IllegalStateException("mariadb-install-db failed: " + Files.readString(directory.resolve("log")));
-        }
+        install(command("mariadb-install-db", "--skip-test-db"));
         Files.write(
                 directory.resolve("init.sql"),
                 List.of(
@@ -55,14 +42,13 @@ public final class LocalMariaDb implements LocalDatabase {
     /** Creates a data directory, and returns when its server accepts connections. */
     public static LocalMariaDb start(Path program) throws IOException, InterruptedException {
         var server = new LocalMariaDb(program);
-        Runtime.getRuntime().addShutdownHook(server.atExit);
         server.restart();
         return server;
     }
 
     @Override
-    public void restart() throws IOException, InterruptedException {
-        process = launch(
+    ProcessBuilder serverCommand() {
+        return command(
                 program.toString(),
                 "--bind-address=127.0.0.1",
                 "--port=" + port,
@@ -70,10 +56,9 @@ public final class LocalMariaDb implements LocalDatabase {
                 "--skip-name-resolve",
                 "--sql-mode=",
                 "--init-file=" + directory.resolve("init.sql"));
-        ServerStart.await(process, url(), directory.resolve("log"));
     }
 
-    private Process launch(String command, String... arguments) throws IOException {
+    private ProcessBuilder command(String command, String... arguments) {
         Stream<String> common = Stream.of(
                 command,
                 "--no-defaults",
@@ -81,30 +66,7 @@ public final class LocalMariaDb implements LocalDatabase {
                 "--user=" + System.getProperty("user.name"),
                 "--innodb-log-file-size=8M",
                 "--innodb-flush-log-at-trx-commit=0");
-        return new ProcessBuilder(Stream.concat(common, Stream.of(arguments)).toList())
-                .redirectErrorStream(true)
-                .redirectOutput(directory.resolve("log").toFile())
-                .start();
-    }
-
-    @Override
-    public void kill() {
-        process.destroyForcibly().onExit().join();
-    }
-
-    @Override
-    public void close() {
-        Runtime.getRuntime().removeShutdownHook(atExit);
-        discard();
-    }
-
-    private void discard() {
-        kill();
-        try {
-            MoreFiles.deleteRecursively(directory, RecursiveDeleteOption.ALLOW_INSECURE);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return new ProcessBuilder(Stream.concat(common, Stream.of(arguments)).toList());
     }
 
     @Override

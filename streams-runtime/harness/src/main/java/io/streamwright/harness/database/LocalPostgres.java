@@ -1,12 +1,8 @@
 package io.streamwright.harness.database;
 
 import com.google.common.base.Splitter;
-import com.google.common.io.MoreFiles;
-import com.google.common.io.RecursiveDeleteOption;
-import io.streamwright.harness.FreePorts;
 import java.io.File;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -14,11 +10,10 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.stream.Stream;
 
 /** A PostgreSQL server. Confined to one thread. */
-public final class LocalPostgres implements LocalDatabase {
+public final class LocalPostgres extends LocalDatabase {
     /** Says what to do if {@link #programs} finds none. */
     public static final String HOW_TO_INSTALL =
             "PostgreSQL is not installed: put its initdb on the PATH, or install Debian's package postgresql";
@@ -29,22 +24,17 @@ public final class LocalPostgres implements LocalDatabase {
     private static final boolean IS_ROOT = System.getProperty("user.name").equals("root");
 
     private final Path programs;
-    private final Path directory;
-    private final int port = FreePorts.next();
-    private final String password = UUID.randomUUID().toString();
-    private final Thread atExit = new Thread(this::discard, "stop-postgres-at-exit");
-    private Process process;
 
     private LocalPostgres(Path programs) throws IOException, InterruptedException {
+        super("postgres");
         this.programs = programs;
-        this.directory = Files.createTempDirectory("streamwright-postgres-");
         Files.writeString(directory.resolve("password"), password);
         if (IS_ROOT) {
             Files.setOwner(
                     directory,
                     directory.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName("nobody"));
         }
-        this.process = launch(
+        install(command(
                 "initdb",
                 "-U",
                 "postgres",
@@ -54,10 +44,7 @@ public final class LocalPostgres implements LocalDatabase {
                 "--no-sync",
                 "-A",
                 "scram-sha-256",
-                "--pwfile=password");
-        if (process.waitFor() != 0) {
-            throw new IllegalStateException("initdb failed: " + Files.readString(directory.resolve("log")));
-        }
+                "--pwfile=password"));
     }
 
     /** Returns the directory of the server's programs, if they are installed. */
@@ -79,30 +66,24 @@ public final class LocalPostgres implements LocalDatabase {
     /** Creates a database cluster, and returns when its server accepts connections. Settings are name=value. */
     public static LocalPostgres start(Path programs, String... settings) throws IOException, InterruptedException {
         var server = new LocalPostgres(programs);
-        Runtime.getRuntime().addShutdownHook(server.atExit);
         Files.write(server.directory.resolve("data/postgresql.conf"), List.of(settings), StandardOpenOption.APPEND);
         server.restart();
         return server;
     }
 
-    private Process launch(String program, String... arguments) throws IOException {
+    private ProcessBuilder command(String program, String... arguments) {
         List<String> command = new ArrayList<>();
         if (IS_ROOT) {
             command.addAll(List.of("setpriv", "--reuid=nobody", "--regid=65534", "--clear-groups"));
         }
         command.addAll(List.of(programs.resolve(program).toString(), "-D", "data"));
         command.addAll(List.of(arguments));
-        return new ProcessBuilder(command)
-                .directory(directory.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(directory.resolve("log").toFile())
-                .start();
+        return new ProcessBuilder(command).directory(directory.toFile());
     }
 
     @Override
-    public void restart() throws IOException, InterruptedException {
-        process = launch("postgres", "-h", "127.0.0.1", "-p", String.valueOf(port), "-k", "");
-        ServerStart.await(process, url(), directory.resolve("log"));
+    ProcessBuilder serverCommand() {
+        return command("postgres", "-h", "127.0.0.1", "-p", String.valueOf(port), "-k", "");
     }
 
     public int port() {
@@ -119,29 +100,10 @@ public final class LocalPostgres implements LocalDatabase {
         return "jdbc:postgresql://127.0.0.1:" + throughPort + "/" + database + "?user=postgres&password=" + password;
     }
 
-    @Override
-    public void kill() {
-        List<ProcessHandle> backends = process.descendants().toList();
-        process.destroyForcibly().onExit().join();
-        backends.forEach(ProcessHandle::destroyForcibly);
-    }
-
-    @Override
-    public void close() {
-        Runtime.getRuntime().removeShutdownHook(atExit);
-        discard();
-    }
-
     /** An immediate shutdown, unlike a kill, releases the server's shared memory. */
-    private void discard() {
-        try {
-            if (process.isAlive()) {
-                launch("pg_ctl", "stop", "-m", "immediate").onExit().join();
-            }
-            kill();
-            MoreFiles.deleteRecursively(directory, RecursiveDeleteOption.ALLOW_INSECURE);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+    @Override
+    void stop() throws IOException {
+        launch(command("pg_ctl", "stop", "-m", "immediate")).onExit().join();
+        kill();
     }
 }

@@ -4,11 +4,6 @@ import io.streamwright.harness.database.LocalPostgres;
 import io.streamwright.harness.database.LossyProxy;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.DriverManager;
-import java.sql.ResultSet;
-import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
@@ -63,14 +58,7 @@ final class DatabaseFaults implements AutoCloseable {
     }
 
     private long count(String sql) {
-        try (Connection connection = DriverManager.getConnection(server.url());
-                Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery(sql)) {
-            row.next();
-            return row.getLong(1);
-        } catch (SQLException e) {
-            throw new IllegalStateException("cannot query the database", e);
-        }
+        return Long.parseLong(server.execute(sql).get(0));
     }
 
     @Override

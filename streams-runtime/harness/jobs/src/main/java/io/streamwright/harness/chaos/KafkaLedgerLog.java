@@ -15,20 +15,10 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /** Ledger topics on Kafka, shared by several ledger processes. Confined to the job's thread. */
-final class KafkaLedgerLog implements LedgerLog {
+record KafkaLedgerLog(Path directory, String address, Optional<LocalCluster> cluster) implements LedgerLog {
     static final int LEDGERS = 3;
     /** Two for each ledger. */
     private static final String PARTITIONS = "6";
-
-    private final Path directory;
-    private final String address;
-    private final Optional<LocalCluster> cluster;
-
-    private KafkaLedgerLog(Path directory, String address, Optional<LocalCluster> cluster) {
-        this.directory = directory;
-        this.address = address;
-        this.cluster = cluster;
-    }
 
     /** Uses an existing cluster. The ledgers keep their state under {@code directory}. */
     static KafkaLedgerLog on(String address, Path directory) {
@@ -79,11 +69,6 @@ final class KafkaLedgerLog implements LedgerLog {
     @Override
     public Optional<String> bootstrapServers() {
         return Optional.of(address);
-    }
-
-    @Override
-    public Optional<LocalCluster> cluster() {
-        return cluster;
     }
 
     @Override

@@ -17,11 +17,6 @@ import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TopicWriter;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.DriverManager;
-import java.sql.ResultSet;
-import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -83,8 +78,8 @@ final class ShopChaos implements AutoCloseable {
 
     /** Returns whether all checks have passed. */
     boolean run(long kills, long crashes) throws IOException, InterruptedException {
-        Shop.TABLES.forEach(this::execute);
-        execute(database instanceof LocalPostgres ? "CHECKPOINT" : "FLUSH ENGINE LOGS");
+        Shop.TABLES.forEach(database::execute);
+        database.execute(database instanceof LocalPostgres ? "CHECKPOINT" : "FLUSH ENGINE LOGS");
         for (int number = 1; number <= INSTANCES; number++) {
             start(number);
         }
@@ -155,10 +150,10 @@ final class ShopChaos implements AutoCloseable {
     /** Acts like a slow disk until the server is killed, which would otherwise lose only a fraction of a second. */
     private void stallFlushes() {
         if (database instanceof LocalPostgres) {
-            execute("SELECT pid FROM pg_stat_activity WHERE backend_type = 'walwriter'")
+            database.execute("SELECT pid FROM pg_stat_activity WHERE backend_type = 'walwriter'")
                     .forEach(pid -> ProcessPause.signal("STOP", Long.parseLong(pid)));
         } else {
-            execute("SET GLOBAL innodb_flush_log_at_timeout = 2700");
+            database.execute("SET GLOBAL innodb_flush_log_at_timeout = 2700");
         }
     }
 
@@ -169,7 +164,7 @@ final class ShopChaos implements AutoCloseable {
         String written = "SELECT count(*) FROM shop_lines WHERE order_id < '" + orderId(orders.size()) + "'";
         await("resume", () -> {
             placeOrders(Math.max(1, options.ordersPerSecond() * POLL_MS / 1_000));
-            return Long.parseLong(execute(written).get(0)) >= expected;
+            return Long.parseLong(database.execute(written).get(0)) >= expected;
         });
     }
 
@@ -213,13 +208,16 @@ final class ShopChaos implements AutoCloseable {
                         "items charged under one key each, in " + services.chargeRequests() + " requests",
                         items,
                         charges.values()),
-                compare("orders in the database", orders, execute("SELECT concat_ws(' ', id, items) FROM shop_orders")),
+                compare(
+                        "orders in the database",
+                        orders,
+                        database.execute("SELECT concat_ws(' ', id, items) FROM shop_orders")),
                 compare(
                         "lines in the database, one for each charge",
                         charges.entrySet().stream()
                                 .map(charge -> charge.getValue() + " " + charge.getKey())
                                 .toList(),
-                        execute("SELECT concat_ws(' ', order_id, item, charge) FROM shop_lines")));
+                        database.execute("SELECT concat_ws(' ', order_id, item, charge) FROM shop_lines")));
     }
 
     private static Finding compare(String what, Collection<String> expected, Collection<String> actual) {
@@ -232,23 +230,8 @@ final class ShopChaos implements AutoCloseable {
     }
 
     private long lineCount() {
-        return Long.parseLong(execute("SELECT count(*) FROM shop_lines").get(0));
-    }
-
-    /** Runs a statement, and returns the first column of its rows, if any. */
-    private List<String> execute(String sql) {
-        try (Connection connection = DriverManager.getConnection(database.url());
-                Statement statement = connection.createStatement()) {
-            List<String> values = new ArrayList<>();
-            if (statement.execute(sql)) {
-                for (ResultSet rows = statement.getResultSet(); rows.next(); ) {
-                    values.add(rows.getString(1));
-                }
-            }
-            return values;
-        } catch (SQLException e) {
-            throw new IllegalStateException("cannot run " + sql, e);
-        }
+        return Long.parseLong(
+                database.execute("SELECT count(*) FROM shop_lines").get(0));
     }
 
     @Override
