@@ -2,14 +2,13 @@ package io.streamwright.examples.deadletters;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.streamwright.examples.Topics;
 import io.streamwright.log.LogClient;
-import io.streamwright.log.TopicReader;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.header.Header;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
-import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.Serdes;
 
 /**
  * A record from the dead letter topic.
@@ -25,13 +24,10 @@ record DeadLetter(String source, String exception, String reason, String line) {
     /** Reads all committed dead letters of a topic. */
     static List<DeadLetter> readAll(LogClient log, String topic) {
         List<DeadLetter> records = new ArrayList<>();
-        try (TopicReader<byte[], String> reader =
-                TopicReader.open(log, topic, new ByteArrayDeserializer(), new StringDeserializer())) {
-            for (ConsumerRecord<byte[], String> record : reader.readAll()) {
-                String source = text(record, "topic") + "-" + text(record, "partition") + "@" + text(record, "offset");
-                records.add(new DeadLetter(source, text(record, "exception"), text(record, "message"), record.value()));
-            }
-        }
+        Topics.forEach(log, topic, Serdes.ByteArray(), Serdes.String(), record -> {
+            String source = text(record, "topic") + "-" + text(record, "partition") + "@" + text(record, "offset");
+            records.add(new DeadLetter(source, text(record, "exception"), text(record, "message"), record.value()));
+        });
         return records;
     }
 

@@ -1,15 +1,12 @@
 package io.streamwright.examples.flights;
 
+import io.streamwright.examples.Topics;
 import io.streamwright.examples.flights.Delays.Compared;
 import io.streamwright.log.LogClient;
-import io.streamwright.log.TopicReader;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
-import org.apache.kafka.common.serialization.StringDeserializer;
 
 /** The results of the flights example: delays per airport, and per airport and day. */
 record FlightResults(Map<String, Delays> usual, Map<AirportDay, Compared> days) {
@@ -23,37 +20,24 @@ record FlightResults(Map<String, Delays> usual, Map<AirportDay, Compared> days) 
     /** Reads the application's committed output. */
     static FlightResults read(LogClient log) {
         Map<AirportDay, Compared> days = new HashMap<>();
-        last(log, FlightsTopology.COMPARED, FlightsTopology.AIRPORT_AND_DAY, Compared.serde())
+        Topics.lastValues(log, FlightsTopology.COMPARED, FlightsTopology.AIRPORT_AND_DAY, Compared.serde())
                 .forEach((key, compared) ->
                         days.put(new AirportDay(key.key(), key.window().start()), compared));
-        return new FlightResults(last(log, FlightsTopology.USUAL, Serdes.String(), Delays.serde()), days);
-    }
-
-    private static <K, V> Map<K, V> last(LogClient log, String topic, Serde<K> keys, Serde<V> values) {
-        Map<K, V> last = new HashMap<>();
-        try (TopicReader<K, V> reader = TopicReader.open(log, topic, keys.deserializer(), values.deserializer())) {
-            for (ConsumerRecord<K, V> record : reader.readAll()) {
-                last.put(record.key(), record.value());
-            }
-        }
-        return last;
+        return new FlightResults(Topics.lastValues(log, FlightsTopology.USUAL, Serdes.String(), Delays.serde()), days);
     }
 
     /** Computes the expected results directly from the input topic. */
     static FlightResults expected(LogClient log) {
         Map<String, Delays> usual = new HashMap<>();
         Map<AirportDay, Delays> days = new TreeMap<>();
-        try (TopicReader<String, String> reader =
-                TopicReader.open(log, FlightsTopology.LINES, new StringDeserializer(), new StringDeserializer())) {
-            for (ConsumerRecord<String, String> record : reader.readAll()) {
-                Flight flight = Flight.parse(record.value());
-                AirportDay day = new AirportDay(flight.origin(), flight.departureMs() - flight.departureMs() % DAY_MS);
-                usual.put(
-                        flight.origin(),
-                        usual.getOrDefault(flight.origin(), Delays.NONE).plus(flight));
-                days.put(day, days.getOrDefault(day, Delays.NONE).plus(flight));
-            }
-        }
+        Topics.forEach(log, FlightsTopology.LINES, Serdes.String(), Serdes.String(), record -> {
+            Flight flight = Flight.parse(record.value());
+            AirportDay day = new AirportDay(flight.origin(), flight.departureMs() - flight.departureMs() % DAY_MS);
+            usual.put(
+                    flight.origin(),
+                    usual.getOrDefault(flight.origin(), Delays.NONE).plus(flight));
+            days.put(day, days.getOrDefault(day, Delays.NONE).plus(flight));
+        });
         Map<AirportDay, Compared> compared = new HashMap<>();
         days.forEach((day, delays) ->
                 compared.put(day, new Compared(delays, usual.getOrDefault(day.airport(), Delays.NONE))));

@@ -1,14 +1,8 @@
 package io.streamwright.examples.flights;
 
-import io.streamwright.examples.AppOptions;
 import io.streamwright.examples.Console;
-import io.streamwright.examples.CsvFileOption;
-import io.streamwright.examples.DataDirectory;
-import io.streamwright.examples.Inspection;
-import io.streamwright.examples.Job;
+import io.streamwright.examples.FileJob;
 import io.streamwright.examples.LineFile;
-import io.streamwright.examples.Progress;
-import io.streamwright.examples.WatchedApp;
 import io.streamwright.examples.flights.Delays.Compared;
 import io.streamwright.examples.flights.FlightResults.AirportDay;
 import io.streamwright.log.LogClient;
@@ -18,7 +12,6 @@ import java.time.ZoneOffset;
 import java.util.Comparator;
 import java.util.Map;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
 /** Demonstrates a foreign-key join on flight delays. */
 @Command(
@@ -30,54 +23,29 @@ import picocli.CommandLine.Mixin;
                 The results are checked against a batch computation; the exit code is 1 if they differ.
                 A second run reads only the rows that were appended to the file, even if the first was killed.
                 """)
-public final class FlightsJob extends Job {
+public final class FlightsJob extends FileJob {
 
     private static final int SHOWN = 8;
     /** Days with fewer flights are not representative and are omitted from the report. */
     private static final int MIN_FLIGHTS = 5;
 
-    @Mixin
-    CsvFileOption input = new CsvFileOption(console, "flights.csv");
-
-    @Mixin
-    AppOptions options = new AppOptions();
-
     public FlightsJob(Console console) {
-        super(console);
+        super(console, FlightsTopology.APPLICATION_ID, "flights.csv");
     }
 
     @Override
     protected boolean run() throws IOException, InterruptedException {
         LineFile file = input.readRows(Flight.REQUIRED_COLUMNS, Flight::toLine);
-        int workers = options.workers();
-        Progress progress = options.progress(console);
-        DataDirectory data = options.dataDirectory(console, "flights");
-        try (Inspection inspection = options.inspection(console);
-                LogClient log = data.openLog("flights")) {
-            int partitions = options.createTopics(log, FlightsTopology.TOPICS);
-            int lines;
-            try (WatchedApp app = WatchedApp.start(
-                    FlightsTopology.topology(),
-                    data.settings(FlightsTopology.APPLICATION_ID, workers),
-                    progress,
-                    inspection)) {
-                lines = file.copyTo(
-                        log, FlightsTopology.LINES, line -> Flight.parse(line).origin());
-                app.finish("reading");
-                app.stayForInspection();
-            }
-            console.printLine(
-                    "%s: %,d flights, %,d of them new",
-                    file.path(), file.lines().size(), lines);
-            boolean matches = report(log);
-            console.printLine(
-                    "topics: %s (%d partitions each) in %s",
-                    String.join(", ", FlightsTopology.TOPICS), partitions, data.logAddress());
-            return matches;
-        }
+        return process(
+                file,
+                "flights",
+                line -> Flight.parse(line).origin(),
+                FlightsTopology.topology(),
+                FlightsTopology.TOPICS);
     }
 
-    private boolean report(LogClient log) {
+    @Override
+    protected boolean report(LogClient log) {
         FlightResults results = FlightResults.read(log);
         printAirports(results.usual());
         printDays(results.days());

@@ -1,11 +1,11 @@
 package io.streamwright.examples.ledger;
 
+import io.streamwright.examples.Topics;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.TopicReader;
 import java.io.IOException;
 import java.util.function.BiConsumer;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.apache.kafka.common.serialization.Serdes;
 
 /** Reads the committed records of a stopped ledger. */
 @FunctionalInterface
@@ -21,12 +21,12 @@ public interface CommittedRecords {
     /** Returns an implementation based on {@link TopicReader}. */
     static CommittedRecords on(LogClient log) {
         return (topic, reading) -> {
-            try (TopicReader<byte[], byte[]> reader =
-                    TopicReader.open(log, topic, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
-                for (ConsumerRecord<byte[], byte[]> record : reader.readAll()) {
-                    reading.accept(record.key(), record.value());
-                }
-            }
+            Topics.forEach(
+                    log,
+                    topic,
+                    Serdes.ByteArray(),
+                    Serdes.ByteArray(),
+                    record -> reading.accept(record.key(), record.value()));
         };
     }
 }

@@ -1,8 +1,8 @@
 package io.streamwright.examples.quakes;
 
+import io.streamwright.examples.Topics;
 import io.streamwright.examples.quakes.QuakeResults.Span;
 import io.streamwright.log.LogClient;
-import io.streamwright.log.TopicReader;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -10,8 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.Serdes;
 
 /** Computes the expected results directly from the complete input. Not thread-safe. */
 final class BatchQuakes {
@@ -27,12 +26,13 @@ final class BatchQuakes {
     /** Returns the quakes on the input topic. */
     static BatchQuakes read(LogClient log) {
         BatchQuakes quakes = new BatchQuakes();
-        try (TopicReader<String, String> reader =
-                TopicReader.open(log, QuakesTopology.LINES, new StringDeserializer(), new StringDeserializer())) {
-            for (ConsumerRecord<String, String> record : reader.readAll()) {
-                quakes.add(record.partition(), Quake.parse(record.value()).orElseThrow());
-            }
-        }
+        Topics.forEach(
+                log,
+                QuakesTopology.LINES,
+                Serdes.String(),
+                Serdes.String(),
+                record -> quakes.add(
+                        record.partition(), Quake.parse(record.value()).orElseThrow()));
         return quakes;
     }
 

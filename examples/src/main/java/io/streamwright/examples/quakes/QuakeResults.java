@@ -1,13 +1,12 @@
 package io.streamwright.examples.quakes;
 
+import io.streamwright.examples.Topics;
 import io.streamwright.kstream.Windowed;
 import io.streamwright.log.LogClient;
-import io.streamwright.log.TopicReader;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
 
@@ -33,34 +32,19 @@ record QuakeResults(
     private static <V> SortedMap<Span, V> last(
             LogClient log, String topic, Serde<Windowed<String>> keys, Serde<V> values) {
         SortedMap<Span, V> last = new TreeMap<>();
-        try (TopicReader<Windowed<String>, V> reader =
-                TopicReader.open(log, topic, keys.deserializer(), values.deserializer())) {
-            for (ConsumerRecord<Windowed<String>, V> record : reader.readAll()) {
-                if (record.value() == null) {
-                    last.remove(Span.of(record.key()));
-                } else {
-                    last.put(Span.of(record.key()), record.value());
-                }
-            }
-        }
+        Topics.lastValues(log, topic, keys, values).forEach((key, value) -> last.put(Span.of(key), value));
         return last;
     }
 
     /** Returns the value of each key, and fails if a key occurs twice. */
     private static SortedMap<Span, Long> only(LogClient log, String topic) {
         SortedMap<Span, Long> counts = new TreeMap<>();
-        try (TopicReader<Windowed<String>, Long> reader = TopicReader.open(
-                log,
-                topic,
-                QuakesTopology.REGION_AND_DAY.deserializer(),
-                Serdes.Long().deserializer())) {
-            for (ConsumerRecord<Windowed<String>, Long> record : reader.readAll()) {
-                Long before = counts.put(Span.of(record.key()), record.value());
-                if (before != null) {
-                    throw new IllegalStateException("topic " + topic + " has two final counts of " + record.key());
-                }
+        Topics.forEach(log, topic, QuakesTopology.REGION_AND_DAY, Serdes.Long(), record -> {
+            Long before = counts.put(Span.of(record.key()), record.value());
+            if (before != null) {
+                throw new IllegalStateException("topic " + topic + " has two final counts of " + record.key());
             }
-        }
+        });
         return counts;
     }
 

@@ -1,15 +1,9 @@
 package io.streamwright.examples.quakes;
 
 import io.streamwright.cli.launch.Launcher;
-import io.streamwright.examples.AppOptions;
 import io.streamwright.examples.Console;
-import io.streamwright.examples.CsvFileOption;
-import io.streamwright.examples.DataDirectory;
-import io.streamwright.examples.Inspection;
-import io.streamwright.examples.Job;
+import io.streamwright.examples.FileJob;
 import io.streamwright.examples.LineFile;
-import io.streamwright.examples.Progress;
-import io.streamwright.examples.WatchedApp;
 import io.streamwright.examples.quakes.QuakeResults.Span;
 import io.streamwright.log.LogClient;
 import java.io.IOException;
@@ -20,7 +14,6 @@ import java.util.Comparator;
 import java.util.Map;
 import java.util.SortedMap;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
 /** Demonstrates time windows, sessions and final results on a week of earthquakes. */
 @Command(
@@ -35,7 +28,7 @@ import picocli.CommandLine.Mixin;
                 The results are checked against a batch computation; the exit code is 1 if they differ.
                 A second run reads only the rows that were appended to the file, even if the first was killed.
                 """)
-public final class QuakesJob extends Job {
+public final class QuakesJob extends FileJob {
 
     private static final int SWARMS_SHOWN = 5;
     private static final DateTimeFormatter DAY = format("yyyy-MM-dd");
@@ -45,14 +38,8 @@ public final class QuakesJob extends Job {
         return DateTimeFormatter.ofPattern(pattern).withZone(ZoneOffset.UTC);
     }
 
-    @Mixin
-    CsvFileOption input = new CsvFileOption(console, "quakes-of-a-week.csv");
-
-    @Mixin
-    AppOptions options = new AppOptions();
-
     public QuakesJob(Console console) {
-        super(console);
+        super(console, QuakesTopology.APPLICATION_ID, "quakes-of-a-week.csv");
     }
 
     @Override
@@ -62,36 +49,16 @@ public final class QuakesJob extends Job {
         LineFile file = input.readRows(
                 QuakeLines.REQUIRED_COLUMNS,
                 row -> Quake.parse(converter.toLine(row)).orElseThrow().line());
-        int workers = options.workers();
-        Progress progress = options.progress(console);
-        DataDirectory data = options.dataDirectory(console, "quakes");
-        try (Inspection inspection = options.inspection(console);
-                LogClient log = data.openLog("quakes")) {
-            int partitions = options.createTopics(log, QuakesTopology.TOPICS);
-            int lines;
-            try (WatchedApp app = WatchedApp.start(
-                    QuakesTopology.topology(),
-                    data.settings(QuakesTopology.APPLICATION_ID, workers),
-                    progress,
-                    inspection)) {
-                lines = file.copyTo(
-                        log,
-                        QuakesTopology.LINES,
-                        line -> Quake.parse(line).orElseThrow().region());
-                app.finish("reading");
-                app.stayForInspection();
-            }
-            console.printLine(
-                    "%s: %,d quakes, %,d of them new", file.path(), file.lines().size(), lines);
-            boolean matches = report(log);
-            console.printLine(
-                    "topics: %s (%d partitions each) in %s",
-                    String.join(", ", QuakesTopology.TOPICS), partitions, data.logAddress());
-            return matches;
-        }
+        return process(
+                file,
+                "quakes",
+                line -> Quake.parse(line).orElseThrow().region(),
+                QuakesTopology.topology(),
+                QuakesTopology.TOPICS);
     }
 
-    private boolean report(LogClient log) {
+    @Override
+    protected boolean report(LogClient log) {
         QuakeResults results = QuakeResults.read(log);
         BatchQuakes batch = BatchQuakes.read(log);
         printDays(results, batch);

@@ -1,16 +1,13 @@
 package io.streamwright.examples.wordcount;
 
 import com.google.common.collect.Comparators;
+import io.streamwright.examples.Topics;
 import io.streamwright.log.LogClient;
-import io.streamwright.log.TopicReader;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.common.serialization.LongDeserializer;
-import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.Serdes;
 
 /** The latest committed count of each word. */
 record WordCounts(Map<String, Long> byWord) {
@@ -20,14 +17,7 @@ record WordCounts(Map<String, Long> byWord) {
 
     /** Reads all committed records of a topic of counts. */
     static WordCounts read(LogClient log, String topic) {
-        Map<String, Long> counts = new HashMap<>();
-        try (TopicReader<String, Long> reader =
-                TopicReader.open(log, topic, new StringDeserializer(), new LongDeserializer())) {
-            for (ConsumerRecord<String, Long> record : reader.readAll()) {
-                counts.put(record.key(), record.value());
-            }
-        }
-        return new WordCounts(counts);
+        return new WordCounts(Topics.lastValues(log, topic, Serdes.String(), Serdes.Long()));
     }
 
     /** Returns how many words were counted. */
