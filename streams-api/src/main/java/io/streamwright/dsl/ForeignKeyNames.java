@@ -5,7 +5,7 @@ import io.streamwright.dsl.settings.NamedSettings;
 import org.jspecify.annotations.Nullable;
 
 /** Generates the same node, topic and store names for a foreign-key join as Kafka Streams. */
-final class ForeignKeyNames {
+record ForeignKeyNames(PlanRecorder recorder, @Nullable String given) {
     /** The prefix of the generated names of the result node and store. */
     static final String RESULT = "KTABLE-FK-JOIN-OUTPUT-";
 
@@ -15,14 +15,6 @@ final class ForeignKeyNames {
     private static final String SINK = "KTABLE-SINK-";
     private static final String SOURCE = "KTABLE-SOURCE-";
     private static final String TOPIC_SUFFIX = "-topic";
-
-    private final PlanRecorder recorder;
-    private final @Nullable String given;
-
-    private ForeignKeyNames(PlanRecorder recorder, @Nullable String given) {
-        this.recorder = recorder;
-        this.given = given;
-    }
 
     /**
      * Generates the node, topic and store names of one foreign-key join. They are numbered in the order in which this

@@ -3,16 +3,8 @@ package io.streamwright.errors;
 import java.util.Optional;
 
 /** Maps one user-specified error type to a category and delegates all others. */
-final class OwnErrorClassifier implements ErrorClassifier {
-    private final Class<? extends Throwable> type;
-    private final ErrorCategory category;
-    private final ErrorClassifier delegate;
-
-    OwnErrorClassifier(Class<? extends Throwable> type, ErrorCategory category, ErrorClassifier delegate) {
-        this.type = type;
-        this.category = category;
-        this.delegate = delegate;
-    }
+record OwnErrorClassifier(Class<? extends Throwable> type, ErrorCategory category, ErrorClassifier delegate)
+        implements ErrorClassifier {
 
     /** Returns the category that an exception of this package stands for; empty for any other error. */
     static Optional<ErrorCategory> byException(Throwable error) {

@@ -20,14 +20,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Determines how joins look up a table's rows: in its store, or by computing them from upstream tables. */
-public final class TableLookups {
-    private final Plan plan;
-    private final TableRoles roles;
-
-    public TableLookups(Plan plan, TableRoles roles) {
-        this.plan = plan;
-        this.roles = roles;
-    }
+public record TableLookups(Plan plan, TableRoles roles) {
 
     /**
      * Returns the object through which a join reads a table's rows. The caller chooses the types, since the plan is

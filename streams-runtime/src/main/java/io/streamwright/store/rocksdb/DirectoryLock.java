@@ -16,16 +16,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Confined to the task's thread.
  */
-final class DirectoryLock implements AutoCloseable {
+record DirectoryLock(Path directory, ProcessLock lock) implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DirectoryLock.class);
-
-    private final Path directory;
-    private final ProcessLock lock;
-
-    private DirectoryLock(Path directory, ProcessLock lock) {
-        this.directory = directory;
-        this.lock = lock;
-    }
 
     /**
      * Locks the directory, creating it if necessary.
@@ -47,10 +39,6 @@ final class DirectoryLock implements AutoCloseable {
                             + "): it must be a directory that this user may write to, see state.dir",
                     e);
         }
-    }
-
-    Path directory() {
-        return directory;
     }
 
     @Override
