@@ -37,22 +37,6 @@ public record TableRole(
     }
 
     /**
-     * Creates the storage and forwarding settings of a table that is not joined and has no time to live.
-     *
-     * @param store the store name; empty if the table is not materialized
-     */
-    public TableRole(Optional<String> store, boolean cached, boolean sendsOldValues) {
-        this(
-                store,
-                cached ? Delivery.WITH_COMMIT : Delivery.EACH,
-                sendsOldValues,
-                Optional.empty(),
-                false,
-                OptionalLong.empty(),
-                false);
-    }
-
-    /**
      * Returns the settings of a cogroup aggregator, which writes the shared {@code store} and leaves forwarding to the
      * cogroup's merge node.
      *

@@ -31,10 +31,6 @@ import org.slf4j.LoggerFactory;
 record DirectoryLog(EmbeddedLog log, List<LogGauge> gauges) implements ServedLog {
     private static final Logger LOG = LoggerFactory.getLogger(DirectoryLog.class);
 
-    DirectoryLog(EmbeddedLog log) {
-        this(log, List.of());
-    }
-
     static DirectoryLog open(Path directory, EmbeddedLogSettings settings) {
         DirectoryLog opened = new DirectoryLog(
                 EmbeddedLog.start(RocksLogStorage.open(directory, settings.flush()), settings, Clock.system()),

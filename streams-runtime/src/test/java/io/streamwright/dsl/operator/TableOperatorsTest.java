@@ -13,6 +13,7 @@ import io.streamwright.processor.api.Record;
 import io.streamwright.state.TimestampedKeyValueStore;
 import io.streamwright.state.ValueAndTimestamp;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.serialization.Serdes;
 import org.junit.jupiter.api.BeforeEach;
@@ -20,11 +21,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 final class TableOperatorsTest {
-    private static final TableRole NOT_KEPT = new TableRole(Optional.empty(), false, false);
-    private static final TableRole KEPT = new TableRole(Optional.of("rows"), false, false);
-    private static final TableRole KEPT_SENDING_OLD = new TableRole(Optional.of("rows"), false, true);
-    private static final TableRole CACHED = new TableRole(Optional.of("rows"), true, false);
-    private static final TableRole CACHED_SENDING_OLD = new TableRole(Optional.of("rows"), true, true);
+    private static final TableRole NOT_KEPT = role(Optional.empty(), false, false);
+    private static final TableRole KEPT = role(Optional.of("rows"), false, false);
+    private static final TableRole KEPT_SENDING_OLD = role(Optional.of("rows"), false, true);
+    private static final TableRole CACHED = role(Optional.of("rows"), true, false);
+    private static final TableRole CACHED_SENDING_OLD = role(Optional.of("rows"), true, true);
 
     @RegisterExtension
     final InsideTask task = new InsideTask().withStore("rows", Serdes.String());
@@ -102,7 +103,7 @@ final class TableOperatorsTest {
     @Test
     void filterThatKnowsOldValues_sendsNoNeedlessDeletions() {
         // given
-        TableRole sending = new TableRole(Optional.empty(), false, true);
+        TableRole sending = role(Optional.empty(), false, true);
         Processor<String, Change<String>, Object, Object> filter =
                 started(FilterTable.<String, String>where((key, value) -> value.startsWith("a"), true, sending));
         // when
@@ -300,5 +301,16 @@ final class TableOperatorsTest {
                     return record.key() + ":" + change.newValue() + "<" + change.oldValue() + "@" + record.timestamp();
                 })
                 .collect(Collectors.joining(" "));
+    }
+
+    private static TableRole role(Optional<String> store, boolean cached, boolean sendsOldValues) {
+        return new TableRole(
+                store,
+                cached ? TableRole.Delivery.WITH_COMMIT : TableRole.Delivery.EACH,
+                sendsOldValues,
+                Optional.empty(),
+                false,
+                OptionalLong.empty(),
+                false);
     }
 }

@@ -7,6 +7,7 @@ import io.streamwright.log.embedded.socket.ServedLog;
 import io.streamwright.log.embedded.storage.MemoryLogStorage;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The contract for a client that is not an application, in the process that owns the directory. */
@@ -18,7 +19,7 @@ class SharedLogContractTest extends LogContractTest {
     Path directory;
 
     ServedLog openLog() {
-        return new DirectoryLog(EmbeddedLog.start(storage, EmbeddedLogSettings.DEFAULT, clock));
+        return new DirectoryLog(EmbeddedLog.start(storage, EmbeddedLogSettings.DEFAULT, clock), List.of());
     }
 
     @Override

@@ -45,7 +45,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(60)
 final class SocketWriterTest {
     private final DirectoryLog log = new DirectoryLog(
-            EmbeddedLog.start(new MemoryLogStorage("socket"), EmbeddedLogSettings.DEFAULT, Clock.system()));
+            EmbeddedLog.start(new MemoryLogStorage("socket"), EmbeddedLogSettings.DEFAULT, Clock.system()), List.of());
 
     /** Counts down before and after each request; at zero the server drops the connection. */
     private final AtomicInteger stepsUntilBreak = new AtomicInteger(-1);

@@ -14,11 +14,6 @@ public record TransactionKey(long producerId, long dataEpoch) {
         }
     }
 
-    /** Returns the producer id and epoch with which this transaction's records are written. */
-    public ProducerIdentity identity() {
-        return new ProducerIdentity(producerId, dataEpoch);
-    }
-
     /** Returns the lowest epoch that may write once this transaction has ended. */
     public long nextEpoch() {
         return dataEpoch + 1;

@@ -18,7 +18,7 @@ final class OpenBatches {
         return partition.openTransactions().stream()
                 .map(OpenTransaction::transaction)
                 .filter(open -> open.producerId() == request.producer().producerId())
-                .map(open -> open.identity())
+                .map(open -> new ProducerIdentity(open.producerId(), open.dataEpoch()))
                 .findFirst();
     }
 
