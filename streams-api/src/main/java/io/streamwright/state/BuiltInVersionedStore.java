@@ -1,5 +1,9 @@
 package io.streamwright.state;
 
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.collect.ImmutableSortedMap;
+import java.util.NavigableMap;
 import org.apache.kafka.common.utils.Bytes;
 
 /**
@@ -13,24 +17,9 @@ public record BuiltInVersionedStore(
         implements VersionedBytesStoreSupplier {
     private static final long MIN_SEGMENT_INTERVAL_MS = 2_000;
 
-    /**
-     * Maps a versioned store's history retention to the number of time segments into which its history is divided by
-     * default. Longer retentions get more segments.
-     */
-    private enum Steps {
-        UP_TO_A_MINUTE(60_000, 3),
-        UP_TO_FIVE_MINUTES(300_000, 5),
-        UP_TO_AN_HOUR(3_600_000, 12),
-        LONGER(Long.MAX_VALUE, 24);
-
-        private final long maxRetentionMs;
-        private final long count;
-
-        Steps(long maxRetentionMs, long count) {
-            this.maxRetentionMs = maxRetentionMs;
-            this.count = count;
-        }
-    }
+    /** The default number of time segments for a history retention of up to so many ms. */
+    private static final NavigableMap<Long, Integer> SEGMENTS =
+            ImmutableSortedMap.of(60_000L, 3, 300_000L, 5, 3_600_000L, 12, Long.MAX_VALUE, 24);
 
     /** Rejects a negative history retention and a segment interval below 1 ms. */
     public BuiltInVersionedStore {
@@ -46,13 +35,9 @@ public record BuiltInVersionedStore(
 
     /** Returns a supplier whose segment interval is derived from the history retention. */
     static BuiltInVersionedStore of(String name, StoreLocation location, long historyRetentionMs) {
-        for (Steps steps : Steps.values()) {
-            if (historyRetentionMs <= steps.maxRetentionMs) {
-                long intervalMs = Math.max(MIN_SEGMENT_INTERVAL_MS, historyRetentionMs / steps.count);
-                return new BuiltInVersionedStore(name, location, historyRetentionMs, intervalMs);
-            }
-        }
-        throw new IllegalStateException("no steps for a retention of " + historyRetentionMs + " ms");
+        int segments = requireNonNull(SEGMENTS.ceilingEntry(historyRetentionMs)).getValue();
+        long intervalMs = Math.max(MIN_SEGMENT_INTERVAL_MS, historyRetentionMs / segments);
+        return new BuiltInVersionedStore(name, location, historyRetentionMs, intervalMs);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.streamwright.store.buffer;
 
+import com.google.common.primitives.Longs;
 import io.streamwright.log.LogRecord;
 import io.streamwright.store.committed.KeyRange;
 import io.streamwright.store.committed.StoreInvariantException;
@@ -7,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
+import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
@@ -78,10 +80,6 @@ public final class BufferFormat {
         return Arrays.copyOfRange(entry.get(), INDEXED_KEY_AT, entry.get().length);
     }
 
-    private static byte[] time(long streamTimeMs) {
-        return ByteBuffer.allocate(Long.BYTES).putLong(streamTimeMs).array();
-    }
-
     private static long time(byte @Nullable [] header) {
         return header == null ? NO_TIME_MS : ByteBuffer.wrap(header).getLong();
     }
@@ -101,7 +99,7 @@ public final class BufferFormat {
             return format;
         }
         Header[] all = Arrays.copyOf(format, format.length + 1);
-        all[format.length] = new RecordHeader(STREAM_TIME, time(streamTimeMs));
+        all[format.length] = new RecordHeader(STREAM_TIME, Longs.toByteArray(streamTimeMs));
         return all;
     }
 
@@ -109,7 +107,7 @@ public final class BufferFormat {
     public static long timeOf(LogRecord record) {
         byte[] update = record.value();
         long timeMs = update == null ? NO_TIME_MS : BufferedUpdate.timestampOf(update);
-        Header told = last(record, STREAM_TIME);
+        Header told = new RecordHeaders(record.headers()).lastHeader(STREAM_TIME);
         return told == null ? timeMs : Math.max(timeMs, time(told.value()));
     }
 
@@ -119,7 +117,7 @@ public final class BufferFormat {
      * @throws StoreInvariantException if the version is unsupported
      */
     public static void check(String store, LogRecord record) {
-        Header version = last(record, VERSION.key());
+        Header version = new RecordHeaders(record.headers()).lastHeader(VERSION.key());
         if (record.value() != null && (version == null || !Arrays.equals(version.value(), VERSION.value()))) {
             throw new StoreInvariantException("the changelog of store " + store + " has an update at offset "
                     + record.offset() + " in format "
@@ -127,15 +125,5 @@ public final class BufferFormat {
                     + ", only [3] is read: an old version of Kafka Streams wrote it. Let Kafka Streams run "
                     + "until it has emitted the buffered records, or reset the application");
         }
-    }
-
-    private static @Nullable Header last(LogRecord record, String name) {
-        Header found = null;
-        for (Header header : record.headers()) {
-            if (header.key().equals(name)) {
-                found = header;
-            }
-        }
-        return found;
     }
 }

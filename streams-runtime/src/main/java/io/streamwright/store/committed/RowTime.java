@@ -22,10 +22,7 @@ public final class RowTime {
 
     /** Returns the key under which the timestamp index lists a store entry: {@code timeMs} followed by {@code key}. */
     public static Bytes of(long timeMs, Bytes key) {
-        return Bytes.wrap(ByteBuffer.allocate(Long.BYTES + key.get().length)
-                .putLong(ordered(timeMs))
-                .put(key.get())
-                .array());
+        return Bytes.wrap(KeyBytes.withPrefix(ordered(timeMs), key.get()));
     }
 
     /** Flips the sign bit, so that unsigned byte order matches numeric order. */

@@ -1,5 +1,6 @@
 package io.streamwright.log.embedded.protocol;
 
+import com.google.common.base.Enums;
 import io.streamwright.bytes.FieldBytes;
 import io.streamwright.bytes.Varints;
 import java.nio.BufferUnderflowException;
@@ -87,12 +88,9 @@ public final class FieldReader {
     /** Reads a string and returns the enum constant of that name. */
     public <E extends Enum<E>> E readEnum(Class<E> type) {
         String name = readString();
-        for (E constant : type.getEnumConstants()) {
-            if (constant.name().equals(name)) {
-                return constant;
-            }
-        }
-        throw unreadable(type.getSimpleName() + " " + name);
+        return Enums.getIfPresent(type, name)
+                .toJavaUtil()
+                .orElseThrow(() -> unreadable(type.getSimpleName() + " " + name));
     }
 
     /** Checks that nothing is left to read. */
