@@ -1,5 +1,6 @@
 package io.streamwright.store.committed;
 
+import io.streamwright.KeyValue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -10,59 +11,32 @@ import org.apache.kafka.common.utils.Bytes;
  *
  * <p>Owner: the creating thread.
  */
-public final class CopiedEntries implements BytesIterator {
-    private final List<Entry> entries;
-    private int next;
+public final class CopiedEntries {
 
-    private CopiedEntries(List<Entry> entries) {
-        this.entries = entries;
-    }
+    private CopiedEntries() {}
 
     /** Returns an iterator without entries. */
-    public static CopiedEntries none() {
-        return new CopiedEntries(List.of());
+    public static BytesIterator none() {
+        return over(List.of());
     }
 
     /** Copies the remaining entries of an iterator, leaving it exhausted but open. */
-    public static CopiedEntries of(BytesIterator rest) {
-        List<Entry> entries = new ArrayList<>();
+    public static BytesIterator of(BytesIterator rest) {
+        List<KeyValue<Bytes, byte[]>> entries = new ArrayList<>();
         for (; rest.isValid(); rest.advance()) {
-            entries.add(new Entry(rest.key(), rest.value()));
+            entries.add(KeyValue.pair(rest.key(), rest.value()));
         }
-        return new CopiedEntries(entries);
+        return over(entries);
     }
 
     /** Copies a map in its iteration order. */
-    public static CopiedEntries of(Map<Bytes, byte[]> sorted) {
-        return new CopiedEntries(sorted.entrySet().stream()
-                .map(entry -> new Entry(entry.getKey(), entry.getValue()))
+    public static BytesIterator of(Map<Bytes, byte[]> sorted) {
+        return over(sorted.entrySet().stream()
+                .map(entry -> KeyValue.pair(entry.getKey(), entry.getValue()))
                 .toList());
     }
 
-    @Override
-    public boolean isValid() {
-        return next < entries.size();
+    private static BytesIterator over(List<KeyValue<Bytes, byte[]>> entries) {
+        return new EntryCursor(entries.iterator(), () -> {});
     }
-
-    @Override
-    public Bytes key() {
-        return entries.get(next).key;
-    }
-
-    @Override
-    public byte[] value() {
-        return entries.get(next).value;
-    }
-
-    @Override
-    public void advance() {
-        next++;
-    }
-
-    @Override
-    public void close() {
-        next = entries.size();
-    }
-
-    private record Entry(Bytes key, byte[] value) {}
 }

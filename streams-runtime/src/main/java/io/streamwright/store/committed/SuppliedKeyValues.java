@@ -1,13 +1,12 @@
 package io.streamwright.store.committed;
 
-import io.streamwright.KeyValue;
+import com.google.common.collect.Iterators;
 import io.streamwright.processor.StateStoreContext;
 import io.streamwright.state.KeyValueBytesStoreSupplier;
 import io.streamwright.state.KeyValueIterator;
 import io.streamwright.state.KeyValueStore;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
@@ -39,11 +38,19 @@ public record SuppliedKeyValues(KeyValueStore<Bytes, byte[]> store) implements S
     @Override
     public BytesIterator iterate(KeyRange range, boolean forward) {
         if (range.equals(KeyRange.ALL)) {
-            return new InRange(forward ? store.all() : store.reverseAll(), range);
+            return inRange(forward ? store.all() : store.reverseAll(), range);
         }
-        return new InRange(
+        return inRange(
                 forward ? store.range(range.start(), range.end()) : store.reverseRange(range.start(), range.end()),
                 range);
+    }
+
+    /**
+     * Restricts an iterator of the user's store to a half-open key range, by skipping the upper bound that {@code
+     * KeyValueStore.range} includes.
+     */
+    private static BytesIterator inRange(KeyValueIterator<Bytes, byte[]> entries, KeyRange range) {
+        return new EntryCursor(Iterators.filter(entries, entry -> range.contains(entry.key)), entries::close);
     }
 
     @Override
@@ -54,49 +61,5 @@ public record SuppliedKeyValues(KeyValueStore<Bytes, byte[]> store) implements S
     @Override
     public long approximateEntries() {
         return store.approximateNumEntries();
-    }
-
-    /**
-     * Restricts an iterator of the user's store to a half-open key range, by skipping the upper bound that {@code
-     * KeyValueStore.range} includes.
-     */
-    private static final class InRange implements BytesIterator {
-        private final KeyValueIterator<Bytes, byte[]> rest;
-        private final KeyRange range;
-        private @Nullable KeyValue<Bytes, byte[]> entry;
-
-        InRange(KeyValueIterator<Bytes, byte[]> rest, KeyRange range) {
-            this.rest = rest;
-            this.range = range;
-            advance();
-        }
-
-        @Override
-        public boolean isValid() {
-            return entry != null;
-        }
-
-        @Override
-        public Bytes key() {
-            return Objects.requireNonNull(entry).key;
-        }
-
-        @Override
-        public byte[] value() {
-            return Objects.requireNonNull(entry).value;
-        }
-
-        @Override
-        public void advance() {
-            do {
-                entry = rest.hasNext() ? rest.next() : null;
-            } while (entry != null && !range.contains(entry.key));
-        }
-
-        @Override
-        public void close() {
-            entry = null;
-            rest.close();
-        }
     }
 }
