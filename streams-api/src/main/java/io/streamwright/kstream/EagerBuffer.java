@@ -1,7 +1,6 @@
 package io.streamwright.kstream;
 
 import io.streamwright.kstream.Suppressed.EagerBufferConfig;
-import io.streamwright.kstream.Suppressed.StrictBufferConfig;
 import java.util.Map;
 
 /** Configures a suppression buffer that emits updates early when it is full. */
@@ -15,21 +14,6 @@ record EagerBuffer(BufferLimits limits) implements EagerBufferConfig {
     @Override
     public EagerBufferConfig withMaxBytes(long byteLimit) {
         return new EagerBuffer(limits.withMaxBytes(byteLimit));
-    }
-
-    @Override
-    public StrictBufferConfig withNoBound() {
-        return new StrictBuffer(limits.withNoBound().emittingEarly(false));
-    }
-
-    @Override
-    public StrictBufferConfig shutDownWhenFull() {
-        return new StrictBuffer(limits.emittingEarly(false));
-    }
-
-    @Override
-    public EagerBufferConfig emitEarlyWhenFull() {
-        return new EagerBuffer(limits.emittingEarly(true));
     }
 
     @Override

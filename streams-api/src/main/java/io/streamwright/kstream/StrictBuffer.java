@@ -1,6 +1,5 @@
 package io.streamwright.kstream;
 
-import io.streamwright.kstream.Suppressed.EagerBufferConfig;
 import io.streamwright.kstream.Suppressed.StrictBufferConfig;
 import java.util.Map;
 
@@ -15,21 +14,6 @@ record StrictBuffer(BufferLimits limits) implements StrictBufferConfig {
     @Override
     public StrictBufferConfig withMaxBytes(long byteLimit) {
         return new StrictBuffer(limits.withMaxBytes(byteLimit));
-    }
-
-    @Override
-    public StrictBufferConfig withNoBound() {
-        return new StrictBuffer(limits.withNoBound().emittingEarly(false));
-    }
-
-    @Override
-    public StrictBufferConfig shutDownWhenFull() {
-        return new StrictBuffer(limits.emittingEarly(false));
-    }
-
-    @Override
-    public EagerBufferConfig emitEarlyWhenFull() {
-        return new EagerBuffer(limits.emittingEarly(true));
     }
 
     @Override

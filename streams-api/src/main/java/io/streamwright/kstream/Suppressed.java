@@ -101,16 +101,22 @@ public sealed interface Suppressed<K extends @Nullable Object> extends NamedOper
         BC withMaxBytes(long byteLimit);
 
         /** Removes the limits, so that the buffer is limited only by the disk. */
-        StrictBufferConfig withNoBound();
+        default StrictBufferConfig withNoBound() {
+            return new StrictBuffer(BufferLimits.of(this).withNoBound().emittingEarly(false));
+        }
 
         /**
          * Fails on the update that exceeds a limit. The transaction is aborted, and the processing exception handler
          * decides what happens to the input record.
          */
-        StrictBufferConfig shutDownWhenFull();
+        default StrictBufferConfig shutDownWhenFull() {
+            return new StrictBuffer(BufferLimits.of(this).emittingEarly(false));
+        }
 
         /** Emits the oldest updates early when the buffer is full. */
-        EagerBufferConfig emitEarlyWhenFull();
+        default EagerBufferConfig emitEarlyWhenFull() {
+            return new EagerBuffer(BufferLimits.of(this).emittingEarly(true));
+        }
 
         /** Disables the changelog, so buffered updates are lost when the process exits. */
         BC withLoggingDisabled();
