@@ -2,9 +2,13 @@ package io.streamwright.dsl;
 
 import static java.util.Objects.requireNonNull;
 
+import io.streamwright.dsl.operator.AggregateStep;
 import io.streamwright.dsl.operator.AggregateStream;
 import io.streamwright.dsl.operator.TableRole;
 import io.streamwright.dsl.operator.WindowClosing;
+import io.streamwright.dsl.operator.window.AggregateSessions;
+import io.streamwright.dsl.operator.window.AggregateWindows;
+import io.streamwright.dsl.operator.window.SessionMerge;
 import io.streamwright.dsl.operator.window.Windowing;
 import io.streamwright.dsl.plan.Cogroup;
 import io.streamwright.dsl.plan.Effect;
@@ -14,21 +18,27 @@ import io.streamwright.dsl.settings.Materialization;
 import io.streamwright.dsl.settings.MaterializedSettings;
 import io.streamwright.dsl.settings.NamedSettings;
 import io.streamwright.dsl.settings.SerdePair;
+import io.streamwright.dsl.settings.WindowedSettings;
 import io.streamwright.kstream.Aggregator;
 import io.streamwright.kstream.CogroupedKStream;
+import io.streamwright.kstream.EmitStrategy;
 import io.streamwright.kstream.Initializer;
 import io.streamwright.kstream.KGroupedStream;
 import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Materialized;
+import io.streamwright.kstream.Merger;
 import io.streamwright.kstream.Named;
 import io.streamwright.kstream.SessionWindowedCogroupedKStream;
 import io.streamwright.kstream.SessionWindows;
 import io.streamwright.kstream.SlidingWindows;
 import io.streamwright.kstream.TimeWindowedCogroupedKStream;
 import io.streamwright.kstream.Window;
+import io.streamwright.kstream.Windowed;
 import io.streamwright.kstream.Windows;
 import io.streamwright.processor.api.ProcessorSupplier;
 import io.streamwright.state.KeyValueStore;
+import io.streamwright.state.SessionStore;
+import io.streamwright.state.WindowStore;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -161,5 +171,56 @@ final class PlannedCogroup<K extends @Nullable Object, VOut extends @Nullable Ob
         Repartition step = stream.repartition(topicPrefix, before);
         repartitions.put(stream, step);
         return step.id();
+    }
+
+    /** Implements {@code TimeWindowedCogroupedKStream} by adding each aggregation to the DSL's logical plan. */
+    private record PlannedCogroupWindows<K extends @Nullable Object, V extends @Nullable Object>(
+            PlannedCogroup<K, V> streams, Windowing windowing) implements TimeWindowedCogroupedKStream<K, V> {
+
+        @Override
+        public KTable<Windowed<K>, V> aggregate(
+                Initializer<V> initializer, Named named, Materialized<K, V, WindowStore<Bytes, byte[]>> materialized) {
+            requireNonNull(initializer, "initializer cannot be null");
+            WindowedSettings<K, V, ?> settings = WindowedSettings.ofWindows(materialized);
+            SerdePair<K, V> known = settings.serdes();
+            EmitStrategy emission = EmitStrategy.onWindowUpdate();
+            return streams.aggregate(
+                    named,
+                    settings.givenName(),
+                    storeName ->
+                            settings.in(storeName, known, windowing, emission).inWindows(windowing.definition()),
+                    new SerdePair<>(PlannedTimeWindows.windowed(known.key(), windowing), known.value()),
+                    Optional.of(PlannedTimeWindows.closing(windowing, emission)),
+                    (aggregator, role) -> AggregateWindows.aggregating(
+                            windowing, emission, AggregateStep.adding(initializer, aggregator), role));
+        }
+    }
+
+    /** Implements {@code SessionWindowedCogroupedKStream} by adding each aggregation to the DSL's logical plan. */
+    private record PlannedCogroupSessions<K extends @Nullable Object, V extends @Nullable Object>(
+            PlannedCogroup<K, V> streams, SessionWindows windows) implements SessionWindowedCogroupedKStream<K, V> {
+
+        @Override
+        public KTable<Windowed<K>, V> aggregate(
+                Initializer<V> initializer,
+                Merger<? super K, V> sessionMerger,
+                Named named,
+                Materialized<K, V, SessionStore<Bytes, byte[]>> materialized) {
+            SessionMerge<K, V> merge = SessionMerge.aggregating(
+                    requireNonNull(initializer, "initializer cannot be null"),
+                    requireNonNull(sessionMerger, "sessionMerger cannot be null"));
+            WindowedSettings<K, V, ?> settings = WindowedSettings.ofSessions(materialized);
+            SerdePair<K, V> known = settings.serdes();
+            EmitStrategy emission = EmitStrategy.onWindowUpdate();
+            return streams.aggregate(
+                    named,
+                    settings.givenName(),
+                    storeName -> settings.in(storeName, known, windows, emission)
+                            .inWindows(PlannedSessions.definition(windows)),
+                    new SerdePair<>(PlannedSessions.windowed(known.key()), known.value()),
+                    Optional.of(PlannedSessions.closing(windows, emission)),
+                    (aggregator, role) -> AggregateSessions.aggregating(
+                            windows, emission, merge, AggregateStep.adding(aggregator), role));
+        }
     }
 }

@@ -8,14 +8,19 @@ import io.streamwright.log.LogReader;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.MemberOptions;
 import io.streamwright.log.ReaderOptions;
+import io.streamwright.log.TransactionListing;
 import io.streamwright.log.WriterOptions;
 import io.streamwright.log.embedded.execution.CoordinatorOperations;
 import io.streamwright.log.embedded.execution.LeaveGroup;
 import io.streamwright.log.embedded.group.GroupMember;
 import io.streamwright.log.embedded.read.CommittedReader;
+import io.streamwright.log.embedded.read.PublishedTopics;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InvalidGroupIdException;
 
 /** A client of an embedded log. Thread-safe. */
@@ -98,6 +103,41 @@ final class EmbeddedLogClient implements LogClient {
             if (!log.isStopping()) {
                 log.post(new LeaveGroup(groupId, memberId));
             }
+        }
+    }
+
+    /** Serves committers on the embedded log. Thread-safe. */
+    private record EmbeddedGroupCommit(EmbeddedLogClient client, PublishedTopics topics) implements GroupCommitSupport {
+        @Override
+        public Writer openSharedWriter(WriterOptions options) {
+            return client.openWriter(options);
+        }
+
+        @Override
+        public RecordCheck recordCheck(TopicPartition partition) {
+            var unused = topics.view(partition); // throws if it does not exist
+            RecordLimit limit =
+                    RecordLimit.of(topics.existing(partition.topic()).spec());
+            return (timestamp, key, value, headers) -> {
+                long unusedBytes = limit.checkedSize(partition, timestamp, key, value, headers);
+            };
+        }
+
+        /** An id without an open transaction needs no fence, because the group has fenced its former member. */
+        @Override
+        public void fence(Set<String> transactionalIds, Duration transactionTimeout) {
+            for (TransactionListing last : client.topics().transactions()) {
+                if (last.startTimeMs().isPresent() && transactionalIds.contains(last.transactionalId())) {
+                    client.openWriter(new WriterOptions(
+                                    last.transactionalId(), transactionTimeout, EmbeddedLog.REPLY_TIMEOUT))
+                            .close();
+                }
+            }
+        }
+
+        @Override
+        public Set<String> instanceIds(String groupId) {
+            return Set.of();
         }
     }
 }

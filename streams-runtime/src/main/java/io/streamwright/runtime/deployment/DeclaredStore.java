@@ -1,10 +1,15 @@
 package io.streamwright.runtime.deployment;
 
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.SetMultimap;
+import com.google.common.collect.Streams;
+import com.google.common.graph.Traverser;
 import io.streamwright.assign.TaskLayout;
 import io.streamwright.state.SpecifiedStoreBuilder;
 import io.streamwright.state.StoreLocation;
 import io.streamwright.state.StoreSpec;
 import io.streamwright.topology.Blueprint;
+import io.streamwright.topology.SinkNode;
 import io.streamwright.topology.StoreContent;
 import io.streamwright.topology.StoreNode;
 import io.streamwright.topology.StoreRole;
@@ -17,6 +22,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * A store of the topology that is about to run, described for comparison with the stores of earlier runs.
@@ -105,5 +111,35 @@ record DeclaredStore(
                 Map.of(),
                 content.emitsOnClose(),
                 false);
+    }
+
+    /** Finds the topics that the results of a store's operators reach. They tell unnamed operators of one kind apart. */
+    private static final class StoreOutputs {
+
+        private final SetMultimap<String, String> successors = HashMultimap.create();
+        private final SetMultimap<String, String> topicsByNode = HashMultimap.create();
+
+        StoreOutputs(Blueprint topology, TaskLayout layout, String applicationId) {
+
+            SetMultimap<String, String> readers = HashMultimap.create();
+            layout.tasks()
+                    .forEach(task -> task.inputs().forEach((input, source) -> readers.put(input.topic(), source)));
+            for (SubTopology part : topology.subTopologies()) {
+                part.nodes().forEach(node -> node.parents().forEach(parent -> successors.put(parent, node.name())));
+            }
+            for (SinkNode sink : topology.sinks()) {
+                sink.topic().ifPresent(topic -> topicsByNode.put(sink.name(), topic.resolve(applicationId)));
+            }
+            topicsByNode.forEach((node, topic) -> successors.putAll(node, readers.get(topic)));
+        }
+
+        /** Leaves out topics with generated names, which change together with those of the stores. */
+        Set<String> of(StoreNode store) {
+            return Streams.stream(Traverser.<String>forGraph(successors::get).breadthFirst(store.processors()))
+                    .flatMap(node -> topicsByNode.get(node).stream())
+                    .filter(topic ->
+                            !DeclaredStore.GENERATED_NUMBER.matcher(topic).find())
+                    .collect(Collectors.toSet());
+        }
     }
 }

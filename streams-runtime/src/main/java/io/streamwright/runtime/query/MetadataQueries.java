@@ -337,4 +337,55 @@ public record MetadataQueries(
     }
 
     private record Input(String topic, int partitions) {}
+
+    /** A snapshot of one instance's host, stores and input partitions. */
+    private record LocalInstance(
+            HostInfo hostInfo,
+            Set<String> stateStoreNames,
+            Set<TopicPartition> topicPartitions,
+            Set<String> standbyStateStoreNames,
+            Set<TopicPartition> standbyTopicPartitions)
+            implements StreamsMetadata {
+        LocalInstance {
+            stateStoreNames = Set.copyOf(stateStoreNames);
+            topicPartitions = Set.copyOf(topicPartitions);
+            standbyStateStoreNames = Set.copyOf(standbyStateStoreNames);
+            standbyTopicPartitions = Set.copyOf(standbyTopicPartitions);
+        }
+
+        @Override
+        public String host() {
+            return hostInfo.host();
+        }
+
+        @Override
+        public int port() {
+            return hostInfo.port();
+        }
+    }
+
+    /**
+     * A snapshot of a local thread and its tasks.
+     */
+    private record LocalWorker(
+            String clientId,
+            String threadName,
+            String threadState,
+            String consumerClientId,
+            String restoreConsumerClientId,
+            Set<String> producerClientIds,
+            Set<TaskMetadata> activeTasks,
+            Set<TaskMetadata> standbyTasks)
+            implements ThreadMetadata {
+        LocalWorker {
+            producerClientIds = Set.copyOf(producerClientIds);
+            activeTasks = Set.copyOf(activeTasks);
+            standbyTasks = Set.copyOf(standbyTasks);
+        }
+
+        @Override
+        public String adminClientId() {
+            return clientId + "-admin";
+        }
+    }
 }
