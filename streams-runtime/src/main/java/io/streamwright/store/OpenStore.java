@@ -54,9 +54,14 @@ record OpenStore(
             ValueLayout values = layout.valueLayout();
             Function<Overlay.Write, Header[]> headers = keys.headers(bytes, values);
             changes.forEachWrite(write -> {
-                StoreKeys.Logged record = keys.toChangelog(write, values);
-                if (record != null) {
-                    writer.append(changelog, record.timestamp(), record.key(), record.value(), headers.apply(write));
+                byte[] key = keys.changelogKey(write);
+                if (key != null) {
+                    writer.append(
+                            changelog,
+                            keys.changelogTimestamp(write, values),
+                            key,
+                            keys.changelogValue(write, values),
+                            headers.apply(write));
                 }
             });
         }
@@ -140,7 +145,7 @@ record OpenStore(
 
     /** Returns whether any of the changes produces a changelog record. */
     private boolean isLogged(Overlay changes) {
-        return changes.anyWrite(write -> keys.toChangelog(write, layout.valueLayout()) != null);
+        return changes.anyWrite(write -> keys.changelogKey(write) != null);
     }
 
     /** Returns the error for a changelog offset below the one that the store has already reached. */

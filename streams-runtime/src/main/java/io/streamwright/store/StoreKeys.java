@@ -23,9 +23,18 @@ public interface StoreKeys {
      */
     String format();
 
-    /** Returns the changelog record for a write, or null if the write is not logged. */
-    @Nullable
-    Logged toChangelog(Overlay.Write write, ValueLayout values);
+    /** Returns the key of the changelog record for a write; null if the write is not logged. */
+    byte @Nullable [] changelogKey(Overlay.Write write);
+
+    /** Returns the value of that record; null for a tombstone. */
+    default byte @Nullable [] changelogValue(Overlay.Write write, ValueLayout values) {
+        byte[] stored = write.value();
+        return stored == null ? null : values.value(stored);
+    }
+
+    default long changelogTimestamp(Overlay.Write write, ValueLayout values) {
+        return values.timestamp(write.value(), write.timestamp());
+    }
 
     /** Returns the changelog headers for each write of the store's open transaction, which must be complete. */
     default Function<Overlay.Write, Header[]> headers(TransactionalStore store, ValueLayout values) {
@@ -36,7 +45,9 @@ public interface StoreKeys {
      * Returns the range of store keys to delete because the committing transaction moves them out of retention; empty
      * if there is none.
      */
-    Optional<KeyRange> expiredRange(TransactionalStore store);
+    default Optional<KeyRange> expiredRange(TransactionalStore store) {
+        return Optional.empty();
+    }
 
     /**
      * Converts changelog records to a store update, ignoring records without a key.
@@ -52,22 +63,6 @@ public interface StoreKeys {
         return false;
     }
 
-    /**
-     * A serialized changelog record.
-     *
-     * @param value null for a tombstone
-     * @param timestamp ms since the epoch
-     */
-    record Logged(byte[] key, byte @Nullable [] value, long timestamp) {
-
-        /** Creates a record from the value and timestamp of a write. */
-        public static Logged of(byte[] key, Overlay.Write write, ValueLayout values) {
-            byte[] stored = write.value();
-            return new Logged(
-                    key, stored == null ? null : values.value(stored), values.timestamp(stored, write.timestamp()));
-        }
-    }
-
     /** Uses the same keys in store and changelog. */
     final class Plain implements StoreKeys {
         private Plain() {}
@@ -78,13 +73,8 @@ public interface StoreKeys {
         }
 
         @Override
-        public Logged toChangelog(Overlay.Write write, ValueLayout values) {
-            return Logged.of(write.key(), write, values);
-        }
-
-        @Override
-        public Optional<KeyRange> expiredRange(TransactionalStore store) {
-            return Optional.empty();
+        public byte[] changelogKey(Overlay.Write write) {
+            return write.key();
         }
 
         @Override

@@ -236,20 +236,17 @@ public final class StoreSerdes<K, V> {
             return null;
         }
         Headers headers = headers(stored, LogRecord.NO_HEADERS);
-        return shape.wrap(valueIn(stored, headers), layout.timeOf(stored), headers);
+        V value = headers == null ? valueIn(stored) : values.deserialize(store, topic, headers, layout.value(stored));
+        return shape.wrap(value, layout.timeOf(stored), headers);
     }
 
     /** Deserializes the value alone. Returns null if the deserializer does. */
+    @SuppressWarnings("unchecked") // V is the type of the serde
     @Nullable
     V valueIn(byte[] stored) {
-        return valueIn(stored, headers(stored, LogRecord.NO_HEADERS));
-    }
-
-    @SuppressWarnings("unchecked") // V is the type of the serde
-    private @Nullable V valueIn(byte[] stored, @Nullable Headers headers) {
         return holdsLongs && layout.hasLongValue(stored)
                 ? (V) Long.valueOf(layout.longValue(stored))
-                : values.deserialize(store, topic, headers, layout.value(stored));
+                : values.deserialize(store, topic, headers(stored, LogRecord.NO_HEADERS), layout.value(stored));
     }
 
     private @Nullable Headers headers(byte @Nullable [] stored, Header[] ofDeletion) {

@@ -309,9 +309,8 @@ final class SuppressionBuffer<K, V> extends TypedStore<K, V>
     record Keys(String store) implements StoreKeys {
 
         @Override
-        public @Nullable Logged toChangelog(Overlay.Write write, ValueLayout values) {
-            byte[] key = BufferFormat.key(write.key());
-            return key == null ? null : Logged.of(key, write, values);
+        public byte @Nullable [] changelogKey(Overlay.Write write) {
+            return BufferFormat.key(write.key());
         }
 
         @Override
@@ -319,11 +318,6 @@ final class SuppressionBuffer<K, V> extends TypedStore<K, V>
             Overlay.Write latest = bytes.open().latest();
             long timeMs = BufferSummary.of(bytes.get(BufferSummary.KEY)).streamTimeMs();
             return write -> BufferFormat.headers(write.value(), write == latest, timeMs);
-        }
-
-        @Override
-        public Optional<KeyRange> expiredRange(TransactionalStore bytes) {
-            return Optional.empty();
         }
 
         @Override

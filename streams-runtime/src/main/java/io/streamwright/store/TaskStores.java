@@ -3,6 +3,8 @@ package io.streamwright.store;
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Lists;
+import com.google.common.collect.MultimapBuilder;
+import com.google.common.collect.Multimaps;
 import io.streamwright.WaitingWindows;
 import io.streamwright.errors.InvalidStateStoreException;
 import io.streamwright.errors.ProcessorStateException;
@@ -560,19 +562,16 @@ public final class TaskStores implements AutoCloseable {
         }
         long startNanos = Clock.system().nanoTime();
         // Validate all updates before writing any.
-        Map<CommittedStorage, List<StoreUpdate>> updates = new LinkedHashMap<>();
+        ListMultimap<CommittedStorage, StoreUpdate> updates =
+                MultimapBuilder.linkedHashKeys().arrayListValues().build();
         for (OpenStore store : stores.values()) {
-            List<StoreUpdate> changed = store.update(nextOffsets, upToDateAtMs, options);
-            if (!changed.isEmpty()) {
-                updates.computeIfAbsent(store.storage(), any -> new ArrayList<>())
-                        .addAll(changed);
-            }
+            updates.putAll(store.storage(), store.update(nextOffsets, upToDateAtMs, options));
             store.bytes().beforeWrite();
         }
         view.commit(consumed, () -> {
-            updates.forEach(CommittedStorage::write);
+            Multimaps.asMap(updates).forEach(CommittedStorage::write);
             for (OpenStore store : stores.values()) {
-                store.checkpoints().written(updates.getOrDefault(store.storage(), List.of()));
+                store.checkpoints().written(updates.get(store.storage()));
             }
         });
         long elapsedNanos = Clock.system().nanoTime() - startNanos;

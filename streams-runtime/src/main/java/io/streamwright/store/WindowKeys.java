@@ -58,28 +58,43 @@ record WindowKeys(WindowLayout layout, StoreBytes entries) implements StoreKeys 
     }
 
     @Override
-    public @Nullable Logged toChangelog(Overlay.Write write, ValueLayout values) {
-        Bytes stored = Bytes.wrap(write.key());
-        if (stored.equals(Emitted.KEY)) {
-            return emittedRecord(write);
+    public byte @Nullable [] changelogKey(Overlay.Write write) {
+        if (isEmitted(write)) {
+            return Emitted.changelogKey(layout.spec().form());
         }
-        byte[] key = stored.equals(WindowHeader.KEY) ? null : layout.toChangelog(stored);
-        return key == null ? null : Logged.of(key, write, values);
+        Bytes stored = Bytes.wrap(write.key());
+        return stored.equals(WindowHeader.KEY) ? null : layout.toChangelog(stored);
     }
 
-    /** Takes the store's newest timestamp, because earlier releases derive their stream time from all records. */
-    private Logged emittedRecord(Overlay.Write write) {
-        WindowHeader header = Objects.requireNonNull(WindowHeader.of(entries.get(WindowHeader.KEY)));
-        return new Logged(
-                Emitted.changelogKey(layout.spec().form()),
-                layout.droppedMs(header) > 0 ? new byte[0] : null,
-                header.newestMs() >= 0 ? header.newestMs() : Math.max(0, write.timestamp()));
+    @Override
+    public byte @Nullable [] changelogValue(Overlay.Write write, ValueLayout values) {
+        if (isEmitted(write)) {
+            return layout.droppedMs(header()) > 0 ? new byte[0] : null;
+        }
+        return StoreKeys.super.changelogValue(write, values);
+    }
+
+    @Override
+    public long changelogTimestamp(Overlay.Write write, ValueLayout values) {
+        if (isEmitted(write)) {
+            // The store's newest timestamp, because earlier releases derive their stream time from all records.
+            return header().newestMs() >= 0 ? header().newestMs() : Math.max(0, write.timestamp());
+        }
+        return StoreKeys.super.changelogTimestamp(write, values);
+    }
+
+    private static boolean isEmitted(Overlay.Write write) {
+        return Arrays.equals(write.key(), Emitted.KEY.get());
+    }
+
+    private WindowHeader header() {
+        return Objects.requireNonNull(WindowHeader.of(entries.get(WindowHeader.KEY)));
     }
 
     @Override
     public Function<Overlay.Write, Header[]> headers(TransactionalStore store, ValueLayout values) {
         Function<Overlay.Write, Header[]> ofWindow = StoreKeys.super.headers(store, values);
-        Function<Overlay.Write, Header[]> ofRow = write -> Arrays.equals(write.key(), Emitted.KEY.get())
+        Function<Overlay.Write, Header[]> ofRow = write -> isEmitted(write)
                 ? new Header[] {new RecordHeader(Emitted.HEADER, write.value())}
                 : ofWindow.apply(write);
         long fromMs = WindowHeader.retainedFromMs(store.get(WindowHeader.KEY));

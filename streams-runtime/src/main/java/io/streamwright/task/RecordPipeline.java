@@ -288,6 +288,7 @@ final class RecordPipeline implements TransactionParticipant {
         if (!units.run(
                 () -> Verdicts.idOf(queue.partition(), raw.offset()),
                 earlier,
+                faults.skipsWholeRecords(),
                 () -> queue.source().process(record))) {
             time.resetToMark(queue);
             context.cursor().moveTo(null);

@@ -148,14 +148,11 @@ public final class Task {
 
     /** Handles the result of an asynchronous call that the task's transaction made, such as a commit or an abort. */
     public void on(TransactionEvent event, long nowMs) {
-        guarded(() -> event.deliver(nowMs), nowMs);
-    }
 
-    private void guarded(Runnable action, long nowMs) {
         owner.check();
         watch.turnStarted(nowMs);
         try {
-            action.run();
+            event.deliver(nowMs);
         } catch (Throwable e) {
             failed(e, nowMs);
         } finally {
@@ -233,7 +230,7 @@ public final class Task {
      */
     public void commit(long nowMs) {
         context.requestCommit();
-        guarded(() -> commitIfFull(nowMs), nowMs);
+        on(this::commitIfFull, nowMs);
     }
 
     /** Returns whether the task would process input now, or after its commit in flight. */

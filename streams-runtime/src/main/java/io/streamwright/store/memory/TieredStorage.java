@@ -124,7 +124,7 @@ public final class TieredStorage implements CommittedStorage {
             for (StoreUpdate update : updates) {
                 named(update.store()).prepareChange(update.dropped());
             }
-            writeBehind.applyWhole(() -> changes.forEach(this::apply));
+            writeBehind.applyWhole(changes, this::apply);
             if (!changed.stream().allMatch(TieredStore::writesBehind)) {
                 writeBehind.writeNow();
             } else if (isFlushDue()) {

@@ -14,6 +14,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -61,10 +62,10 @@ final class WriteBehind implements AutoCloseable {
     }
 
     /** Applies a commit to memory. If that fails halfway, as when the heap runs out, nothing more is written to disk. */
-    void applyWhole(Runnable commit) {
+    void applyWhole(List<CommitChanges> commit, Consumer<CommitChanges> apply) {
         requireWhole();
         isTorn = true;
-        commit.run();
+        commit.forEach(apply);
         isTorn = false;
     }
 

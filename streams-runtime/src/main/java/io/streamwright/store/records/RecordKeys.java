@@ -10,7 +10,6 @@ import io.streamwright.store.committed.StoreUpdate;
 import io.streamwright.store.committed.ValueLayout;
 import io.streamwright.store.view.StoreBytes;
 import java.util.List;
-import java.util.Optional;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
@@ -38,13 +37,8 @@ public final class RecordKeys implements StoreKeys {
     }
 
     @Override
-    public @Nullable Logged toChangelog(Overlay.Write write, ValueLayout values) {
-        return Bytes.wrap(write.key()).equals(RecordClock.KEY) ? null : Logged.of(write.key(), write, values);
-    }
-
-    @Override
-    public Optional<KeyRange> expiredRange(TransactionalStore store) {
-        return Optional.empty();
+    public byte @Nullable [] changelogKey(Overlay.Write write) {
+        return Bytes.wrap(write.key()).equals(RecordClock.KEY) ? null : write.key();
     }
 
     @Override

@@ -11,7 +11,7 @@ import io.streamwright.store.committed.StoreUpdate;
 import io.streamwright.store.committed.ValueLayout;
 import io.streamwright.store.view.StoreBytes;
 import java.util.List;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.function.Function;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.utils.Bytes;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Converts between the entries of a versioned store and changelog records. As in Kafka Streams, each version is one
- * record with the version's timestamp.
+ * record with the version's timestamp. No key range expires at once, since each put removes a few expired versions.
  *
  * @param supplier provides the history retention
  */
@@ -50,27 +50,23 @@ public record VersionedKeys(BuiltInVersionedStore supplier) implements StoreKeys
     }
 
     /**
-     * Returns the changelog record for a write of a version. Returns null for index and metadata entries, and for the
+     * Returns the changelog key for a write of a version. Returns null for index and metadata entries, and for the
      * removal of an expired version, which is left to log compaction.
      */
     @Override
-    public @Nullable Logged toChangelog(Overlay.Write write, ValueLayout values) {
-        byte[] stored = write.value();
+    public byte @Nullable [] changelogKey(Overlay.Write write) {
         Bytes key = Bytes.wrap(write.key());
-        if (stored == null || !VersionedLayout.isVersion(key)) {
-            return null;
-        }
-        return new Logged(
-                VersionedLayout.keyOf(key), VersionedLayout.fromStored(stored), VersionedLayout.timestampOf(key));
+        return write.value() == null || !VersionedLayout.isVersion(key) ? null : VersionedLayout.keyOf(key);
     }
 
-    /**
-     * Returns empty: a versioned store has no key range to delete at once, since each put removes a few expired
-     * versions.
-     */
     @Override
-    public Optional<KeyRange> expiredRange(TransactionalStore store) {
-        return Optional.empty();
+    public byte @Nullable [] changelogValue(Overlay.Write write, ValueLayout values) {
+        return VersionedLayout.fromStored(Objects.requireNonNull(write.value()));
+    }
+
+    @Override
+    public long changelogTimestamp(Overlay.Write write, ValueLayout values) {
+        return VersionedLayout.timestampOf(Bytes.wrap(write.key()));
     }
 
     @Override

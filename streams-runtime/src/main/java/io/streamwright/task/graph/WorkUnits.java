@@ -30,12 +30,12 @@ public final class WorkUnits {
         this.faults = faults;
     }
 
-    /** Runs a unit, and returns false if it was skipped whole. */
-    public boolean run(Supplier<Object> id, EarlierEffects earlier, Runnable work) {
-        return run(id, earlier, faults.skipsWholeRecords(), work);
-    }
-
-    private boolean run(Supplier<Object> id, EarlierEffects earlier, boolean isWhole, Runnable work) {
+    /**
+     * Runs a unit, and returns false if it was skipped whole.
+     *
+     * @param isWhole whether a skip ends the unit, and not only the failing step
+     */
+    public boolean run(Supplier<Object> id, EarlierEffects earlier, boolean isWhole, Runnable work) {
         long effectsBefore = task.cursor().effects();
         if (isWhole) {
             task.clocks().mark();

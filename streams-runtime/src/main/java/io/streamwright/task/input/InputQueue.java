@@ -116,7 +116,9 @@ public final class InputQueue {
 
     /** Notes that a commit starts at the consumed offset. */
     public void sealed() {
-        keepFrom(consumedOffset());
+        if (kept != null) {
+            keepFrom(consumedOffset());
+        }
     }
 
     private void keepFrom(long offset) {

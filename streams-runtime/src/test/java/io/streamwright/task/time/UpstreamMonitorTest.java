@@ -255,7 +255,7 @@ class UpstreamMonitorTest {
         endOffsets.put(source(1), 2L);
         time.poll(clock.nowMs(), false);
         operatorClock.observe(receivedMs);
-        time.advance(((SharedClock) operatorClock)::advance, (node, timeMs) -> {});
+        time.advance(((SharedClock) operatorClock)::advance, () -> {}, (node, timeMs) -> {});
         assertThat(operatorClock.timeMs()).isEqualTo(1_000);
 
         for (; clock.nowMs() < 1_000; clock.advanceMs(EventTime.POLL_INTERVAL_MS)) {
