@@ -76,6 +76,7 @@ public final class RecordSteps {
     }
 
     /** Implements {@code KTable.toStream}. */
+    @SuppressWarnings("NullAway") // it does not see the nullable type argument in the result of the lambda
     public static <K, V> FixedKeyProcessorSupplier<K, Change<V>, @Nullable V> newValues() {
         return () -> new ValueStep<K, Change<V>, @Nullable V>() {
             @Override
