@@ -186,7 +186,7 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
                     value,
                     headers.length == 0 ? null : Arrays.asList(headers));
             destination.countSent();
-            Callback callback = DeadLetterHeaders.areIn(headers)
+            Callback callback = headers.length > 0 && DeadLetterHeaders.areIn(headers)
                     ? learningLimit(open, partition.topic(), bytes, destination)
                     : destination;
             var sent = destination.check().fingerprints
@@ -487,8 +487,8 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
             throw KafkaFailures.ofAbort(transactionalId, failure);
         }
         ended(open);
-        if (open.isOlderThan(
-                timeoutNanos, clock.nanoTime())) { // a restarting broker may have aborted it, and skipped the markers
+        if (open.isOlderThan(timeoutNanos, clock.nanoTime())) {
+            // A restarting broker may have aborted it, and skipped the markers.
             var unused = markers.settle(
                     Set.of(transactionalId), options, open.targets().group());
         }

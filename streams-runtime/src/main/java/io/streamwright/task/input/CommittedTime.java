@@ -90,7 +90,9 @@ public record CommittedTime(long partitionTime, Map<String, Long> closings, Save
 
     /** Returns the offset metadata that has nothing but a partition time. */
     public static String encode(long partitionTime) {
-        return Base64.getEncoder().encodeToString(start(partitionTime, 0).array());
+        ByteBuffer bytes = ByteBuffer.allocate(1 + Long.BYTES);
+        bytes.put(VERSION).putLong(partitionTime);
+        return Base64.getEncoder().encodeToString(bytes.array());
     }
 
     /** Encodes this as offset metadata. */
@@ -99,17 +101,14 @@ public record CommittedTime(long partitionTime, Map<String, Long> closings, Save
         if (size == 0) {
             return encode(partitionTime);
         }
-        ByteBuffer bytes = start(partitionTime, Integer.BYTES + size).putInt(closings.size());
+        ByteBuffer bytes = ByteBuffer.allocate(1 + Long.BYTES + Integer.BYTES + size);
+        bytes.put(VERSION).putLong(partitionTime).putInt(closings.size());
         closings.forEach((store, closeMs) -> {
             byte[] name = store.getBytes(StandardCharsets.UTF_8);
             bytes.putInt(name.length).put(name).putLong(closeMs);
         });
         saved.writeTo(bytes);
         return Base64.getEncoder().encodeToString(bytes.array());
-    }
-
-    private static ByteBuffer start(long partitionTime, int moreBytes) {
-        return ByteBuffer.allocate(1 + Long.BYTES + moreBytes).put(VERSION).putLong(partitionTime);
     }
 
     /**
