@@ -134,9 +134,9 @@ record OpenStore(
 
     /** Notes how far the windows of the committed store reach at its position. Other stores note nothing. */
     void mark() {
-        if (keys instanceof WindowKeys windows && definition.writesChangelog()) {
+        if (keys instanceof WindowKeys windows) {
             WindowHeader header = windows.committed(bytes);
-            if (header.observedMs() >= 0) {
+            storage.store(name()).noteNewest(header.observedMs(), header.form().suffixBytes()); if (header.observedMs() >= 0 && layout.hasOwnChangelog()) {
                 checkpoints.mark(
                         header.observedMs(), windows.layout().firstLiveMs(header) - definition.extraRetentionMs());
             }

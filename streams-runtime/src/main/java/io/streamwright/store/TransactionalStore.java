@@ -212,14 +212,17 @@ public class TransactionalStore implements StoreBytes {
 
     /** Opens a snapshot iterator, which later writes and commits do not affect. */
     @Override
-    public MergedIterator iterate(KeyRange range, boolean forward) {
+    public MergedIterator iterate(KeyRange range, boolean forward) { return iterateSince(Long.MIN_VALUE, range, forward); }
+
+/** Like {@link #iterate}, but may leave out windows before a time. */
+MergedIterator iterateSince(long fromMs, KeyRange range, boolean forward) {
         check();
         List<Change> changes = List.of();
         if (!range.isEmpty()) {
             List<Change> older = committing == null ? List.of() : committing.slice(range, forward);
             changes = MergedIterator.merge(older, open.slice(range, forward), forward);
         }
-        return track(changes, committed.iterate(range, forward), forward);
+        return track(changes, committed.iterateSince(fromMs, range, forward), forward);
     }
 
     /**

@@ -14,7 +14,17 @@ public interface CommittedStore {
     /** Returns an iterator over a range, in ascending key order if {@code forward} is true. */
     BytesIterator iterate(KeyRange range, boolean forward);
 
-    long approximateEntries();
+    /** Like {@link #iterate}, but may leave out rows whose {@linkplain #noteNewest time} is before {@code fromMs}. */
+default BytesIterator iterateSince(long fromMs, KeyRange range, boolean forward) { return iterate(range, forward); }
+
+/**
+ * Notes that the keys have a time, and that none so far is later than {@code newestMs}. Called by the writing thread.
+ *
+ * @param suffixBytes how far before the end of a key its time starts; a shorter key has none
+ */
+default void noteNewest(long newestMs, int suffixBytes) {}
+
+long approximateEntries();
 
     /** Returns whether open iterators are unaffected by later writes. */
     boolean hasSnapshotIterators();

@@ -1,5 +1,8 @@
 package io.streamwright.store.memory;
 
+import com.google.common.primitives.Longs;
+import java.util.stream.LongStream;
+import io.streamwright.store.committed.KeyBytes;
 import com.google.common.collect.Lists;
 import io.streamwright.store.committed.BytesIterator;
 import io.streamwright.store.committed.Checkpoint;
@@ -19,22 +22,26 @@ import org.jspecify.annotations.Nullable;
 /**
  * The part of one store's committed state that is in memory.
  *
- * <p>Three rules hold: <ul> <li>An entry in memory is the last committed one for its key. <li>Every key at or above
- * {@code completeFrom} is in memory if it exists. Scans and lookups of absent keys in that range need no disk access.
- * Window keys start with their time, so the range covers the newest windows. <li>For any other key the disk has the
- * last committed value, once any pending range deletion or spill has reached it. </ul>
+ * <p>Three rules hold:
+ *
+ * <ul>
+ *   <li>An entry in memory is the last committed one for its key.
+ *   <li>A key is <em>covered</em> if it is at or above {@code completeFrom}, or has a time after {@code completeAfterMs}. A covered
+ *       key is in memory if it exists, so scans and lookups of such keys need no disk access.
+ *   <li>For any other key the disk has the last committed value, once any pending range deletion or spill has reached it.
+ * </ul>
  *
  * <p>Guarded by the lock of the task's storage.
  */
 final class ResidentEntries {
-    private static final byte[] LOWEST_KEY = {};
+    private static final byte[] LOWEST_KEY = {}; private static final long NO_TIME = Long.MIN_VALUE;
     private static final int MIN_COMPACTED_BYTES = 4 << 10;
     private static final int TOUCHED_KEYS = 256;
     private static final int LOAD_ENTRIES = 512;
     private static final int LOAD_BYTES = 256 << 10;
     /**
      * The threshold that selects the eviction policy. A store with more than one range scan per this many entries since
-     * its last eviction evicts its lowest keys, rather than its unread entries.
+     * its last eviction evicts its oldest rows or lowest keys, rather than its unread entries.
      */
     private static final int ENTRIES_PER_SCAN = 64;
 
@@ -44,7 +51,13 @@ final class ResidentEntries {
     /** The key at and above which all of the store's entries are in memory; null while no such key is known. */
     private byte @Nullable [] completeFrom;
 
-    private OptionalLong position;
+    /** The time after which all windows are in memory. The keys of a segment are in no order of time, and it can be hours long. */
+private long completeAfterMs = Long.MAX_VALUE;
+
+/** How far before its end a key has its time. A shorter key has none. */
+private int suffixBytes = Integer.MAX_VALUE;
+
+private OptionalLong position;
     private @Nullable Checkpoint checkpoint;
     private boolean isDirty;
     /**
@@ -53,7 +66,8 @@ final class ResidentEntries {
      */
     private @Nullable KeyRange dropped;
 
-    private long scans;
+    // The scans since the last eviction, and the latest time at which one began.
+private long scans; private long scannedFromMs = NO_TIME;
 
     ResidentEntries(String name, OptionalLong position) {
         this.name = name;
@@ -79,7 +93,23 @@ final class ResidentEntries {
                 && (completeFrom.length == 0 || (key != null && Arrays.compareUnsigned(completeFrom, key.get()) <= 0));
     }
 
-    /** Returns whether all entries are in memory. Safe without the lock, though the result may be stale. */
+    /** Returns whether a key is in memory if it exists. */
+boolean covers(byte[] key) {
+return (completeFrom != null && Arrays.compareUnsigned(completeFrom, key) <= 0) || (key.length >= suffixBytes && KeyBytes.longAt(key, key.length - suffixBytes) > completeAfterMs); }
+
+/** See {@link CommittedStore#noteNewest}. Any later row comes through memory. */
+void noteNewest(long newestMs, int newSuffixBytes) { suffixBytes = newSuffixBytes; completeAfterMs = Math.min(completeAfterMs, newestMs); }
+
+private long timeOf(int address) { EntryArena arena = table.arena(); return arena.keyLength(address) < suffixBytes ? NO_TIME : arena.longInKey(address, suffixBytes); }
+
+/** Counts a scan of the rows from a time on, and returns whether they are all in memory. */
+boolean startScan(KeyRange range, long fromMs) {
+boolean isCovered = fromMs > completeAfterMs || isCompleteFrom(range.start());
+scans += isCovered || fromMs != NO_TIME ? 1 : 0; // time covers more as it passes
+scannedFromMs = Math.max(scannedFromMs, fromMs);
+return isCovered; }
+
+/** Returns whether all entries are in memory. Safe without the lock, though the result may be stale. */
     boolean isComplete() {
         byte[] from = completeFrom;
         return from != null && from.length == 0;
@@ -87,10 +117,10 @@ final class ResidentEntries {
 
     /**
      * Passes the address of each entry in a range to {@code visitor} until it returns false, and returns whether it
-     * accepted them all. The range must be entirely in memory.
+     * accepted them all. Call {@link #startScan} first.
      */
     boolean scan(KeyRange range, boolean forward, IntPredicate visitor) {
-        scans++;
+        
         return table.order().scan(range, forward, visitor);
     }
 
@@ -115,7 +145,7 @@ final class ResidentEntries {
                 table.prefetch(keys);
             }
             for (byte[] key : keys) {
-                table.putDirty(key, changes.values().get(next++), isCompleteFrom(Bytes.wrap(key)));
+                table.putDirty(key, changes.values().get(next++), covers(key));
             }
         }
         position = OptionalLong.of(update.position());
@@ -214,25 +244,36 @@ final class ResidentEntries {
         // Small tables consist mostly of unused space. Freeing at least one entry guarantees progress.
         long excessBytes = Math.max(1, table.liveBytes() - keptBytes);
         if (scans * ENTRIES_PER_SCAN > table.values()) {
-            evictLowestKeys(excessBytes);
+            evictScanned(excessBytes);
         } else {
             evictUnreferenced(excessBytes);
         }
-        scans = 0;
+        scans = 0; scannedFromMs = NO_TIME;
     }
 
     /**
-     * Frees {@code excessBytes} by evicting all tombstones and then the lowest keys. This keeps the keys in memory
-     * contiguous, since a scan cannot use a range with gaps.
-     */
-    private void evictLowestKeys(long excessBytes) {
-        EntryArena arena = table.arena();
-        Victims victims =
-                new Victims(excessBytes - bytesOf(address -> arena.isTombstone(address) && !arena.isDirty(address)));
-        table.order();
-        replaceTable(table.copy(
-                address -> arena.isDirty(address) || (!arena.isTombstone(address) && !victims.take(address))));
-    }
+ * Frees {@code excessBytes} by evicting all tombstones and then the oldest rows, if scans have moved on from those, or else the
+ * lowest keys. Either keeps the rest contiguous, since a scan cannot use a range with gaps.
+ */
+private void evictScanned(long excessBytes) {
+EntryArena arena = table.arena();
+long rowBytes = excessBytes - bytesOf(address -> arena.isTombstone(address) && !arena.isDirty(address));
+long oldMs = scannedFromMs == NO_TIME ? Long.MAX_VALUE : timeOfOldest(rowBytes);
+IntPredicate mayGo = oldMs < scannedFromMs ? address -> timeOf(address) != NO_TIME && timeOf(address) <= oldMs : any -> true;
+Victims victims = new Victims(rowBytes);
+table.order();
+replaceTable(table.copy(address -> arena.isDirty(address) || (!arena.isTombstone(address) && !(mayGo.test(address) && victims.take(address)))));
+}
+
+/** Returns the time up to which the clean rows take about so many bytes; {@link Long#MAX_VALUE} if there are none. */
+private long timeOfOldest(long bytes) {
+EntryArena arena = table.arena();
+IntPredicate isCleanRow = address -> !arena.isDirty(address) && !arena.isTombstone(address) && timeOf(address) != NO_TIME;
+LongStream.Builder all = LongStream.builder();
+arena.forEach(address -> { if (isCleanRow.test(address)) { all.add(timeOf(address)); } });
+long[] times = all.build().sorted().toArray();
+return times.length == 0 ? Long.MAX_VALUE : times[(int) Longs.constrainToRange(times.length * bytes / bytesOf(isCleanRow), 0, times.length - 1)];
+}
 
     /**
      * Frees {@code excessBytes} with a second-chance policy: the oldest entries that were not read since the last
@@ -263,7 +304,7 @@ final class ResidentEntries {
     /** Forgets all entries. None may be dirty, unless the store on disk is closed. */
     void clear(OptionalLong diskPosition) {
         table = new EntryTable();
-        completeFrom = null;
+        completeFrom = null; completeAfterMs = Long.MAX_VALUE;
         position = diskPosition;
         checkpoint = null;
     }
@@ -272,8 +313,7 @@ final class ResidentEntries {
     record Unwritten(StoreUpdate update, EntryArena arena) {}
 
     /**
-     * Selects entries for eviction up to a number of bytes, and shrinks the key range that is known to be entirely in
-     * memory to exclude them.
+     * Selects entries for eviction up to a number of bytes, which are then no longer covered.
      */
     private final class Victims {
         private long wantedBytes;
@@ -286,7 +326,7 @@ final class ResidentEntries {
             if (wantedBytes <= 0) {
                 return false;
             }
-            wantedBytes -= table.arena().sizeBytes(address);
+            wantedBytes -= table.arena().sizeBytes(address); completeAfterMs = Math.max(completeAfterMs, timeOf(address));
             if (isInCompleteRange(address)) {
                 byte[] key = table.arena().key(address);
                 completeFrom = Arrays.copyOf(key, key.length + 1);

@@ -98,7 +98,7 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
                 table.arena().referenced(address, true);
                 return table.arena().value(address);
             }
-            if (resident.isCompleteFrom(key)) {
+            if (resident.covers(key.get())) {
                 return null;
             }
         } finally {
@@ -141,7 +141,7 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
         if (address != EntryArena.NONE) {
             return resident.table().arena().value(address);
         }
-        return resident.isCompleteFrom(key) ? null : disk.get(key);
+        return resident.covers(key.get()) ? null : disk.get(key);
     }
 
     @Override
@@ -167,7 +167,7 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
                     / Math.max(1, resident.table().liveBytes());
             for (byte[] key : keys) {
                 if (missing.size() < maxKeys
-                        && !resident.isCompleteFrom(Bytes.wrap(key))
+                        && !resident.covers(key)
                         && resident.table().find(key) == EntryArena.NONE) {
                     missing.add(Bytes.wrap(key));
                 }
@@ -217,8 +217,13 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
 
     @Override
     public BytesIterator iterate(KeyRange range, boolean forward) {
-        return new Scan(range, forward);
-    }
+        return iterateSince(Long.MIN_VALUE, range, forward); }
+
+@Override
+public BytesIterator iterateSince(long fromMs, KeyRange range, boolean forward) { return new Scan(fromMs, range, forward); }
+
+@Override
+public void noteNewest(long newestMs, int suffixBytes) { if (writesBehind()) { lock.exclusively(() -> resident.noteNewest(newestMs, suffixBytes)); } }
 
     @Override
     public long approximateEntries() {
@@ -435,7 +440,7 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
      * not entirely in memory or a commit arrives. Used by one thread.
      */
     private final class Scan implements BytesIterator, MemoryReader {
-        private final boolean forward;
+        private final long fromMs; private final boolean forward;
         private final List<KeyValue<Bytes, byte[]>> batch = new ArrayList<>(FIRST_SCAN_ENTRIES);
         private long batchBytes;
         private int next;
@@ -449,7 +454,7 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
          */
         private @Nullable BytesIterator onDisk;
 
-        Scan(KeyRange range, boolean forward) {
+        Scan(long fromMs, KeyRange range, boolean forward) { this.fromMs = fromMs;
             this.forward = forward;
             this.rest = range;
             refill(range, FIRST_SCAN_ENTRIES);
@@ -465,7 +470,7 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
                     return;
                 }
                 readers.remove(this);
-                if (!resident.isCompleteFrom(range.start())) {
+                if (!resident.startScan(range, fromMs)) {
                     syncDisk();
                     countMiss();
                     moveToDisk();
@@ -566,7 +571,7 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
         public BytesIterator iterate(KeyRange range, boolean forward) {
             lock.exclusive().lock();
             try {
-                return onDisk == null ? new Scan(range, forward) : onDisk.iterate(range, forward);
+                return onDisk == null ? new Scan(Long.MIN_VALUE, range, forward) : onDisk.iterate(range, forward);
             } finally {
                 lock.exclusive().unlock();
             }

@@ -61,8 +61,8 @@ public enum KeyForm {
         return code;
     }
 
-    /** Returns how many bytes follow the serialized key. */
-    int suffixBytes() {
+    /** Returns how many bytes follow the serialized key. They start with the time. */
+public int suffixBytes() {
         return suffixBytes;
     }
 
