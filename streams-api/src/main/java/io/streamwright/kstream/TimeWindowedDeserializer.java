@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.errors.SerializationException;
+import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.serialization.Deserializer;
 import org.jspecify.annotations.Nullable;
 
@@ -16,22 +17,22 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <T> the keys
  */
-public class TimeWindowedDeserializer<T> extends AbstractWindowedDeserializer<T> implements Deserializer<Windowed<T>> {
+public class TimeWindowedDeserializer<T> implements Deserializer<Windowed<T>> {
 
     /** Name of the setting that says how large the windows are, in ms. */
     public static final String WINDOW_SIZE_MS_CONFIG = "window.size.ms";
 
     /** The setting for the class of the inner key deserializer. */
-    public static final String WINDOWED_INNER_DESERIALIZER_CLASS = INNER_CLASS;
+    public static final String WINDOWED_INNER_DESERIALIZER_CLASS = "windowed.inner.deserializer.class";
 
     private static final int SEQUENCE_BYTES = Integer.BYTES;
+
+    private @Nullable Deserializer<T> inner;
     private @Nullable Long windowSize;
     private boolean isChangelogTopic;
 
     /** Creates an instance that must be set up with {@code configure} before use. */
-    public TimeWindowedDeserializer() {
-        super(null);
-    }
+    public TimeWindowedDeserializer() {}
 
     /**
      * Wraps the given key deserializer.
@@ -39,7 +40,7 @@ public class TimeWindowedDeserializer<T> extends AbstractWindowedDeserializer<T>
      * @param windowSize in milliseconds; null if it will be configured
      */
     public TimeWindowedDeserializer(Deserializer<T> inner, @Nullable Long windowSize) {
-        super(inner);
+        this.inner = inner;
         this.windowSize = windowSize;
     }
 
@@ -69,7 +70,8 @@ public class TimeWindowedDeserializer<T> extends AbstractWindowedDeserializer<T>
             throw new IllegalArgumentException(
                     "the window size is missing: pass it to the constructor, or set " + WINDOW_SIZE_MS_CONFIG);
         }
-        super.configure(configs, isKey);
+        inner = InnerSerde.configured(configs, WINDOWED_INNER_DESERIALIZER_CLASS, Deserializer.class, inner);
+        inner.configure(configs, isKey);
     }
 
     private static Long sizeOf(Object size) {
@@ -83,8 +85,21 @@ public class TimeWindowedDeserializer<T> extends AbstractWindowedDeserializer<T>
     }
 
     @Override
-    byte[] keyOf(String topic, byte[] data) {
-        int length = data.length - suffixBytes();
+    public @Nullable Windowed<T> deserialize(String topic, byte @Nullable [] data) {
+        return isEmpty(data) ? null : windowed(inner().deserialize(topic, keyOf(topic, data)), data);
+    }
+
+    @Override
+    public @Nullable Windowed<T> deserialize(String topic, Headers headers, byte @Nullable [] data) {
+        return isEmpty(data) ? null : windowed(inner().deserialize(topic, headers, keyOf(topic, data)), data);
+    }
+
+    private static boolean isEmpty(byte @Nullable [] data) {
+        return data == null || data.length == 0;
+    }
+
+    private byte[] keyOf(String topic, byte @Nullable [] data) {
+        int length = Objects.requireNonNull(data).length - suffixBytes();
         if (length < 0) {
             throw new SerializationException("topic " + topic + " has a key of " + data.length
                     + " bytes, which is too short for a time-windowed key");
@@ -96,12 +111,24 @@ public class TimeWindowedDeserializer<T> extends AbstractWindowedDeserializer<T>
         return Long.BYTES + (isChangelogTopic ? SEQUENCE_BYTES : 0);
     }
 
-    @Override
-    Windowed<T> windowed(T key, String topic, byte[] data) {
-        long start = ByteBuffer.wrap(data).getLong(data.length - suffixBytes());
+    private Windowed<T> windowed(T key, byte @Nullable [] data) {
+        byte[] bytes = Objects.requireNonNull(data);
+        long start = ByteBuffer.wrap(bytes).getLong(bytes.length - suffixBytes());
         Long size = Objects.requireNonNull(
                 windowSize, "the window size is missing: pass it to the constructor, or call configure");
         return new Windowed<>(key, TimeWindow.ofSize(start, size));
+    }
+
+    private Deserializer<T> inner() {
+        return Objects.requireNonNull(
+                inner, "the inner deserializer is missing: pass it to the constructor, or call configure");
+    }
+
+    @Override
+    public void close() {
+        if (inner != null) {
+            inner.close();
+        }
     }
 
     /** Sets whether keys come from a window store's changelog, where a sequence number follows the window start. */
