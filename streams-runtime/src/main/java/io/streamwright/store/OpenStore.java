@@ -136,7 +136,8 @@ record OpenStore(
     void mark() {
         if (keys instanceof WindowKeys windows) {
             WindowHeader header = windows.committed(bytes);
-            storage.store(name()).noteNewest(header.observedMs(), header.form().suffixBytes()); if (header.observedMs() >= 0 && layout.hasOwnChangelog()) {
+            storage.store(name()).noteNewest(header.observedMs(), header.form().suffixBytes());
+            if (header.observedMs() >= 0 && layout.hasOwnChangelog()) {
                 checkpoints.mark(
                         header.observedMs(), windows.layout().firstLiveMs(header) - definition.extraRetentionMs());
             }

@@ -212,10 +212,12 @@ public class TransactionalStore implements StoreBytes {
 
     /** Opens a snapshot iterator, which later writes and commits do not affect. */
     @Override
-    public MergedIterator iterate(KeyRange range, boolean forward) { return iterateSince(Long.MIN_VALUE, range, forward); }
+    public MergedIterator iterate(KeyRange range, boolean forward) {
+        return iterateSince(Long.MIN_VALUE, range, forward);
+    }
 
-/** Like {@link #iterate}, but may leave out windows before a time. */
-MergedIterator iterateSince(long fromMs, KeyRange range, boolean forward) {
+    /** Like {@link #iterate}, but may leave out windows before a time. */
+    MergedIterator iterateSince(long fromMs, KeyRange range, boolean forward) {
         check();
         List<Change> changes = List.of();
         if (!range.isEmpty()) {

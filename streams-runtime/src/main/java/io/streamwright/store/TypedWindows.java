@@ -307,11 +307,14 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V>
         List<StoreIterator> opened = new ArrayList<>(ascending.size());
         for (int index = 0; index < ascending.size(); index++) {
             KeyRange range = ascending.get(forward ? index : ascending.size() - 1 - index);
-            if (!(binding.bytes() instanceof TransactionalStore store)) { opened.add(binding.bytes().iterate(range, forward));
-} else if (times.fromMs > earlierWindowsMs(store)) {
-// While a backlog is processed, a transaction spans much event time, and most searches stay within it.
-opened.add(store.iterateOpen(range, forward));
-} else { opened.add(store.iterateSince(times.fromMs, range, forward)); }
+            if (!(binding.bytes() instanceof TransactionalStore store)) {
+                opened.add(binding.bytes().iterate(range, forward));
+            } else if (times.fromMs > earlierWindowsMs(store)) {
+                // While a backlog is processed, a transaction spans much event time, and most searches stay within it.
+                opened.add(store.iterateOpen(range, forward));
+            } else {
+                opened.add(store.iterateSince(times.fromMs, range, forward));
+            }
         }
         binding.meter().get().stop(start);
         return opened;

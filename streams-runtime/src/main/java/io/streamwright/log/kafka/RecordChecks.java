@@ -70,7 +70,7 @@ final class RecordChecks {
     }
 
     /**
-     * Returns the check for one transaction's records in a partition.
+     * Returns the check for the records in a partition.
      *
      * @throws UnknownTopicOrPartitionException if the partition does not exist
      */

@@ -15,16 +15,18 @@ public interface CommittedStore {
     BytesIterator iterate(KeyRange range, boolean forward);
 
     /** Like {@link #iterate}, but may leave out rows whose {@linkplain #noteNewest time} is before {@code fromMs}. */
-default BytesIterator iterateSince(long fromMs, KeyRange range, boolean forward) { return iterate(range, forward); }
+    default BytesIterator iterateSince(long fromMs, KeyRange range, boolean forward) {
+        return iterate(range, forward);
+    }
 
-/**
- * Notes that the keys have a time, and that none so far is later than {@code newestMs}. Called by the writing thread.
- *
- * @param suffixBytes how far before the end of a key its time starts; a shorter key has none
- */
-default void noteNewest(long newestMs, int suffixBytes) {}
+    /**
+     * Notes that the keys have a time, and that none so far is later than {@code newestMs}. Called by the writing thread.
+     *
+     * @param suffixBytes how far before the end of a key its time starts; a shorter key has none
+     */
+    default void noteNewest(long newestMs, int suffixBytes) {}
 
-long approximateEntries();
+    long approximateEntries();
 
     /** Returns whether open iterators are unaffected by later writes. */
     boolean hasSnapshotIterators();

@@ -171,9 +171,11 @@ final class EntryArena implements KeyOrder.Keys {
     }
 
     /** Returns the big-endian number that starts some bytes before the end of a key. */
-long longInKey(int address, int suffixBytes) { return KeyBytes.longAt(chunk(address), keyEnd(address) - suffixBytes); }
+    long longInKey(int address, int suffixBytes) {
+        return KeyBytes.longAt(chunk(address), keyEnd(address) - suffixBytes);
+    }
 
-int keyHash(int address) {
+    int keyHash(int address) {
         return KeyBytes.hash(chunk(address), keyStart(address), keyEnd(address));
     }
 

@@ -1,12 +1,11 @@
 package io.streamwright.store.memory;
 
-import com.google.common.primitives.Longs;
-import java.util.stream.LongStream;
-import io.streamwright.store.committed.KeyBytes;
 import com.google.common.collect.Lists;
+import com.google.common.primitives.Longs;
 import io.streamwright.store.committed.BytesIterator;
 import io.streamwright.store.committed.Checkpoint;
 import io.streamwright.store.committed.CommittedStore;
+import io.streamwright.store.committed.KeyBytes;
 import io.streamwright.store.committed.KeyRange;
 import io.streamwright.store.committed.StoreUpdate;
 import io.streamwright.topology.Prefetch;
@@ -16,6 +15,7 @@ import java.util.LongSummaryStatistics;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.IntPredicate;
+import java.util.stream.LongStream;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +34,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Guarded by the lock of the task's storage.
  */
 final class ResidentEntries {
-    private static final byte[] LOWEST_KEY = {}; private static final long NO_TIME = Long.MIN_VALUE;
+    private static final byte[] LOWEST_KEY = {};
+    private static final long NO_TIME = Long.MIN_VALUE;
     private static final int MIN_COMPACTED_BYTES = 4 << 10;
     private static final int TOUCHED_KEYS = 256;
     private static final int LOAD_ENTRIES = 512;
@@ -52,12 +53,12 @@ final class ResidentEntries {
     private byte @Nullable [] completeFrom;
 
     /** The time after which all windows are in memory. The keys of a segment are in no order of time, and it can be hours long. */
-private long completeAfterMs = Long.MAX_VALUE;
+    private long completeAfterMs = Long.MAX_VALUE;
 
-/** How far before its end a key has its time. A shorter key has none. */
-private int suffixBytes = Integer.MAX_VALUE;
+    /** How far before its end a key has its time. A shorter key has none. */
+    private int suffixBytes = Integer.MAX_VALUE;
 
-private OptionalLong position;
+    private OptionalLong position;
     private @Nullable Checkpoint checkpoint;
     private boolean isDirty;
     /**
@@ -67,7 +68,8 @@ private OptionalLong position;
     private @Nullable KeyRange dropped;
 
     // The scans since the last eviction, and the latest time at which one began.
-private long scans; private long scannedFromMs = NO_TIME;
+    private long scans;
+    private long scannedFromMs = NO_TIME;
 
     ResidentEntries(String name, OptionalLong position) {
         this.name = name;
@@ -94,22 +96,31 @@ private long scans; private long scannedFromMs = NO_TIME;
     }
 
     /** Returns whether a key is in memory if it exists. */
-boolean covers(byte[] key) {
-return (completeFrom != null && Arrays.compareUnsigned(completeFrom, key) <= 0) || (key.length >= suffixBytes && KeyBytes.longAt(key, key.length - suffixBytes) > completeAfterMs); }
+    boolean covers(byte[] key) {
+        return (completeFrom != null && Arrays.compareUnsigned(completeFrom, key) <= 0)
+                || (key.length >= suffixBytes && KeyBytes.longAt(key, key.length - suffixBytes) > completeAfterMs);
+    }
 
-/** See {@link CommittedStore#noteNewest}. Any later row comes through memory. */
-void noteNewest(long newestMs, int newSuffixBytes) { suffixBytes = newSuffixBytes; completeAfterMs = Math.min(completeAfterMs, newestMs); }
+    /** See {@link CommittedStore#noteNewest}. Any later row comes through memory. */
+    void noteNewest(long newestMs, int newSuffixBytes) {
+        suffixBytes = newSuffixBytes;
+        completeAfterMs = Math.min(completeAfterMs, newestMs);
+    }
 
-private long timeOf(int address) { EntryArena arena = table.arena(); return arena.keyLength(address) < suffixBytes ? NO_TIME : arena.longInKey(address, suffixBytes); }
+    private long timeOf(int address) {
+        EntryArena arena = table.arena();
+        return arena.keyLength(address) < suffixBytes ? NO_TIME : arena.longInKey(address, suffixBytes);
+    }
 
-/** Counts a scan of the rows from a time on, and returns whether they are all in memory. */
-boolean startScan(KeyRange range, long fromMs) {
-boolean isCovered = fromMs > completeAfterMs || isCompleteFrom(range.start());
-scans += isCovered || fromMs != NO_TIME ? 1 : 0; // time covers more as it passes
-scannedFromMs = Math.max(scannedFromMs, fromMs);
-return isCovered; }
+    /** Counts a scan of the rows from a time on, and returns whether they are all in memory. */
+    boolean startScan(KeyRange range, long fromMs) {
+        boolean isCovered = fromMs > completeAfterMs || isCompleteFrom(range.start());
+        scans += isCovered || fromMs != NO_TIME ? 1 : 0; // time covers more as it passes
+        scannedFromMs = Math.max(scannedFromMs, fromMs);
+        return isCovered;
+    }
 
-/** Returns whether all entries are in memory. Safe without the lock, though the result may be stale. */
+    /** Returns whether all entries are in memory. Safe without the lock, though the result may be stale. */
     boolean isComplete() {
         byte[] from = completeFrom;
         return from != null && from.length == 0;
@@ -120,7 +131,7 @@ return isCovered; }
      * accepted them all. Call {@link #startScan} first.
      */
     boolean scan(KeyRange range, boolean forward, IntPredicate visitor) {
-        
+
         return table.order().scan(range, forward, visitor);
     }
 
@@ -248,32 +259,42 @@ return isCovered; }
         } else {
             evictUnreferenced(excessBytes);
         }
-        scans = 0; scannedFromMs = NO_TIME;
+        scans = 0;
+        scannedFromMs = NO_TIME;
     }
 
     /**
- * Frees {@code excessBytes} by evicting all tombstones and then the oldest rows, if scans have moved on from those, or else the
- * lowest keys. Either keeps the rest contiguous, since a scan cannot use a range with gaps.
- */
-private void evictScanned(long excessBytes) {
-EntryArena arena = table.arena();
-long rowBytes = excessBytes - bytesOf(address -> arena.isTombstone(address) && !arena.isDirty(address));
-long oldMs = scannedFromMs == NO_TIME ? Long.MAX_VALUE : timeOfOldest(rowBytes);
-IntPredicate mayGo = oldMs < scannedFromMs ? address -> timeOf(address) != NO_TIME && timeOf(address) <= oldMs : any -> true;
-Victims victims = new Victims(rowBytes);
-table.order();
-replaceTable(table.copy(address -> arena.isDirty(address) || (!arena.isTombstone(address) && !(mayGo.test(address) && victims.take(address)))));
-}
+     * Frees {@code excessBytes} by evicting all tombstones and then the oldest rows, if scans have moved on from those, or else the
+     * lowest keys. Either keeps the rest contiguous, since a scan cannot use a range with gaps.
+     */
+    private void evictScanned(long excessBytes) {
+        EntryArena arena = table.arena();
+        long rowBytes = excessBytes - bytesOf(address -> arena.isTombstone(address) && !arena.isDirty(address));
+        long oldMs = scannedFromMs == NO_TIME ? Long.MAX_VALUE : timeOfOldest(rowBytes);
+        IntPredicate mayGo =
+                oldMs < scannedFromMs ? address -> timeOf(address) != NO_TIME && timeOf(address) <= oldMs : any -> true;
+        Victims victims = new Victims(rowBytes);
+        table.order();
+        replaceTable(table.copy(address -> arena.isDirty(address)
+                || (!arena.isTombstone(address) && !(mayGo.test(address) && victims.take(address)))));
+    }
 
-/** Returns the time up to which the clean rows take about so many bytes; {@link Long#MAX_VALUE} if there are none. */
-private long timeOfOldest(long bytes) {
-EntryArena arena = table.arena();
-IntPredicate isCleanRow = address -> !arena.isDirty(address) && !arena.isTombstone(address) && timeOf(address) != NO_TIME;
-LongStream.Builder all = LongStream.builder();
-arena.forEach(address -> { if (isCleanRow.test(address)) { all.add(timeOf(address)); } });
-long[] times = all.build().sorted().toArray();
-return times.length == 0 ? Long.MAX_VALUE : times[(int) Longs.constrainToRange(times.length * bytes / bytesOf(isCleanRow), 0, times.length - 1)];
-}
+    /** Returns the time up to which the clean rows take about so many bytes; {@link Long#MAX_VALUE} if there are none. */
+    private long timeOfOldest(long bytes) {
+        EntryArena arena = table.arena();
+        IntPredicate isCleanRow =
+                address -> !arena.isDirty(address) && !arena.isTombstone(address) && timeOf(address) != NO_TIME;
+        LongStream.Builder all = LongStream.builder();
+        arena.forEach(address -> {
+            if (isCleanRow.test(address)) {
+                all.add(timeOf(address));
+            }
+        });
+        long[] times = all.build().sorted().toArray();
+        return times.length == 0
+                ? Long.MAX_VALUE
+                : times[(int) Longs.constrainToRange(times.length * bytes / bytesOf(isCleanRow), 0, times.length - 1)];
+    }
 
     /**
      * Frees {@code excessBytes} with a second-chance policy: the oldest entries that were not read since the last
@@ -304,7 +325,8 @@ return times.length == 0 ? Long.MAX_VALUE : times[(int) Longs.constrainToRange(t
     /** Forgets all entries. None may be dirty, unless the store on disk is closed. */
     void clear(OptionalLong diskPosition) {
         table = new EntryTable();
-        completeFrom = null; completeAfterMs = Long.MAX_VALUE;
+        completeFrom = null;
+        completeAfterMs = Long.MAX_VALUE;
         position = diskPosition;
         checkpoint = null;
     }
@@ -326,7 +348,8 @@ return times.length == 0 ? Long.MAX_VALUE : times[(int) Longs.constrainToRange(t
             if (wantedBytes <= 0) {
                 return false;
             }
-            wantedBytes -= table.arena().sizeBytes(address); completeAfterMs = Math.max(completeAfterMs, timeOf(address));
+            wantedBytes -= table.arena().sizeBytes(address);
+            completeAfterMs = Math.max(completeAfterMs, timeOf(address));
             if (isInCompleteRange(address)) {
                 byte[] key = table.arena().key(address);
                 completeFrom = Arrays.copyOf(key, key.length + 1);

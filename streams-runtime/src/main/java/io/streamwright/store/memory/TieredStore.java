@@ -217,13 +217,20 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
 
     @Override
     public BytesIterator iterate(KeyRange range, boolean forward) {
-        return iterateSince(Long.MIN_VALUE, range, forward); }
+        return iterateSince(Long.MIN_VALUE, range, forward);
+    }
 
-@Override
-public BytesIterator iterateSince(long fromMs, KeyRange range, boolean forward) { return new Scan(fromMs, range, forward); }
+    @Override
+    public BytesIterator iterateSince(long fromMs, KeyRange range, boolean forward) {
+        return new Scan(fromMs, range, forward);
+    }
 
-@Override
-public void noteNewest(long newestMs, int suffixBytes) { if (writesBehind()) { lock.exclusively(() -> resident.noteNewest(newestMs, suffixBytes)); } }
+    @Override
+    public void noteNewest(long newestMs, int suffixBytes) {
+        if (writesBehind()) {
+            lock.exclusively(() -> resident.noteNewest(newestMs, suffixBytes));
+        }
+    }
 
     @Override
     public long approximateEntries() {
@@ -440,7 +447,8 @@ public void noteNewest(long newestMs, int suffixBytes) { if (writesBehind()) { l
      * not entirely in memory or a commit arrives. Used by one thread.
      */
     private final class Scan implements BytesIterator, MemoryReader {
-        private final long fromMs; private final boolean forward;
+        private final long fromMs;
+        private final boolean forward;
         private final List<KeyValue<Bytes, byte[]>> batch = new ArrayList<>(FIRST_SCAN_ENTRIES);
         private long batchBytes;
         private int next;
@@ -454,7 +462,8 @@ public void noteNewest(long newestMs, int suffixBytes) { if (writesBehind()) { l
          */
         private @Nullable BytesIterator onDisk;
 
-        Scan(long fromMs, KeyRange range, boolean forward) { this.fromMs = fromMs;
+        Scan(long fromMs, KeyRange range, boolean forward) {
+            this.fromMs = fromMs;
             this.forward = forward;
             this.rest = range;
             refill(range, FIRST_SCAN_ENTRIES);

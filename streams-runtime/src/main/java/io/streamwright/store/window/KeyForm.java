@@ -62,7 +62,7 @@ public enum KeyForm {
     }
 
     /** Returns how many bytes follow the serialized key. They start with the time. */
-public int suffixBytes() {
+    public int suffixBytes() {
         return suffixBytes;
     }
 

@@ -124,7 +124,8 @@ final class SinkStep extends GraphNode {
             fixed = new Destination(only.topic().resolve(task.environment().applicationId()));
             return fixed;
         }
-        var extractor = (TopicNameExtractor<Object, Object>) ((SinkNode.ChosenTopic) target).extractor();
+        TopicNameExtractor<@Nullable Object, @Nullable Object> extractor =
+                (TopicNameExtractor<@Nullable Object, @Nullable Object>) ((SinkNode.ChosenTopic) target).extractor();
         try {
             String topic = extractor.extract(record.key(), record.value(), new RecordSnapshot(task.cursor()));
             if (topic == null) {

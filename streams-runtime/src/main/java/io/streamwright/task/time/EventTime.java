@@ -165,8 +165,9 @@ public final class EventTime implements TableGate.Upstream {
     }
 
     /**
-     * Decides whether a result can depend on the next few readings. Time does not pass the newest record, so none can while that is
-     * far from the first held result. Operators that emit every update need time only to drop late records and to expire state.
+     * Decides whether a result can depend on the next few readings. Time does not pass the newest record, so that is unlikely
+     * while this is far from the first held result. If time leaps, the result waits for one slow reading. Operators that emit every
+     * update need time only to drop late records and to expire state.
      */
     private void decideUrgency() {
         if (outputs.isEmpty() && !advancesWhenIdle) {
@@ -329,10 +330,10 @@ public final class EventTime implements TableGate.Upstream {
      * their cached and due results.
      *
      * @param visitNodes advances each node's event time and flushes its cache, parents first
-     * @param flushCaches takes its place if no node waits for time
+     * @param emitPending takes its place if no node waits for time
      * @param punctuateNode runs the named processor's punctuations that are due at a stream time
      */
-    public void advance(Runnable visitNodes, Runnable flushCaches, ObjLongConsumer<String> punctuateNode) {
+    public void advance(Runnable visitNodes, Runnable emitPending, ObjLongConsumer<String> punctuateNode) {
         if (needsReadings) {
             applyReadings();
         }
@@ -345,7 +346,7 @@ public final class EventTime implements TableGate.Upstream {
                 streamTimeLimitMs = watermarkMs().orElse(Long.MAX_VALUE);
             }
         } else {
-            flushCaches.run();
+            emitPending.run();
         }
         if (!outputs.isEmpty()) {
             clocks.readInputs();

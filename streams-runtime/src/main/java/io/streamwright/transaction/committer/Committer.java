@@ -277,7 +277,12 @@ final class Committer implements SteppedLoop {
         }
         current.silentSinceMs = nowMs;
         Set<TopicPartition> silent = unacknowledged.keySet();
-        queue.stalled(current.bundle, silent);
+        synchronized (current) {
+            if (current.commitDeadlineMs != NEVER) {
+                return; // they have just been acknowledged
+            }
+            queue.stalled(current.bundle, silent);
+        }
         if (!(hasExpired || holdsUpACommit(silent)) || !current.giveUpUnlessDecided()) {
             return;
         }

@@ -61,12 +61,11 @@ final class EarliestCloses {
         }
 
         /**
-         * Returns an upper bound for the timestamps of the unmatched records; negative if there are certainly none.
-         *
-         * @param observedMs the highest timestamp that the join has seen
+         * Returns an upper bound for the timestamps of the unmatched records up to {@code observedMs}; negative if there are
+         * certainly none.
          */
         long newestUnmatchedMs(long observedMs) {
-            return entries > 0 ? observedMs : uncountedUpToMs;
+            return entries > 0 ? observedMs : Math.min(observedMs, uncountedUpToMs);
         }
 
         /**
