@@ -87,7 +87,7 @@ final class TimedRowsInMemoryTest {
         IntStream.range(0, KEYS).forEach(id -> checkScan(disk.store(STORE), id, 0, true));
     }
 
-    private static long before(int timeMs, Random random) {
+    private static int before(int timeMs, Random random) {
         return timeMs - random.nextInt(Math.min(timeMs, 1 << random.nextInt(7)));
     }
 
