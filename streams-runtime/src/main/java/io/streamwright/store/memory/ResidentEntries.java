@@ -69,6 +69,7 @@ final class ResidentEntries {
 
     // The scans since the last eviction, and the latest time at which one began.
     private long scans;
+    private long coveredScans;
     private long scannedFromMs = NO_TIME;
 
     ResidentEntries(String name, OptionalLong position) {
@@ -115,7 +116,8 @@ final class ResidentEntries {
     /** Counts a scan of the rows from a time on, and returns whether they are all in memory. */
     boolean startScan(KeyRange range, long fromMs) {
         boolean isCovered = fromMs > completeAfterMs || isCompleteFrom(range.start());
-        scans += isCovered || fromMs != NO_TIME ? 1 : 0; // time covers more as it passes
+        scans++;
+        coveredScans += isCovered ? 1 : 0;
         scannedFromMs = Math.max(scannedFromMs, fromMs);
         return isCovered;
     }
@@ -181,6 +183,7 @@ final class ResidentEntries {
         former.recycle();
     }
 
+    /** Being covered by time is not enough: {@link #loadMore} could read the row while its deletion is on the way to disk. */
     private boolean isRedundantTombstone(int address) {
         EntryArena arena = table.arena();
         return arena.isTombstone(address) && arena.state(address) == EntryArena.CLEAN && isInCompleteRange(address);
@@ -254,29 +257,35 @@ final class ResidentEntries {
         long keptBytes = table.arena().bytes() / 2;
         // Small tables consist mostly of unused space. Freeing at least one entry guarantees progress.
         long excessBytes = Math.max(1, table.liveBytes() - keptBytes);
-        if (scans * ENTRIES_PER_SCAN > table.values()) {
-            evictScanned(excessBytes);
+        boolean isScannedByTime = scannedFromMs != NO_TIME && scans * ENTRIES_PER_SCAN > table.values();
+        long oldMs = isScannedByTime ? timeOfOldest(beyondTombstones(excessBytes)) : Long.MAX_VALUE;
+        if (oldMs < scannedFromMs) {
+            evictInKeyOrder(excessBytes, address -> timeOf(address) != NO_TIME && timeOf(address) <= oldMs);
+        } else if (coveredScans * ENTRIES_PER_SCAN > table.values()) {
+            evictInKeyOrder(excessBytes, any -> true);
         } else {
             evictUnreferenced(excessBytes);
         }
         scans = 0;
+        coveredScans = 0;
         scannedFromMs = NO_TIME;
     }
 
     /**
-     * Frees {@code excessBytes} by evicting all tombstones and then the oldest rows, if scans have moved on from those, or else the
-     * lowest keys. Either keeps the rest contiguous, since a scan cannot use a range with gaps.
+     * Frees {@code excessBytes} by evicting all tombstones and then the lowest keys among those that may go. This keeps the rest
+     * contiguous, since a scan cannot use a range with gaps.
      */
-    private void evictScanned(long excessBytes) {
+    private void evictInKeyOrder(long excessBytes, IntPredicate mayGo) {
         EntryArena arena = table.arena();
-        long rowBytes = excessBytes - bytesOf(address -> arena.isTombstone(address) && !arena.isDirty(address));
-        long oldMs = scannedFromMs == NO_TIME ? Long.MAX_VALUE : timeOfOldest(rowBytes);
-        IntPredicate mayGo =
-                oldMs < scannedFromMs ? address -> timeOf(address) != NO_TIME && timeOf(address) <= oldMs : any -> true;
-        Victims victims = new Victims(rowBytes);
+        Victims victims = new Victims(beyondTombstones(excessBytes));
         table.order();
         replaceTable(table.copy(address -> arena.isDirty(address)
                 || (!arena.isTombstone(address) && !(mayGo.test(address) && victims.take(address)))));
+    }
+
+    private long beyondTombstones(long excessBytes) {
+        EntryArena arena = table.arena();
+        return excessBytes - bytesOf(address -> arena.isTombstone(address) && !arena.isDirty(address));
     }
 
     /** Returns the time up to which the clean rows take about so many bytes; {@link Long#MAX_VALUE} if there are none. */

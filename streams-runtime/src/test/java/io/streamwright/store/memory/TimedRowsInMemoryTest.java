@@ -56,6 +56,28 @@ final class TimedRowsInMemoryTest {
         }
     }
 
+    @Test
+    void scansOfAllTimes_evictNoRowThatIsOftenRead() {
+        try (TieredStorage storage = open(100_000)) {
+            CommittedStore store = storage.store(STORE);
+            int misses = 0;
+            for (long timeMs = 1; timeMs < 300; timeMs++) {
+                Map<Bytes, byte[]> rows = new HashMap<>();
+                for (int id = 0; id < KEYS; id++) {
+                    rows.put(key(id, timeMs), new byte[8]);
+                }
+                commit(storage, timeMs, rows);
+                disk.reads.set(0);
+                assertThat(store.get(key(0, 1))).isNotNull();
+                misses += disk.reads.get() > 0 ? 1 : 0;
+                IntStream.range(0, 5).forEach(any -> checkScan(store, 0, 0, true));
+            }
+            assertThat(misses)
+                    .as("only the first eviction follows scans in memory")
+                    .isEqualTo(1);
+        }
+    }
+
     static LongStream seeds() {
         return LongRuns.seeds(12, 1_000);
     }
