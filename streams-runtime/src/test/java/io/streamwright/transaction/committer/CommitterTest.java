@@ -380,6 +380,7 @@ class CommitterTest {
     }
 
     @Test
+    @SuppressWarnings("FutureReturnValueIgnored") // the proxy returns it to the committer
     void commitIsDecidedDuringALookupOfItsInputs_doesNotWaitForIt_andOutlivesItsFailure() {
         var lookingUp = new AtomicBoolean();
         var isDecided = new AtomicBoolean();
