@@ -47,7 +47,7 @@
 
     <build>
         <plugins>
-            <!-- The self-contained jar. It is not installed, because of its size. -->
+            <!-- The self-contained jar. Because of its size, only a release attaches it. -->
             <plugin>
                 <artifactId>maven-shade-plugin</artifactId>
                 <version>3.6.2</version>
@@ -101,4 +101,34 @@
             </plugin>
         </plugins>
     </build>
+
+    <profiles>
+        <!-- Releases the self-contained jar with the classifier "all". Shade cannot attach a jar that has an outputFile. -->
+        <profile>
+            <id>release</id>
+            <build>
+                <plugins>
+                    <plugin>
+                        <artifactId>maven-antrun-plugin</artifactId>
+                        <executions>
+                            <execution>
+                                <id>attach-self-contained-jar</id>
+                                <phase>package</phase>
+                                <goals>
+                                    <goal>run</goal>
+                                </goals>
+                                <configuration>
+                                    <target>
+                                        <property name="attached" value="${project.build.directory}/${project.build.finalName}-all.jar"/>
+                                        <copy file="${project.basedir}/target/streamwright.jar" tofile="${attached}" overwrite="true"/>
+                                        <attachartifact file="${attached}" classifier="all" type="jar"/>
+                                    </target>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
+    </profiles>
 </project>
