@@ -438,7 +438,10 @@ public class StreamsConfig extends AbstractConfig {
     /** How long to wait before a failed call is repeated. Milliseconds; default 100. */
     public static final String RETRY_BACKOFF_MS_CONFIG = "retry.backoff.ms";
 
-    /** How long to wait for the response to a request. Milliseconds; default 40000. */
+    /**
+     * How long a task waits for a commit or abort. Milliseconds; default 40000. If set, it also replaces the Kafka
+     * clients' own request timeout of 5 seconds.
+     */
     public static final String REQUEST_TIMEOUT_MS_CONFIG = "request.timeout.ms";
 
     /**

@@ -92,7 +92,7 @@ final class StreamsConfigDef {
             listSerde(
                     CommonClientConfigs.DEFAULT_LIST_KEY_SERDE_INNER_CLASS,
                     Serde.class,
-                    "The element serde of that ListSerde."),
+                    "The element serde, if the default key serde is a ListSerde."),
             listSerde(
                     CommonClientConfigs.DEFAULT_LIST_VALUE_SERDE_TYPE_CLASS,
                     List.class,
@@ -100,7 +100,7 @@ final class StreamsConfigDef {
             listSerde(
                     CommonClientConfigs.DEFAULT_LIST_VALUE_SERDE_INNER_CLASS,
                     Serde.class,
-                    "The element serde of that ListSerde."),
+                    "The element serde, if the default value serde is a ListSerde."),
             new Setting(
                     WINDOWED_INNER_SERDE,
                     Values.optional(STRING, Rule.any("a class name"), "Only windowed serdes read it."),
@@ -182,7 +182,7 @@ final class StreamsConfigDef {
                     StreamsConfig.REQUEST_TIMEOUT_MS_CONFIG,
                     Values.number(40_000, 0, "milliseconds"),
                     LOW,
-                    "How long to wait for the response to a request."),
+                    "How long a task waits for a commit or abort. If set, it also replaces the Kafka clients' own request timeout."),
             Setting.ms(
                     StreamsConfig.LOG_SUMMARY_INTERVAL_MS_CONFIG,
                     120_000,
