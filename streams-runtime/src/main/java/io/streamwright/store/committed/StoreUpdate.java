@@ -54,5 +54,10 @@ public record StoreUpdate(
     public interface Receiver {
         /** Takes one change; a null value deletes the key. */
         void accept(Bytes key, byte @Nullable [] value);
+
+        /** Like {@link #accept}, for a key that the storage is known not to have. */
+        default void acceptNew(Bytes key, byte @Nullable [] value) {
+            accept(key, value);
+        }
     }
 }

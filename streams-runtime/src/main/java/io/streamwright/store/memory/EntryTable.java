@@ -282,6 +282,10 @@ final class EntryTable {
         return entries - tombstones;
     }
 
+    boolean hasTombstones() {
+        return tombstones > 0;
+    }
+
     long liveBytes() {
         return liveBytes;
     }

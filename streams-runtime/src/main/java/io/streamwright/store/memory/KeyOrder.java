@@ -5,6 +5,7 @@ import io.streamwright.store.committed.KeyRange;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.function.IntPredicate;
 import org.apache.kafka.common.utils.Bytes;
 
@@ -98,6 +99,21 @@ public final class KeyOrder {
             }
         }
         return true;
+    }
+
+    /** Returns up to so many random ids, which may repeat. The same entries always give the same sample. */
+    int[] sample(int maxIds) {
+        var random = new SplittableRandom(0);
+        int[] ids = new int[maxIds];
+        int count = 0;
+        for (long draw = 0; draw < maxIds; draw++) {
+            Block block = blocks.get((int) (draw * blocks.size() / maxIds));
+            int index = random.nextInt(BLOCK_ENTRIES);
+            if (index < block.size) {
+                ids[count++] = block.ids[index];
+            }
+        }
+        return Arrays.copyOf(ids, count);
     }
 
     long bytes() {

@@ -1,21 +1,16 @@
 package io.streamwright.store.memory;
 
 import com.google.common.collect.Lists;
-import com.google.common.primitives.Longs;
 import io.streamwright.store.committed.BytesIterator;
 import io.streamwright.store.committed.Checkpoint;
 import io.streamwright.store.committed.CommittedStore;
-import io.streamwright.store.committed.KeyBytes;
 import io.streamwright.store.committed.KeyRange;
 import io.streamwright.store.committed.StoreUpdate;
 import io.streamwright.topology.Prefetch;
-import java.util.Arrays;
 import java.util.List;
-import java.util.LongSummaryStatistics;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.IntPredicate;
-import java.util.stream.LongStream;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
@@ -26,8 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>An entry in memory is the last committed one for its key.
- *   <li>A key is <em>covered</em> if it is at or above {@code completeFrom}, or has a time after {@code completeAfterMs}. A covered
- *       key is in memory if it exists, so scans and lookups of such keys need no disk access.
+ *   <li>A key within the {@link Coverage} is in memory if it exists.
  *   <li>For any other key the disk has the last committed value, once any pending range deletion or spill has reached it.
  * </ul>
  *
@@ -35,28 +29,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class ResidentEntries {
     private static final byte[] LOWEST_KEY = {};
-    private static final long NO_TIME = Long.MIN_VALUE;
+
     private static final int MIN_COMPACTED_BYTES = 4 << 10;
     private static final int TOUCHED_KEYS = 256;
     private static final int LOAD_ENTRIES = 512;
     private static final int LOAD_BYTES = 256 << 10;
-    /**
-     * The threshold that selects the eviction policy. A store with more than one range scan per this many entries since
-     * its last eviction evicts its oldest rows or lowest keys, rather than its unread entries.
-     */
-    private static final int ENTRIES_PER_SCAN = 64;
+    final Coverage coverage = new Coverage();
 
     private final String name;
 
     private EntryTable table = new EntryTable();
-    /** The key at and above which all of the store's entries are in memory; null while no such key is known. */
-    private byte @Nullable [] completeFrom;
-
-    /** The time after which all windows are in memory. The keys of a segment are in no order of time, and it can be hours long. */
-    private long completeAfterMs = Long.MAX_VALUE;
-
-    /** How far before its end a key has its time. A shorter key has none. */
-    private int suffixBytes = Integer.MAX_VALUE;
 
     private OptionalLong position;
     private @Nullable Checkpoint checkpoint;
@@ -67,10 +49,7 @@ final class ResidentEntries {
      */
     private @Nullable KeyRange dropped;
 
-    // The scans since the last eviction, and the latest time at which one began.
-    private long scans;
-    private long coveredScans;
-    private long scannedFromMs = NO_TIME;
+    private Eviction.Scans scans = new Eviction.Scans();
 
     ResidentEntries(String name, OptionalLong position) {
         this.name = name;
@@ -90,42 +69,11 @@ final class ResidentEntries {
         return isDirty;
     }
 
-    /** Returns whether all existing keys from a key upwards are in memory; null stands for the lowest key. */
-    boolean isCompleteFrom(@Nullable Bytes key) {
-        return completeFrom != null
-                && (completeFrom.length == 0 || (key != null && Arrays.compareUnsigned(completeFrom, key.get()) <= 0));
-    }
-
-    /** Returns whether a key is in memory if it exists. */
-    boolean covers(byte[] key) {
-        return (completeFrom != null && Arrays.compareUnsigned(completeFrom, key) <= 0)
-                || (key.length >= suffixBytes && KeyBytes.longAt(key, key.length - suffixBytes) > completeAfterMs);
-    }
-
-    /** See {@link CommittedStore#noteNewest}. Any later row comes through memory. */
-    void noteNewest(long newestMs, int newSuffixBytes) {
-        suffixBytes = newSuffixBytes;
-        completeAfterMs = Math.min(completeAfterMs, newestMs);
-    }
-
-    private long timeOf(int address) {
-        EntryArena arena = table.arena();
-        return arena.keyLength(address) < suffixBytes ? NO_TIME : arena.longInKey(address, suffixBytes);
-    }
-
     /** Counts a scan of the rows from a time on, and returns whether they are all in memory. */
     boolean startScan(KeyRange range, long fromMs) {
-        boolean isCovered = fromMs > completeAfterMs || isCompleteFrom(range.start());
-        scans++;
-        coveredScans += isCovered ? 1 : 0;
-        scannedFromMs = Math.max(scannedFromMs, fromMs);
+        boolean isCovered = coverage.covers(range, fromMs);
+        scans.count(fromMs, isCovered);
         return isCovered;
-    }
-
-    /** Returns whether all entries are in memory. Safe without the lock, though the result may be stale. */
-    boolean isComplete() {
-        byte[] from = completeFrom;
-        return from != null && from.length == 0;
     }
 
     /**
@@ -158,7 +106,7 @@ final class ResidentEntries {
                 table.prefetch(keys);
             }
             for (byte[] key : keys) {
-                table.putDirty(key, changes.values().get(next++), covers(key));
+                table.putDirty(key, changes.values().get(next++), coverage.covers(key));
             }
         }
         position = OptionalLong.of(update.position());
@@ -174,23 +122,13 @@ final class ResidentEntries {
      * key ranges {@code kept}.
      */
     private void compact(List<KeyRange> kept) {
-        replaceTable(table.copy(kept, address -> !isRedundantTombstone(address)));
+        replaceTable(table.copy(kept, address -> !coverage.isRedundantTombstone(table.arena(), address)));
     }
 
     private void replaceTable(EntryTable copy) {
         EntryArena former = table.arena();
         table = copy;
         former.recycle();
-    }
-
-    /** Being covered by time is not enough: {@link #loadMore} could read the row while its deletion is on the way to disk. */
-    private boolean isRedundantTombstone(int address) {
-        EntryArena arena = table.arena();
-        return arena.isTombstone(address) && arena.state(address) == EntryArena.CLEAN && isInCompleteRange(address);
-    }
-
-    private boolean isInCompleteRange(int address) {
-        return completeFrom != null && table.arena().compareKey(address, completeFrom) >= 0;
     }
 
     /**
@@ -216,8 +154,11 @@ final class ResidentEntries {
                 int end = Math.min(sorted.length, start + TOUCHED_KEYS);
                 arena.prefetch(sorted, start, end);
                 for (int index = start; index < end; index++) {
-                    if (arena.isDirty(sorted[index])) {
-                        receiver.accept(Bytes.wrap(arena.key(sorted[index])), arena.value(sorted[index]));
+                    int address = sorted[index];
+                    if (arena.state(address) == EntryArena.NEW) {
+                        receiver.acceptNew(Bytes.wrap(arena.key(address)), arena.value(address));
+                    } else if (arena.isDirty(address)) {
+                        receiver.accept(Bytes.wrap(arena.key(address)), arena.value(address));
                     }
                 }
             }
@@ -238,132 +179,34 @@ final class ResidentEntries {
      * range deletions must have been written to disk.
      */
     void loadMore(CommittedStore disk) {
-        KeyRange missing = new KeyRange(null, completeFrom == null ? null : Bytes.wrap(completeFrom));
+
         long maxBytes = table.liveBytes() + LOAD_BYTES;
-        try (BytesIterator entries = disk.iterate(missing, false)) {
+        try (BytesIterator entries = disk.iterate(coverage.missing(), false)) {
             for (int count = 0; entries.isValid(); entries.advance()) {
                 if (count++ == LOAD_ENTRIES || table.liveBytes() > maxBytes) {
                     return;
                 }
                 table.putClean(entries.key().get(), entries.value());
-                completeFrom = entries.key().get();
+                coverage.loadedFrom(entries.key().get());
             }
         }
-        completeFrom = LOWEST_KEY;
+        coverage.loadedFrom(LOWEST_KEY);
     }
 
     /** Evicts clean entries to free up to half of this store's memory. No batch may be on its way to disk. */
     void evict() {
-        long keptBytes = table.arena().bytes() / 2;
-        // Small tables consist mostly of unused space. Freeing at least one entry guarantees progress.
-        long excessBytes = Math.max(1, table.liveBytes() - keptBytes);
-        boolean isScannedByTime = scannedFromMs != NO_TIME && scans * ENTRIES_PER_SCAN > table.values();
-        long oldMs = isScannedByTime ? timeOfOldest(beyondTombstones(excessBytes)) : Long.MAX_VALUE;
-        if (oldMs < scannedFromMs) {
-            evictInKeyOrder(excessBytes, address -> timeOf(address) != NO_TIME && timeOf(address) <= oldMs);
-        } else if (coveredScans * ENTRIES_PER_SCAN > table.values()) {
-            evictInKeyOrder(excessBytes, any -> true);
-        } else {
-            evictUnreferenced(excessBytes);
-        }
-        scans = 0;
-        coveredScans = 0;
-        scannedFromMs = NO_TIME;
-    }
-
-    /**
-     * Frees {@code excessBytes} by evicting all tombstones and then the lowest keys among those that may go. This keeps the rest
-     * contiguous, since a scan cannot use a range with gaps.
-     */
-    private void evictInKeyOrder(long excessBytes, IntPredicate mayGo) {
-        EntryArena arena = table.arena();
-        Victims victims = new Victims(beyondTombstones(excessBytes));
-        table.order();
-        replaceTable(table.copy(address -> arena.isDirty(address)
-                || (!arena.isTombstone(address) && !(mayGo.test(address) && victims.take(address)))));
-    }
-
-    private long beyondTombstones(long excessBytes) {
-        EntryArena arena = table.arena();
-        return excessBytes - bytesOf(address -> arena.isTombstone(address) && !arena.isDirty(address));
-    }
-
-    /** Returns the time up to which the clean rows take about so many bytes; {@link Long#MAX_VALUE} if there are none. */
-    private long timeOfOldest(long bytes) {
-        EntryArena arena = table.arena();
-        IntPredicate isCleanRow =
-                address -> !arena.isDirty(address) && !arena.isTombstone(address) && timeOf(address) != NO_TIME;
-        LongStream.Builder all = LongStream.builder();
-        arena.forEach(address -> {
-            if (isCleanRow.test(address)) {
-                all.add(timeOf(address));
-            }
-        });
-        long[] times = all.build().sorted().toArray();
-        return times.length == 0
-                ? Long.MAX_VALUE
-                : times[(int) Longs.constrainToRange(times.length * bytes / bytesOf(isCleanRow), 0, times.length - 1)];
-    }
-
-    /**
-     * Frees {@code excessBytes} with a second-chance policy: the oldest entries that were not read since the last
-     * eviction are evicted first.
-     */
-    private void evictUnreferenced(long excessBytes) {
-        EntryArena arena = table.arena();
-        long remainingBytes = excessBytes - bytesOf(this::isRedundantTombstone);
-        long coldBytes = bytesOf(
-                address -> !arena.isReferenced(address) && !arena.isDirty(address) && !isRedundantTombstone(address));
-        Victims cold = new Victims(remainingBytes);
-        Victims hot = new Victims(remainingBytes - coldBytes);
-        table.forgetOrder();
-        replaceTable(table.copy(address -> {
-            Victims victims = arena.isReferenced(address) ? hot : cold;
-            arena.referenced(address, false);
-            return arena.isDirty(address) || (!isRedundantTombstone(address) && !victims.take(address));
-        }));
-    }
-
-    private long bytesOf(IntPredicate counted) {
-        EntryArena arena = table.arena();
-        LongSummaryStatistics sizes = new LongSummaryStatistics();
-        arena.forEach(address -> sizes.accept(counted.test(address) ? arena.sizeBytes(address) : 0));
-        return sizes.getSum();
+        replaceTable(new Eviction(table, coverage).halve(scans));
+        scans = new Eviction.Scans();
     }
 
     /** Forgets all entries. None may be dirty, unless the store on disk is closed. */
     void clear(OptionalLong diskPosition) {
         table = new EntryTable();
-        completeFrom = null;
-        completeAfterMs = Long.MAX_VALUE;
+        coverage.clear();
         position = diskPosition;
         checkpoint = null;
     }
 
     /** An update for the disk, with the arena that it reads. */
     record Unwritten(StoreUpdate update, EntryArena arena) {}
-
-    /**
-     * Selects entries for eviction up to a number of bytes, which are then no longer covered.
-     */
-    private final class Victims {
-        private long wantedBytes;
-
-        Victims(long wantedBytes) {
-            this.wantedBytes = wantedBytes;
-        }
-
-        boolean take(int address) {
-            if (wantedBytes <= 0) {
-                return false;
-            }
-            wantedBytes -= table.arena().sizeBytes(address);
-            completeAfterMs = Math.max(completeAfterMs, timeOf(address));
-            if (isInCompleteRange(address)) {
-                byte[] key = table.arena().key(address);
-                completeFrom = Arrays.copyOf(key, key.length + 1);
-            }
-            return true;
-        }
-    }
 }

@@ -98,7 +98,7 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
                 table.arena().referenced(address, true);
                 return table.arena().value(address);
             }
-            if (resident.covers(key.get())) {
+            if (resident.coverage.covers(key.get())) {
                 return null;
             }
         } finally {
@@ -141,14 +141,14 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
         if (address != EntryArena.NONE) {
             return resident.table().arena().value(address);
         }
-        return resident.covers(key.get()) ? null : disk.get(key);
+        return resident.coverage.covers(key.get()) ? null : disk.get(key);
     }
 
     @Override
     public boolean benefitsFromPrefetch() {
         lock.shared().lock();
         try {
-            return writesBehind() && (!resident.isCompleteFrom(null) || accountedBytes > CPU_CACHE_BYTES);
+            return writesBehind() && (!isComplete() || accountedBytes > CPU_CACHE_BYTES);
         } finally {
             lock.shared().unlock();
         }
@@ -167,7 +167,7 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
                     / Math.max(1, resident.table().liveBytes());
             for (byte[] key : keys) {
                 if (missing.size() < maxKeys
-                        && !resident.covers(key)
+                        && !resident.coverage.covers(key)
                         && resident.table().find(key) == EntryArena.NONE) {
                     missing.add(Bytes.wrap(key));
                 }
@@ -209,7 +209,7 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
 
     /** Loads from disk the next entries below the key range that is entirely in memory. Needs the write lock. */
     void loadMore() {
-        if (writesBehind() && !resident.isCompleteFrom(null) && accountedBytes < MAX_STORE_BYTES / 4) {
+        if (writesBehind() && !isComplete() && accountedBytes < MAX_STORE_BYTES / 4) {
             resident.loadMore(disk);
             account();
         }
@@ -228,7 +228,7 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
     @Override
     public void noteNewest(long newestMs, int suffixBytes) {
         if (writesBehind()) {
-            lock.exclusively(() -> resident.noteNewest(newestMs, suffixBytes));
+            lock.exclusively(() -> resident.coverage.noteNewest(newestMs, suffixBytes));
         }
     }
 
@@ -236,7 +236,7 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
     public long approximateEntries() {
         lock.exclusive().lock();
         try {
-            if (resident.isCompleteFrom(null)) {
+            if (isComplete()) {
                 return resident.table().values();
             }
             syncDisk();
@@ -256,7 +256,8 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
     /** Counts the entries without a lock, which a flush may hold for long. RocksDB lacks the latest commits. */
     private BigInteger estimateKeys() {
         long inMemory = Math.max(0, resident.table().values());
-        return BigInteger.valueOf(resident.isComplete() ? inMemory : Math.max(inMemory, disk.approximateEntries()));
+        return BigInteger.valueOf(
+                resident.coverage.isComplete() ? inMemory : Math.max(inMemory, disk.approximateEntries()));
     }
 
     @Override
@@ -343,7 +344,7 @@ final class TieredStore implements CommittedStore, StateMemory.Member {
 
     /** Returns whether all entries are in memory. */
     boolean isComplete() {
-        return resident.isComplete();
+        return resident.coverage.isComplete();
     }
 
     /** Evicts if this store or the process is over its limit. The caller must hold no lock. */
