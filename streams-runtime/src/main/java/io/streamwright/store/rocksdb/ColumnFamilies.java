@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -95,6 +96,10 @@ final class ColumnFamilies implements AutoCloseable {
 
     ColumnFamilyHandle store(String name) {
         return named(STORE_PREFIX + name);
+    }
+
+    ColumnFamilyOptions optionsOf(String store) {
+        return options.of(STORE_PREFIX + store);
     }
 
     private ColumnFamilyHandle named(String name) {

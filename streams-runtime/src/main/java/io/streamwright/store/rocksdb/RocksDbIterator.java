@@ -47,6 +47,7 @@ final class RocksDbIterator implements BytesIterator {
      */
     static RocksDbIterator open(
             RocksDbStore store, RocksDB database, ReadOptions options, KeyRange range, boolean forward) {
+        store.compaction().read(1);
         List<Slice> bounds = new ArrayList<>();
         if (range.start() != null) {
             Slice lower = new Slice(range.start().get());

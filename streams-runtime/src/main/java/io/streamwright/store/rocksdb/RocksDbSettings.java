@@ -96,7 +96,8 @@ final class RocksDbSettings {
 
     /**
      * Returns the SST file options. Filters and indexes are partitioned: a whole filter of a file with millions of keys
-     * exceeds a shard of the cache, and would be read again for every lookup.
+     * exceeds a shard of the cache, and would be read again for every lookup. Those of level 0 are not pinned, because {@link
+     * DeferredCompaction} can leave many files there.
      */
     static BlockBasedTableConfig tableFormat(Cache revealed, BloomFilter filter) {
         var format = new StoreTableConfig();
@@ -107,7 +108,6 @@ final class RocksDbSettings {
                 .setIndexType(IndexType.kTwoLevelIndexSearch)
                 .setPartitionFilters(true)
                 .setPinTopLevelIndexAndFilter(true)
-                .setCacheIndexAndFilterBlocks(true)
-                .setPinL0FilterAndIndexBlocksInCache(true);
+                .setCacheIndexAndFilterBlocks(true);
     }
 }

@@ -30,6 +30,7 @@ final class RocksDbSnapshot implements CommittedSnapshot {
 
     @Override
     public byte @Nullable [] get(Bytes key) {
+        store.compaction().read(1);
         try {
             return database.get(store.family(), asOfIt, key.get());
         } catch (RocksDBException e) {

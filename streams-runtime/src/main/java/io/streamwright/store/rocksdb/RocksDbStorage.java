@@ -104,7 +104,7 @@ final class RocksDbStorage implements CommittedStorage {
 
     private void add(TaskId taskId, StoreLayout layout) {
         String name = layout.name();
-        RocksDbStore store = new RocksDbStore(name, families.database(), families.store(name), families.metrics());
+        RocksDbStore store = new RocksDbStore(name, families);
         stores.put(name, store);
         try {
             new Ingestion(families, name, withoutLog).recover();
@@ -297,7 +297,13 @@ final class RocksDbStorage implements CommittedStorage {
                 if (update.dropped().isPresent()) {
                     drop(batch, store, update.dropped().get());
                 }
-                update.changes().forEach((key, value) -> add(batch, store, key, value));
+                var rows = new BatchRows(batch, store);
+                update.changes().forEach(rows);
+                store.compaction()
+                        .written(
+                                rows.added,
+                                rows.all - rows.added,
+                                update.dropped().isPresent());
                 putProgress(batch, update);
             }
             DiskSpaceWait.retry(lock.directory(), () -> families.database().write(withoutLog, batch));
@@ -313,6 +319,7 @@ final class RocksDbStorage implements CommittedStorage {
             CommittedStorage.super.writeInBulk(update);
             return;
         }
+        named(update.store()).compaction().end(); // these rows are not counted
         var ingestion = new Ingestion(families, update.store(), withoutLog);
         try (WriteBatch batch = new WriteBatch()) {
             putProgress(batch, update);
@@ -339,19 +346,6 @@ final class RocksDbStorage implements CommittedStorage {
                 batch.deleteRange(store.family(), first.key().get(), last.key().get());
                 batch.delete(store.family(), last.key().get());
             }
-        }
-    }
-
-    private static void add(WriteBatch batch, RocksDbStore store, Bytes key, byte @Nullable [] value) {
-        store.countWritten(key.get().length + (value == null ? 0 : value.length));
-        try {
-            if (value == null) {
-                batch.delete(store.family(), key.get());
-            } else {
-                batch.put(store.family(), key.get(), value);
-            }
-        } catch (RocksDBException e) {
-            throw store.failed("prepare a commit", e);
         }
     }
 
@@ -394,6 +388,7 @@ final class RocksDbStorage implements CommittedStorage {
     @Override
     public void reset(String name) {
         RocksDbStore store = named(name);
+        store.compaction().end();
         try (WriteBatch batch = new WriteBatch()) {
             drop(batch, store, KeyRange.ALL);
             putPosition(batch, name, 0);
@@ -460,11 +455,46 @@ final class RocksDbStorage implements CommittedStorage {
     }
 
     private void release() {
+        stores.values().forEach(store -> store.compaction().close());
         try {
             families.close();
         } finally {
             withoutLog.close();
             lock.close();
+        }
+    }
+
+    /** Adds one store's changes to a batch, and counts them. */
+    private static final class BatchRows implements StoreUpdate.Receiver {
+        private final WriteBatch batch;
+        private final RocksDbStore store;
+        private long all;
+        private long added;
+
+        BatchRows(WriteBatch batch, RocksDbStore store) {
+            this.batch = batch;
+            this.store = store;
+        }
+
+        @Override
+        public void acceptNew(Bytes key, byte @Nullable [] value) {
+            added++;
+            accept(key, value);
+        }
+
+        @Override
+        public void accept(Bytes key, byte @Nullable [] value) {
+            all++;
+            store.countWritten(key.get().length + (value == null ? 0 : value.length));
+            try {
+                if (value == null) {
+                    batch.delete(store.family(), key.get());
+                } else {
+                    batch.put(store.family(), key.get(), value);
+                }
+            } catch (RocksDBException e) {
+                throw store.failed("prepare a commit", e);
+            }
         }
     }
 }

@@ -28,15 +28,21 @@ final class RocksDbStore implements CommittedStore {
     private final RocksDB database;
     private final ColumnFamilyHandle family;
     private final RocksDbMetrics metrics;
+    private final DeferredCompaction compaction;
     private final LongAdder bytesRead = new LongAdder();
 
     private long bytesWritten;
 
-    RocksDbStore(String name, RocksDB database, ColumnFamilyHandle family, RocksDbMetrics metrics) {
+    RocksDbStore(String name, ColumnFamilies families) {
         this.name = name;
-        this.database = database;
-        this.family = family;
-        this.metrics = metrics;
+        this.database = families.database();
+        this.family = families.store(name);
+        this.metrics = families.metrics();
+        this.compaction = new DeferredCompaction(database, family, families.optionsOf(name));
+    }
+
+    DeferredCompaction compaction() {
+        return compaction;
     }
 
     void publishMetrics(MetricGroup state) {
@@ -55,6 +61,7 @@ final class RocksDbStore implements CommittedStore {
 
     @Override
     public byte @Nullable [] get(Bytes key) {
+        compaction.read(1);
         try {
             byte[] value = database.get(family, key.get());
             if (value != null) {
@@ -90,6 +97,7 @@ final class RocksDbStore implements CommittedStore {
 
     @Override
     public List<byte @Nullable []> getAll(List<Bytes> keys) {
+        compaction.read(keys.size());
         List<byte @Nullable []> values = new ArrayList<>(keys.size());
         try {
             values.addAll(database.multiGetAsList(
