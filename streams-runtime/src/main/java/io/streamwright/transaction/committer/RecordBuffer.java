@@ -87,7 +87,7 @@ class RecordBuffer {
             number = partitions.size();
             numbers.put(partition, number);
         }
-        int bytes = PREFIX_BYTES + RecordFields.sizeOf(key, value, headers);
+        int bytes = PREFIX_BYTES + RecordFields.maxSizeOf(key, value, headers);
         if (chunk.remaining() < bytes) {
             startChunk(bytes);
         }

@@ -1,5 +1,8 @@
 package io.streamwright.transaction.committer;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+
 import io.streamwright.log.LogRecord;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.header.Header;
@@ -11,13 +14,14 @@ final class RecordFields {
     static final int MIN_BYTES = 3 * Integer.BYTES;
 
     private static final int NULL = -1;
+    private static final int MAX_BYTES_PER_CHAR = 3;
 
     private RecordFields() {}
 
-    static int sizeOf(byte @Nullable [] key, byte @Nullable [] value, Header[] headers) {
+    static int maxSizeOf(byte @Nullable [] key, byte @Nullable [] value, Header[] headers) {
         int bytes = MIN_BYTES + length(key) + length(value);
         for (Header header : headers) {
-            bytes += 2 * Integer.BYTES + Character.BYTES * header.key().length() + length(header.value());
+            bytes += 2 * Integer.BYTES + MAX_BYTES_PER_CHAR * header.key().length() + length(header.value());
         }
         return bytes;
     }
@@ -31,7 +35,7 @@ final class RecordFields {
         put(out, value);
         out.putInt(headers.length);
         for (Header header : headers) {
-            put(out, header.key());
+            put(out, header.key().getBytes(UTF_8));
             put(out, header.value());
         }
     }
@@ -41,13 +45,6 @@ final class RecordFields {
             out.putInt(NULL);
         } else {
             out.putInt(field.length).put(field);
-        }
-    }
-
-    private static void put(ByteBuffer out, String text) {
-        out.putInt(text.length());
-        for (int index = 0; index < text.length(); index++) {
-            out.putChar(text.charAt(index));
         }
     }
 
@@ -65,26 +62,22 @@ final class RecordFields {
         int count = in.getInt();
         Header[] headers = count == 0 ? LogRecord.NO_HEADERS : new Header[count];
         for (int index = 0; index < count; index++) {
-            char[] key = new char[in.getInt()];
-            for (int at = 0; at < key.length; at++) {
-                key[at] = in.getChar();
-            }
-            headers[index] = new RecordHeader(new String(key), bytes(in));
+            headers[index] = new RecordHeader(new String(requireNonNull(bytes(in)), UTF_8), bytes(in));
         }
         return headers;
     }
 
     static void skipAll(ByteBuffer in) {
-        skip(in, Byte.BYTES);
-        skip(in, Byte.BYTES);
+        skip(in);
+        skip(in);
         for (int left = in.getInt(); left > 0; left--) {
-            skip(in, Character.BYTES);
-            skip(in, Byte.BYTES);
+            skip(in);
+            skip(in);
         }
     }
 
-    private static void skip(ByteBuffer in, int elementBytes) {
+    private static void skip(ByteBuffer in) {
         int length = Math.max(0, in.getInt());
-        in.position(in.position() + length * elementBytes);
+        in.position(in.position() + length);
     }
 }
