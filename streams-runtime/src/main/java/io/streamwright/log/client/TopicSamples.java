@@ -29,7 +29,7 @@ public final class TopicSamples {
 
     public TopicSamples(LogClient log, ReaderOptions.Purpose purpose) {
         this.log = log;
-        this.options = ReaderOptions.DEFAULT.with(purpose);
+        this.options = ReaderOptions.DEFAULT.with(purpose).bounded();
     }
 
     /** Starts to read a sample. Partitions that do not respond soon are left out. */

@@ -228,7 +228,8 @@ final class KafkaLogClient implements LogClient {
                 checks,
                 windowBytes == SendWindow.UNLIMITED
                         ? null
-                        : new SendWindow(windowBytes, KafkaLogSettings.maxBlockMs(config)),
+                        : SendWindow.ofProducer(windowBytes, KafkaLogSettings.maxBlockMs(config)),
+                KafkaLogSettings.partitionWindowBytes(config),
                 new OffsetLimits(topics.settings()),
                 blockingCalls,
                 ends,

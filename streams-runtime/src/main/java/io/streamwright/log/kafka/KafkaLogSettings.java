@@ -74,7 +74,10 @@ record KafkaLogSettings(String address, Map<String, ?> config) {
      */
     private static final int RETRY_BACKOFF_MS = 20;
 
-    /** The {@code fetch.max.wait.ms} of the busy consumer; see {@link ReaderConsumers}. */
+    /** With the one that is being filled, as many as a producer sends to a broker at once. */
+    private static final int BATCHES_PER_WINDOW = 4;
+
+    /** The {@code fetch.max.wait.ms} of a consumer whose fetch in flight may lack partitions; see {@link ReaderConsumers}. */
     private static final int BUSY_FETCH_WAIT_MS = 20;
 
     /**
@@ -126,6 +129,9 @@ record KafkaLogSettings(String address, Map<String, ?> config) {
                     ConsumerConfig.MAX_POLL_RECORDS_CONFIG, Math.min(options.maxPollRecords(), INPUT_POLL_RECORDS));
         }
         settings.putIfAbsent(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, options.maxPollRecords());
+        if (options.isBounded()) {
+            settings.putIfAbsent(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, BUSY_FETCH_WAIT_MS);
+        }
         long fetchWaitMs =
                 number(settings, ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, ReaderConsumers.MAIN_FETCH_WAIT_MS);
         settings.putIfAbsent(
@@ -279,6 +285,14 @@ record KafkaLogSettings(String address, Map<String, ?> config) {
         boolean bufferIsTheBound = configured.containsKey(ProducerConfig.BUFFER_MEMORY_CONFIG)
                 || sizing.shareBytes() >= maxRequestBytes(configured);
         return bufferIsTheBound ? SendWindow.UNLIMITED : sizing.shareBytes();
+    }
+
+    /** Returns how far a writer may get ahead of one partition. With compression, it is not known when a batch is full. */
+    static long partitionWindowBytes(Map<String, Object> producer) {
+        long batchBytes = number(producer, ProducerConfig.BATCH_SIZE_CONFIG, 0);
+        return compresses(producer)
+                ? SendWindow.UNLIMITED
+                : BATCHES_PER_WINDOW * Math.max(ProducerSizing.MAX_BATCH_BYTES, batchBytes);
     }
 
     /** Returns how long a call of a producer with these settings may block. */

@@ -68,6 +68,7 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
     private final AclFailures acls;
     private final RecordChecks checks;
     private final @Nullable SendWindow window;
+    private final long partitionWindowBytes;
     private final OffsetLimits offsetLimits;
     private final Executor blockingCalls;
     private final Executor inOrder;
@@ -107,6 +108,7 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
             WriterOptions options,
             RecordChecks checks,
             @Nullable SendWindow window,
+            long partitionWindowBytes,
             OffsetLimits offsetLimits,
             Executor blockingCalls,
             TransactionEnds ends,
@@ -116,6 +118,7 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
         this.transactionalId = options.transactionalId();
         this.checks = checks;
         this.window = window;
+        this.partitionWindowBytes = partitionWindowBytes;
         this.offsetLimits = offsetLimits;
         this.blockingCalls = blockingCalls;
         this.inOrder = MoreExecutors.newSequentialExecutor(blockingCalls);
@@ -192,6 +195,10 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
             var sent = destination.check().fingerprints
                     ? open.validation(checks).send(producer, record, callback)
                     : producer.send(record, callback);
+            // Never more than the record's size in its batch, or the window could wait for a batch that still lingers.
+            destination.window.sent(
+                    RecordSize.MIN_FRAMING + (key == null ? 0L : key.length) + (value == null ? 0 : value.length),
+                    sent);
             if (window != null) {
                 window.sent(bytes, sent);
             }
@@ -219,7 +226,11 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
         OpenTransaction.Destination known = open.destination(partition);
         return known != null
                 ? known
-                : open.addDestination(partition, checks.of(partition), failure -> refused(open, partition, failure));
+                : open.addDestination(
+                        partition,
+                        checks.of(partition),
+                        SendWindow.ofPartition(partitionWindowBytes),
+                        failure -> refused(open, partition, failure));
     }
 
     private void refused(OpenTransaction open, TopicPartition partition, Exception failure) {

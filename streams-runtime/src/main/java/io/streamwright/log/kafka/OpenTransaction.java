@@ -61,8 +61,9 @@ final class OpenTransaction {
         return validation;
     }
 
-    Destination addDestination(TopicPartition partition, PartitionCheck check, Consumer<Exception> onFailure) {
-        Destination destination = new Destination(check, onFailure);
+    Destination addDestination(
+            TopicPartition partition, PartitionCheck check, SendWindow window, Consumer<Exception> onFailure) {
+        Destination destination = new Destination(check, window, onFailure);
         destinations.put(partition, destination);
         targets.add(partition);
         return destination;
@@ -124,6 +125,8 @@ final class OpenTransaction {
      * limits and tracks the last written offset.
      */
     static final class Destination implements Callback {
+        final SendWindow window;
+
         private final PartitionCheck check;
         private final Consumer<Exception> onFailure;
 
@@ -138,8 +141,9 @@ final class OpenTransaction {
 
         private long sent;
 
-        private Destination(PartitionCheck check, Consumer<Exception> onFailure) {
+        private Destination(PartitionCheck check, SendWindow window, Consumer<Exception> onFailure) {
             this.check = check;
+            this.window = window;
             this.onFailure = onFailure;
         }
 

@@ -15,7 +15,7 @@ record ProducerSizing(long heapBytes, int producers, OptionalInt partitions, int
     private static final long MAX_SHARE_BYTES = 32L << 20;
     private static final int MIN_BATCH_BYTES = 1 << 10;
     private static final int CLIENT_DEFAULT_BATCH_BYTES = 16 << 10;
-    private static final int MAX_BATCH_BYTES = 256 << 10;
+    static final int MAX_BATCH_BYTES = 256 << 10;
 
     /** Returns this producer's equal share of the buffer memory for all producers, at most 32 MiB. */
     long shareBytes() {

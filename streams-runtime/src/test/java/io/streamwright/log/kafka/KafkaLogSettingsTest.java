@@ -272,6 +272,24 @@ final class KafkaLogSettingsTest {
     }
 
     @Test
+    void boundedReader_waitsBrieflyAtTheEndOfAPartition() {
+        var bounded = new ReaderOptions(Purpose.RESTORE, 1, 1, true);
+
+        assertThat(settings(Map.of()).reader(bounded, 1)).containsEntry("fetch.max.wait.ms", 20);
+        assertThat(settings(Map.of("fetch.max.wait.ms", "70")).reader(bounded, 1))
+                .containsEntry("fetch.max.wait.ms", "70");
+        assertThat(reader(settings(Map.of()), Purpose.RESTORE)).doesNotContainKey("fetch.max.wait.ms");
+    }
+
+    @Test
+    void windowOfAPartition_waitsOnlyForFullBatches() {
+        assertThat(KafkaLogSettings.partitionWindowBytes(Map.of("batch.size", "900000")))
+                .isEqualTo(3_600_000);
+        assertThat(KafkaLogSettings.partitionWindowBytes(Map.of("compression.type", "lz4")))
+                .isEqualTo(SendWindow.UNLIMITED);
+    }
+
+    @Test
     void addresses_areThoseOfBrokers() {
         KafkaLogProvider provider = new KafkaLogProvider();
         assertThat(provider.accepts("localhost:9092")).isTrue();
