@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.streamwright.StreamsBuilder;
+import io.streamwright.errors.ErrorHandlerContext;
+import io.streamwright.errors.ProductionExceptionHandler;
 import io.streamwright.kstream.Consumed;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Named;
@@ -24,6 +26,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.Metric;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -195,6 +198,31 @@ final class MetricValuesTest {
         assertThat(number(STATE, "bytes-written-total", "rows")).isPositive();
         assertThat(number(STATE, "bytes-read-total", "rows")).isPositive();
         assertThat(number(STATE, "memtable-hit-ratio", "rows")).isBetween(0.01, 1.0);
+    }
+
+    @Test
+    void recordForAnInvalidTopic_leavesNoMetrics() {
+        builder.<String, String>stream("in").to((key, value, context) -> key);
+        start("production.exception.handler", Skipping.class.getName());
+
+        in.pipeInput("no topic!", "1");
+        in.pipeInput("out", "1");
+
+        assertThat(driver.metrics().keySet())
+                .filteredOn(name -> name.name().equals("records-produced-total"))
+                .map(name -> name.tags().get("topic"))
+                .containsExactly("out");
+    }
+
+    public static final class Skipping implements ProductionExceptionHandler {
+        @Override
+        public Response handleError(
+                ErrorHandlerContext context, ProducerRecord<byte[], byte[]> record, Exception exception) {
+            return Response.resume();
+        }
+
+        @Override
+        public void configure(Map<String, ?> configs) {}
     }
 
     @Test

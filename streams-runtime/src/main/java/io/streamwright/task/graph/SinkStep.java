@@ -131,7 +131,8 @@ final class SinkStep extends GraphNode {
             if (topic == null) {
                 throw new IllegalStateException("the topic name extractor of sink " + name() + " returned null");
             }
-            return destinations.computeIfAbsent(topic, Destination::new);
+            Destination known = destinations.get(topic);
+            return known != null ? known : new Destination(topic);
         } catch (Exception e) { // also checked ones, which other languages throw undeclared
             faults.unprocessed(task.faultContext(this), record, e);
             return null;
@@ -185,9 +186,11 @@ final class SinkStep extends GraphNode {
             time().forwarded(record.timestamp(), record.timestamp());
         }
         Header[] headers = record.headerArray();
-        to.count(RecordBytes.payload(key, value, headers));
+
         KafkaException refusal = to.topic.send(partition, record.timestamp(), key, value, headers);
-        if (refusal != null) {
+        if (refusal == null) {
+            to.count(RecordBytes.payload(key, value, headers));
+        } else {
             var refused = new OutputRecord(to.name, partition, record.timestamp(), key, value, headers);
             faults.refused(task.faultContext(name(), label), record.key(), refused, refusal);
         }
@@ -243,12 +246,20 @@ final class SinkStep extends GraphNode {
         }
 
         void count(long payloadBytes) {
-            if (records++ == 0 && metrics != null) {
+            if (records++ == 0) {
+                keep();
+            }
+            bytes += payloadBytes;
+        }
+
+        /** Not before the first record is written, since records can name any number of missing topics. */
+        private void keep() {
+            destinations.put(name, this);
+            if (metrics != null) {
                 MetricGroup group = metrics.child(TOPIC_METRICS, "topic", name);
                 group.total("records-produced", "records written to the topic", () -> records);
                 group.total("bytes-produced", "bytes written to the topic", () -> bytes);
             }
-            bytes += payloadBytes;
         }
     }
 }

@@ -5,6 +5,7 @@ import io.streamwright.log.RecordRejectedException;
 import io.streamwright.transaction.LogCallFailedException;
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import org.apache.kafka.common.KafkaException;
@@ -27,6 +28,7 @@ final class OutputTopic implements Output.Topic {
     private final String name;
     private final TransactionOutput.Appending transaction;
     private final Function<String, IntSupplier> lookup;
+    private final Consumer<OutputTopic> onFound;
 
     /** Null while the topic is not known to exist. */
     private @Nullable IntSupplier partitionCount;
@@ -34,10 +36,15 @@ final class OutputTopic implements Output.Topic {
     private TopicPartition[] partitions = {};
     private int recordsWithoutKey;
 
-    OutputTopic(String name, TransactionOutput.Appending transaction, Function<String, IntSupplier> lookup) {
+    OutputTopic(
+            String name,
+            TransactionOutput.Appending transaction,
+            Function<String, IntSupplier> lookup,
+            Consumer<OutputTopic> onFound) {
         this.name = name;
         this.transaction = transaction;
         this.lookup = lookup;
+        this.onFound = onFound;
     }
 
     @Override
@@ -45,6 +52,7 @@ final class OutputTopic implements Output.Topic {
         try {
             if (partitionCount == null) {
                 partitionCount = lookup.apply(name);
+                onFound.accept(this);
             }
             return null;
         } catch (UnknownTopicOrPartitionException | InvalidTopicException refusal) {

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes a task's records into its transaction, distinguishing rejected records from failures of the log.
  *
- * <p>Topic lookups are cached. The log's writer checks a record's size before accepting it: see {@link
+ * <p>Only topics that were found are cached, since records can name any number of others.
+ * The log's writer checks a record's size before accepting it: see {@link
  * io.streamwright.log.TransactionalWriter#append}.
  *
  * <p>Confined to the task's thread.
@@ -34,7 +35,10 @@ public final class TransactionOutput implements Output {
 
     @Override
     public Topic topic(String name) {
-        return known.computeIfAbsent(name, any -> new OutputTopic(name, transaction, partitionCount));
+        OutputTopic topic = known.get(name);
+        return topic != null
+                ? topic
+                : new OutputTopic(name, transaction, partitionCount, found -> known.put(name, found));
     }
 
     /** Appends serialized output records to the task's open transaction. */
