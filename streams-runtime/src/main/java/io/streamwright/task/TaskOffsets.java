@@ -104,6 +104,7 @@ final class TaskOffsets {
     private String metadata(InputQueue queue, SavedTimes dueTimes) {
         Map<String, Long> closings = context.time().closings();
         if (!context.usesPunctuations() && keepers.isEmpty() && closings.isEmpty() && !time.hasTimesToSave(queue)) {
+            assert save(queue, false).equals(new SavedTimes()) : "hasTimesToSave lacks a time that save has";
             return CommittedTime.encode(queue.partitionTime());
         }
         SavedTimes saved = save(queue, false);
@@ -118,7 +119,7 @@ final class TaskOffsets {
             hasReportedCompactTimes = true;
             LOG.warn(
                     "task {} commits its times in a compact form, because they take {} characters; read \"Offset metadata\""
-                            + " in docs/kafka.md before Kafka Streams or version 0.0.2 runs it",
+                            + " in docs/kafka.md before Kafka Streams or an older version runs it",
                     context.environment().taskId(),
                     metadata.length());
         }
