@@ -17,6 +17,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.function.Supplier;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 import picocli.CommandLine.Option;
 
@@ -54,7 +57,24 @@ final class LogOptions {
             }
         });
         address.ifPresent(given -> loaded.put(StreamsConfig.BOOTSTRAP_SERVERS_CONFIG, given));
+        resolve(StreamsConfig.BOOTSTRAP_SERVERS_CONFIG, loaded);
+        resolve(StreamsConfig.APPLICATION_ID_CONFIG, loaded);
         return loaded;
+    }
+
+    /** Replaces the variables in a setting that commands read themselves. Other settings may name secrets that only the application has. */
+    private static void resolve(String name, Properties settings) {
+        if (settings.getProperty(name, "").contains("${")) {
+            Map<String, String> needed = Maps.filterKeys(
+                    Maps.fromProperties(settings),
+                    key -> key.equals(name) || key.startsWith(AbstractConfig.CONFIG_PROVIDERS_CONFIG));
+            try {
+                settings.putAll(new AbstractConfig(new ConfigDef(), needed, /* doLog= */ false).originals());
+            } catch (KafkaException failure) {
+                throw new UsageException(
+                        "cannot resolve " + name + "=" + settings.get(name) + ": " + Explanation.of(failure));
+            }
+        }
     }
 
     String address() {

@@ -1,0 +1,28 @@
+package io.streamwright.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class LogOptionsTest {
+    @Test
+    void variablesInTheConfigFile_areResolvedInAddressAndId(@TempDir Path directory) throws IOException {
+        Path values = Files.writeString(directory.resolve("values"), "address=memory:shop\nid=orders\n");
+        var options = new LogOptions();
+        options.configFile = Optional.of(Files.writeString(directory.resolve("app.properties"), """
+                config.providers=file
+                config.providers.file.class=org.apache.kafka.common.config.provider.FileConfigProvider
+                bootstrap.servers=${file:%1$s:address}
+                application.id=${file:%1$s:id}
+                inspect.token=${file:%1$s-missing:token}
+                """.formatted(values)));
+
+        assertThat(options.address()).isEqualTo("memory:shop");
+        assertThat(options.settings()).containsEntry("application.id", "orders");
+    }
+}
