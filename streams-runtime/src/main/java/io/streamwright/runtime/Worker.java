@@ -302,9 +302,11 @@ final class Worker {
      */
     boolean step() {
         beginClosing();
-        boolean fetched = read(busy ? Duration.ZERO : untilNextDeadline());
+        Duration wait = busy ? Duration.ZERO : untilNextDeadline();
+        boolean waitsForChangelogs = restorer.expectsRecords();
+        boolean fetched = read(waitsForChangelogs ? Duration.ZERO : wait);
         busy = takeResponses() || fetched;
-        busy |= restorer.poll();
+        busy |= restorer.poll(waitsForChangelogs && !busy ? wait : Duration.ZERO);
         long nowMs = nowMs();
         roundStartMs = nowMs;
         for (ScheduledTask scheduled : round) {

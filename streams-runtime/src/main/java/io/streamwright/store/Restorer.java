@@ -1,7 +1,7 @@
 package io.streamwright.store;
 
+import com.google.common.collect.Comparators;
 import io.streamwright.log.LogClient;
-import io.streamwright.log.ReaderOptions.Purpose;
 import io.streamwright.log.client.PartitionLookups;
 import io.streamwright.loop.LastSteps;
 import io.streamwright.store.changelog.ChangelogFollower;
@@ -32,6 +32,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class Restorer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Restorer.class);
+
+    /** Short, because neither input nor the result of a commit ends the wait. */
+    private static final Duration MAX_POLL_WAIT = Duration.ofMillis(2);
 
     private final LogClient log;
     private final RestoreProgress progress;
@@ -65,7 +68,8 @@ public final class Restorer implements AutoCloseable {
         var follower = new ChangelogFollower(
                 log,
                 readersBySubTopology.computeIfAbsent(
-                        options.taskId().subtopology(), any -> new ChangelogReader(log, Purpose.RESTORE)),
+                        options.taskId().subtopology(),
+                        any -> new ChangelogReader(log, ChangelogFollower.Role.RESTORE)),
                 lookups,
                 options.context().applicationId(),
                 ChangelogFollower.Role.RESTORE,
@@ -78,14 +82,23 @@ public final class Restorer implements AutoCloseable {
         return process;
     }
 
-    /** Fetches changelog records without waiting, and returns whether a process has received records or an error. */
-    public boolean poll() {
+    /**
+     * Returns whether an idle worker should wait in {@link #poll} rather than for input. A large response arrives only as fast as its
+     * consumer empties the socket, which it does only during a poll.
+     */
+    public boolean expectsRecords() {
+        return !running.isEmpty() && readersBySubTopology.values().stream().anyMatch(ChangelogReader::expectsRecords);
+    }
+
+    /** Fetches changelog records, and returns whether a process has received records or an error. */
+    public boolean poll(Duration maxWait) {
         if (running.isEmpty()) {
             return false;
         }
         boolean received = false;
+        Duration wait = Comparators.min(maxWait, MAX_POLL_WAIT);
         for (ChangelogReader reader : readersBySubTopology.values()) {
-            received |= reader.poll(Duration.ZERO);
+            received |= reader.poll(!received && reader.expectsRecords() ? wait : Duration.ZERO);
         }
         waitMs = received ? 0 : Math.min(waitMs + 1, ChangelogFollower.LOOKUP_WAIT.toMillis());
         return received;

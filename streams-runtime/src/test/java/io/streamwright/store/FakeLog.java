@@ -60,6 +60,9 @@ final class FakeLog implements LogClient {
     /** The offsets of a decided commit whose markers are not written yet; only a stable fetch waits for them. */
     final Map<TopicPartition, OffsetAndMetadata> beforeLastCommit = new HashMap<>();
 
+    final List<Duration> pollTimeouts = new ArrayList<>();
+    final List<ReaderOptions> readerOptions = new ArrayList<>();
+
     int requests;
     int readersOpened;
     int readersClosed;
@@ -145,6 +148,7 @@ final class FakeLog implements LogClient {
     @Override
     public LogReader openReader(ReaderOptions options) {
         readersOpened++;
+        readerOptions.add(options);
         return new Reader();
     }
 
@@ -306,6 +310,7 @@ final class FakeLog implements LogClient {
 
         @Override
         public List<FetchedRecords> poll(Duration timeout) {
+            pollTimeouts.add(timeout);
             List<TopicPartition> read = List.copyOf(Sets.difference(positions.keySet(), paused));
             for (TopicPartition name : read) {
                 if (positions.get(name) < partition(name).start) {

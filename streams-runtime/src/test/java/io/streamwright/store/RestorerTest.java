@@ -3,10 +3,12 @@ package io.streamwright.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.streamwright.log.ReaderOptions;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.StoreLocation;
 import io.streamwright.store.changelog.RestoreProgress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -121,6 +123,21 @@ final class RestorerTest {
     }
 
     @Test
+    void recordsOnTheirWay_areAwaitedInTheRestoreConsumer() {
+        RestoreProcess task = start(0, 30);
+        assertThat(restorer.expectsRecords()).as("during the lookups").isFalse();
+        position(task);
+
+        restorer.poll(Duration.ofMillis(7));
+
+        assertThat(log.pollTimeouts).containsExactly(Duration.ofMillis(2));
+        assertThat(log.readerOptions).singleElement().matches(ReaderOptions::isBounded);
+        assertThat(restorer.expectsRecords())
+                .as("before the task has taken the records")
+                .isFalse();
+    }
+
+    @Test
     void restoredStores_waitForThePrerequisite() {
         var prerequisite = new CompletableFuture<Void>();
         RestoreProcess task = start(0, 1, prerequisite);
@@ -161,7 +178,7 @@ final class RestorerTest {
         List<RestoreProcess> complete = new ArrayList<>();
         for (int round = 0; round < ROUNDS; round++) {
             respond();
-            restorer.poll();
+            restorer.poll(Duration.ZERO);
             for (RestoreProcess task : tasks) {
                 if (!complete.contains(task) && !task.isWaiting() && task.step()) {
                     task.close();

@@ -2,6 +2,7 @@ package io.streamwright.store;
 
 import io.streamwright.log.LogClient;
 import io.streamwright.store.changelog.RestoreProgress;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -17,7 +18,7 @@ final class SingleRestore implements AutoCloseable {
 
     /** Applies at most one poll's records, and returns whether the stores are restored. */
     boolean step() {
-        return process.step() || (restorer.poll() && process.step());
+        return process.step() || (restorer.poll(Duration.ZERO) && process.step());
     }
 
     Optional<String> waitingFor() {

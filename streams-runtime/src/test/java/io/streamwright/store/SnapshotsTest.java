@@ -540,7 +540,7 @@ final class SnapshotsTest {
 
         /** Like a worker, steps only if the process is not waiting. */
         boolean step() {
-            return (!process.isWaiting() && process.step()) || (restorer.poll() && process.step());
+            return (!process.isWaiting() && process.step()) || (restorer.poll(Duration.ZERO) && process.step());
         }
 
         Instance restored() {

@@ -2,7 +2,6 @@ package io.streamwright.store.changelog;
 
 import com.google.common.collect.Iterables;
 import io.streamwright.log.LogClient;
-import io.streamwright.log.ReaderOptions.Purpose;
 import io.streamwright.log.client.PartitionLookups;
 import io.streamwright.loop.Clock;
 import io.streamwright.store.snapshot.Downloads;
@@ -66,14 +65,7 @@ public final class ChangelogFollower implements AutoCloseable {
      */
     public ChangelogFollower(
             LogClient log, PartitionLookups lookups, String groupId, Role role, Listener listener, Clock clock) {
-        this(
-                log,
-                new ChangelogReader(log, role == Role.GLOBAL ? Purpose.GLOBAL : Purpose.RESTORE),
-                lookups,
-                groupId,
-                role,
-                listener,
-                clock);
+        this(log, new ChangelogReader(log, role), lookups, groupId, role, listener, clock);
         reader.open(); // now, so that no wakeup is lost
     }
 

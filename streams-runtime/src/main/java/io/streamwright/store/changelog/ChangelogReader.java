@@ -5,6 +5,7 @@ import io.streamwright.log.LogClient;
 import io.streamwright.log.LogReader;
 import io.streamwright.log.ReaderOptions;
 import io.streamwright.log.ReaderOptions.Purpose;
+import io.streamwright.store.changelog.ChangelogFollower.Role;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -17,6 +18,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.InterruptException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,23 +37,27 @@ public final class ChangelogReader implements AutoCloseable {
     private static final int POLL_RECORDS = 5_000;
 
     private final LogClient log;
-    private final Purpose purpose;
+    private final Role role;
     private final Map<TopicPartition, ChangelogCursor> cursors = new LinkedHashMap<>();
     private final Set<TopicPartition> paused = new HashSet<>();
     // Volatile: read by the threads that call wakeup().
     private volatile @Nullable LogReader consumer;
 
     /** Creates a reader, which opens its consumer when it is first needed. */
-    public ChangelogReader(LogClient log, Purpose purpose) {
+    public ChangelogReader(LogClient log, Role role) {
         this.log = log;
-        this.purpose = purpose;
+        this.role = role;
     }
 
     /** Returns the consumer, after opening it if necessary. */
     LogReader open() {
         LogReader current = consumer;
         if (current == null) {
-            current = log.openReader(new ReaderOptions(purpose, POLL_RECORDS, ReaderOptions.DEFAULT.maxPollBytes()));
+            current = log.openReader(new ReaderOptions(
+                    role == Role.GLOBAL ? Purpose.GLOBAL : Purpose.RESTORE,
+                    POLL_RECORDS,
+                    ReaderOptions.DEFAULT.maxPollBytes(),
+                    role == Role.RESTORE));
             consumer = current;
         }
         return current;
@@ -102,6 +108,9 @@ public final class ChangelogReader implements AutoCloseable {
             polled.forEach(fetched -> offer(reader, fetched));
             return !polled.isEmpty();
         } catch (RuntimeException e) {
+            if (role == Role.RESTORE && e instanceof InterruptException) {
+                return false; // the thread is still interrupted, and the worker's next round reports that
+            }
             if (reading.isEmpty()) {
                 throw e;
             }
@@ -112,6 +121,11 @@ public final class ChangelogReader implements AutoCloseable {
             (named.isEmpty() ? reading : named).forEach(cursor -> cursor.fail(e));
             return true;
         }
+    }
+
+    /** Returns whether records are probably on their way from a broker. */
+    public boolean expectsRecords() {
+        return cursors.values().stream().anyMatch(cursor -> cursor.wantsRecords() && !cursor.isStalled());
     }
 
     private void updatePaused(LogReader reader) {
@@ -136,7 +150,7 @@ public final class ChangelogReader implements AutoCloseable {
      */
     private Set<ChangelogCursor> waitingForTheirTurn() {
         List<ChangelogCursor> bulk = cursors.values().stream()
-                .filter(cursor -> cursor.isBulk() && purpose == Purpose.RESTORE)
+                .filter(cursor -> cursor.isBulk() && role != Role.GLOBAL)
                 .sorted(Comparator.comparingLong(ChangelogCursor::remaining))
                 .toList();
         int admitted = 0;
