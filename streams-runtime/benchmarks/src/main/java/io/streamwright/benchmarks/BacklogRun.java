@@ -22,10 +22,9 @@ final class BacklogRun {
     private static final long POLL_INTERVAL_MS = 250;
     private static final Duration MAX_STALL = Duration.ofMinutes(2);
 
-    // The stored keys and values for each input record. Three records in 50 open an auction, whose session keeps about
-    // 7.4 bids.
+    // The stored keys and values for each input record.
     private static final int JOIN_BYTES = 128;
-    private static final int SESSION_BYTES = 46;
+    private static final int SESSION_BYTES = 46; // 3 records in 50 open a session, which keeps about 7 bids
 
     private BacklogRun() {}
 

@@ -89,7 +89,6 @@ enum Workload {
         int millions = switch (this) {
             case Q7, Q17, Q19 -> 20;
             case Q8 -> 12; // 1.5 GB of rows
-
             default -> 5;
         };
         return new Input(Pipeline.valueOf(name()), millions * MILLION, Nexmark.PARTITIONS, 0);

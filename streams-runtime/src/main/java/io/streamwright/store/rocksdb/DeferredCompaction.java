@@ -31,7 +31,7 @@ final class DeferredCompaction {
     private static final long MAX_CREDIT = 200_000;
     private static final long REPLACED_ROW_COST = 3;
 
-    /** A search of all waiting files takes about as long as the repeated compaction of so many rows. */
+    /** An estimate: the rows whose repeated compaction takes as long as one search of all waiting files. */
     private static final long READ_COST = 100;
 
     /** A segment is half of the retention period, so by then three quarters of the waiting rows have expired. */
@@ -58,8 +58,7 @@ final class DeferredCompaction {
     private int expiries;
     private boolean defers;
 
-    // The files that RocksDB was told to accept beyond its configured limits: before it compacts, and before it stalls
-    // writes.
+    // The files that RocksDB accepts beyond its configured limits, before it compacts and before it stalls writes.
     private int waitingFiles;
     private int toleratedFiles;
 
