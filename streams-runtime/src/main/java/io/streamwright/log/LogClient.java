@@ -27,6 +27,15 @@ public interface LogClient extends AutoCloseable {
     LogReader openReader(ReaderOptions options);
 
     /**
+     * Like {@link #openReader(ReaderOptions)}, with a hint that a log may ignore.
+     *
+     * @param isBounded whether the reader wants only records that exist already, so that no fetch should wait long for new ones
+     */
+    default LogReader openReader(ReaderOptions options, boolean isBounded) {
+        return openReader(options);
+    }
+
+    /**
      * Opens a transactional producer. Like {@code initTransactions()}, it fences the previous producer with the same
      * transactional id and commits or aborts its last transaction. It then waits until the outcome is visible to
      * consumers. Blocks for at most {@link WriterOptions#openTimeout()}.

@@ -6,9 +6,8 @@ package io.streamwright.log;
  * @param purpose the reader's role, for which a log may have separate settings
  * @param maxPollRecords approximate maximum number of records per poll; batches are not split
  * @param maxPollBytes approximate maximum number of bytes per poll
- * @param isBounded whether the reader wants only records that exist already, so that no fetch should wait long for new ones
  */
-public record ReaderOptions(Purpose purpose, int maxPollRecords, int maxPollBytes, boolean isBounded) {
+public record ReaderOptions(Purpose purpose, int maxPollRecords, int maxPollBytes) {
 
     /** The defaults for reading input: 10,000 records and 8 MiB per poll. */
     public static final ReaderOptions DEFAULT = new ReaderOptions(Purpose.INPUT, 10_000, 8 << 20);
@@ -28,11 +27,6 @@ public record ReaderOptions(Purpose purpose, int maxPollRecords, int maxPollByte
         this(Purpose.INPUT, maxPollRecords, maxPollBytes);
     }
 
-    /** Creates options for a reader that also waits for new records. */
-    public ReaderOptions(Purpose purpose, int maxPollRecords, int maxPollBytes) {
-        this(purpose, maxPollRecords, maxPollBytes, false);
-    }
-
     public ReaderOptions {
         if (maxPollRecords < 1 || maxPollBytes < 1) {
             throw new IllegalArgumentException("a reader needs positive limits: maxPollRecords=" + maxPollRecords
@@ -40,13 +34,8 @@ public record ReaderOptions(Purpose purpose, int maxPollRecords, int maxPollByte
         }
     }
 
-    /** Returns a copy for a reader that wants only records that exist already. */
-    public ReaderOptions bounded() {
-        return new ReaderOptions(purpose, maxPollRecords, maxPollBytes, true);
-    }
-
     /** Returns a copy with the same poll limits for another consumer role: input, restore or global. */
     public ReaderOptions with(Purpose newPurpose) {
-        return new ReaderOptions(newPurpose, maxPollRecords, maxPollBytes, isBounded);
+        return new ReaderOptions(newPurpose, maxPollRecords, maxPollBytes);
     }
 }

@@ -55,7 +55,13 @@ final class FaultyLogClient implements LogClient {
 
     @Override
     public LogReader openReader(ReaderOptions options) {
-        return faults.get(Invocation.of(LogCall.OPEN_READER), () -> new FaultyReader(log.openReader(options), faults));
+        return openReader(options, false);
+    }
+
+    @Override
+    public LogReader openReader(ReaderOptions options, boolean isBounded) {
+        return faults.get(
+                Invocation.of(LogCall.OPEN_READER), () -> new FaultyReader(log.openReader(options, isBounded), faults));
     }
 
     @Override

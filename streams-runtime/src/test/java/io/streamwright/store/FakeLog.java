@@ -34,6 +34,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.UnstableOffsetCommitException;
 import org.apache.kafka.common.header.Header;
 
@@ -61,7 +62,7 @@ final class FakeLog implements LogClient {
     final Map<TopicPartition, OffsetAndMetadata> beforeLastCommit = new HashMap<>();
 
     final List<Duration> pollTimeouts = new ArrayList<>();
-    final List<ReaderOptions> readerOptions = new ArrayList<>();
+    int boundedReaders;
 
     int requests;
     int readersOpened;
@@ -146,9 +147,15 @@ final class FakeLog implements LogClient {
     }
 
     @Override
+    public LogReader openReader(ReaderOptions options, boolean isBounded) {
+        boundedReaders += isBounded ? 1 : 0;
+        return openReader(options);
+    }
+
+    @Override
     public LogReader openReader(ReaderOptions options) {
         readersOpened++;
-        readerOptions.add(options);
+
         return new Reader();
     }
 
@@ -311,6 +318,9 @@ final class FakeLog implements LogClient {
         @Override
         public List<FetchedRecords> poll(Duration timeout) {
             pollTimeouts.add(timeout);
+            if (Thread.currentThread().isInterrupted()) {
+                throw new InterruptException("poll");
+            }
             List<TopicPartition> read = List.copyOf(Sets.difference(positions.keySet(), paused));
             for (TopicPartition name : read) {
                 if (positions.get(name) < partition(name).start) {

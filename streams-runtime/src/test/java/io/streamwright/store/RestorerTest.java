@@ -3,7 +3,6 @@ package io.streamwright.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.streamwright.log.ReaderOptions;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.StoreLocation;
 import io.streamwright.store.changelog.RestoreProgress;
@@ -131,10 +130,22 @@ final class RestorerTest {
         restorer.poll(Duration.ofMillis(7));
 
         assertThat(log.pollTimeouts).containsExactly(Duration.ofMillis(2));
-        assertThat(log.readerOptions).singleElement().matches(ReaderOptions::isBounded);
+        assertThat(log.boundedReaders).isOne();
         assertThat(restorer.expectsRecords())
                 .as("before the task has taken the records")
                 .isFalse();
+    }
+
+    @Test
+    void interruptedPoll_failsNoTask_andKeepsTheInterrupt() {
+        RestoreProcess task = start(0, 30);
+        position(task);
+
+        Thread.currentThread().interrupt();
+        restorer.poll(Duration.ZERO);
+
+        assertThat(Thread.interrupted()).isTrue();
+        assertThat(run(List.of(task))).containsExactly(task);
     }
 
     @Test

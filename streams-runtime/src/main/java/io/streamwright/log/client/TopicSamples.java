@@ -29,7 +29,7 @@ public final class TopicSamples {
 
     public TopicSamples(LogClient log, ReaderOptions.Purpose purpose) {
         this.log = log;
-        this.options = ReaderOptions.DEFAULT.with(purpose).bounded();
+        this.options = ReaderOptions.DEFAULT.with(purpose);
     }
 
     /** Starts to read a sample. Partitions that do not respond soon are left out. */
@@ -57,7 +57,7 @@ public final class TopicSamples {
             }
         });
         ListMultimap<TopicPartition, LogRecord> sample = ArrayListMultimap.create();
-        try (LogReader reader = log.openReader(options)) {
+        try (LogReader reader = log.openReader(options, /* isBounded= */ true)) {
             readFrom(newest, reader, sample);
             readFrom(oldest, reader, sample);
         }

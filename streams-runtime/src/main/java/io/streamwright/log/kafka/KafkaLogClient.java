@@ -149,8 +149,13 @@ final class KafkaLogClient implements LogClient {
 
     @Override
     public LogReader openReader(ReaderOptions options) {
+        return openReader(options, false);
+    }
+
+    @Override
+    public LogReader openReader(ReaderOptions options, boolean isBounded) {
         checkOpen();
-        Map<String, Object> config = settings.reader(options, readersOpened.incrementAndGet());
+        Map<String, Object> config = settings.reader(options, isBounded, readersOpened.incrementAndGet());
         KafkaReader[] opened = new KafkaReader[1];
         var consumers = new ReaderConsumers(
                 consumer(options.purpose(), config),

@@ -109,7 +109,7 @@ record KafkaLogSettings(String address, Map<String, ?> config) {
      *
      * @param number the suffix that makes its client id unique
      */
-    Map<String, Object> reader(ReaderOptions options, int number) {
+    Map<String, Object> reader(ReaderOptions options, boolean isBounded, int number) {
         String special = switch (options.purpose()) {
             case INPUT -> MAIN_CONSUMER_PREFIX;
             case RESTORE -> RESTORE_CONSUMER_PREFIX;
@@ -129,7 +129,7 @@ record KafkaLogSettings(String address, Map<String, ?> config) {
                     ConsumerConfig.MAX_POLL_RECORDS_CONFIG, Math.min(options.maxPollRecords(), INPUT_POLL_RECORDS));
         }
         settings.putIfAbsent(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, options.maxPollRecords());
-        if (options.isBounded()) {
+        if (isBounded) {
             settings.putIfAbsent(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, BUSY_FETCH_WAIT_MS);
         }
         long fetchWaitMs =

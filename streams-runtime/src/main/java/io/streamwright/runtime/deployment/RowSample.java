@@ -130,8 +130,8 @@ final class RowSample {
         if (from.isEmpty()) {
             return this;
         }
-        try (LogReader reader = log.openReader(
-                ReaderOptions.DEFAULT.with(ReaderOptions.Purpose.RESTORE).bounded())) {
+        try (LogReader reader =
+                log.openReader(ReaderOptions.DEFAULT.with(ReaderOptions.Purpose.RESTORE), /* isBounded= */ true)) {
             reader.assign(from.keySet());
             from.forEach(reader::seek);
             Multiset<TopicPartition> counts = HashMultiset.create();

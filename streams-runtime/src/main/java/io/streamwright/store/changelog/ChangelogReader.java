@@ -53,11 +53,12 @@ public final class ChangelogReader implements AutoCloseable {
     LogReader open() {
         LogReader current = consumer;
         if (current == null) {
-            current = log.openReader(new ReaderOptions(
-                    role == Role.GLOBAL ? Purpose.GLOBAL : Purpose.RESTORE,
-                    POLL_RECORDS,
-                    ReaderOptions.DEFAULT.maxPollBytes(),
-                    role == Role.RESTORE));
+            current = log.openReader(
+                    new ReaderOptions(
+                            role == Role.GLOBAL ? Purpose.GLOBAL : Purpose.RESTORE,
+                            POLL_RECORDS,
+                            ReaderOptions.DEFAULT.maxPollBytes()),
+                    /* isBounded= */ role == Role.RESTORE);
             consumer = current;
         }
         return current;

@@ -273,10 +273,10 @@ final class KafkaLogSettingsTest {
 
     @Test
     void boundedReader_waitsBrieflyAtTheEndOfAPartition() {
-        var bounded = new ReaderOptions(Purpose.RESTORE, 1, 1, true);
+        var options = new ReaderOptions(Purpose.RESTORE, 1, 1);
 
-        assertThat(settings(Map.of()).reader(bounded, 1)).containsEntry("fetch.max.wait.ms", 20);
-        assertThat(settings(Map.of("fetch.max.wait.ms", "70")).reader(bounded, 1))
+        assertThat(settings(Map.of()).reader(options, true, 1)).containsEntry("fetch.max.wait.ms", 20);
+        assertThat(settings(Map.of("fetch.max.wait.ms", "70")).reader(options, true, 1))
                 .containsEntry("fetch.max.wait.ms", "70");
         assertThat(reader(settings(Map.of()), Purpose.RESTORE)).doesNotContainKey("fetch.max.wait.ms");
     }
@@ -309,6 +309,6 @@ final class KafkaLogSettingsTest {
     }
 
     private static Map<String, Object> reader(KafkaLogSettings settings, Purpose purpose) {
-        return settings.reader(ReaderOptions.DEFAULT.with(purpose), 1);
+        return settings.reader(ReaderOptions.DEFAULT.with(purpose), false, 1);
     }
 }
