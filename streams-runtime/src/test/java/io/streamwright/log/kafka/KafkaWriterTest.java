@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.base.Throwables;
+import com.google.common.util.concurrent.ForwardingFuture;
+import io.streamwright.DefaultKafkaClientSupplier;
 import io.streamwright.harness.broker.KafkaBroker;
 import io.streamwright.log.CommitResult;
 import io.streamwright.log.GroupCommitSupport;
@@ -18,10 +20,16 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TransactionAbortableException;
 import org.junit.jupiter.api.AfterEach;
@@ -89,6 +97,44 @@ final class KafkaWriterTest {
         assertThat(wasAsked).isFalse();
         writer.abort().join();
         assertThat(committedOffsets()).isEmpty();
+    }
+
+    @Test
+    @SuppressWarnings("unchecked") // a proxy of a generic interface
+    void manyBatchesForOnePartition_waitForAcknowledgements() {
+        var waits = new AtomicInteger();
+        var clients = new DefaultKafkaClientSupplier() {
+            @Override
+            public Producer<byte[], byte[]> getProducer(Map<String, Object> config) {
+                return Proxies.around(
+                        Producer.class,
+                        super.getProducer(config),
+                        (method, arguments, call) ->
+                                method.equals("send") ? counting((Future<?>) call.get(), waits) : call.get());
+            }
+        };
+        Duration timeout = Duration.ofMinutes(1);
+        try (LogClient watched = Logs.open(KafkaBroker.shared().address(), Map.of("default.client.supplier", clients));
+                var paced = watched.openWriter(new WriterOptions("paced", timeout, timeout))) {
+            paced.begin();
+            for (int record = 0; record < 800; record++) {
+                paced.append(partition, 0, null, new byte[10_000], LogRecord.NO_HEADERS);
+            }
+
+            assertThat(waits).hasValueBetween(1, 80);
+            assertThat(paced.commit().join().nextOffsets()).containsEntry(partition, 800L);
+        }
+    }
+
+    private static <T> Future<T> counting(Future<T> acknowledgement, AtomicInteger waits) {
+        return new ForwardingFuture.SimpleForwardingFuture<>(acknowledgement) {
+            @Override
+            public T get(long timeout, TimeUnit unit)
+                    throws InterruptedException, ExecutionException, TimeoutException {
+                waits.incrementAndGet();
+                return super.get(timeout, unit);
+            }
+        };
     }
 
     private CompletableFuture<CommitResult> commitIf(GroupMembership sender, long offset, BooleanSupplier mayCommit) {
