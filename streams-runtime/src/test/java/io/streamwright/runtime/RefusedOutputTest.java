@@ -101,8 +101,9 @@ final class RefusedOutputTest {
         StreamsBuilder builder = new StreamsBuilder();
         builder.<String, String>stream("in").to((key, value, context) -> value);
 
-        run(builder.build(), StreamsConfig.EMBEDDED_AUTO_CREATE_TOPICS_CONFIG, "false");
+        double counted = run(builder.build(), StreamsConfig.EMBEDDED_AUTO_CREATE_TOPICS_CONFIG, "false");
 
+        assertThat(counted).isOne();
         assertThat(harness.read("late")).containsExactly("a=late@0");
         assertThat(production.asked)
                 .singleElement()
@@ -225,7 +226,8 @@ final class RefusedOutputTest {
                 .isEmpty();
     }
 
-    private void run(Topology topology, String... more) throws InterruptedException {
+    /** Returns how many records the metrics count as written. */
+    private double run(Topology topology, String... more) throws InterruptedException {
         Properties settings = harness.settings(more);
         settings.put(StreamsConfig.PRODUCTION_EXCEPTION_HANDLER_CLASS_CONFIG, production);
         settings.put(StreamsConfig.PROCESSING_EXCEPTION_HANDLER_CLASS_CONFIG, (ProcessingExceptionHandler)
@@ -237,6 +239,10 @@ final class RefusedOutputTest {
         try (StreamsApp app = new StreamsApp(topology, settings)) {
             app.start();
             assertThat(app.awaitCaughtUp(AppHarness.LONG)).isTrue();
+            return app.metrics().values().stream()
+                    .filter(metric -> metric.metricName().name().equals("records-produced-total"))
+                    .mapToDouble(metric -> (Double) metric.metricValue())
+                    .sum();
         }
     }
 

@@ -396,14 +396,16 @@ public final class RecordFaults implements TransactionalState {
      * Handles the rejection of a sink's record, and sends it again for as long as the handler asks for that.
      *
      * @param key the key before serialization, for messages
+     * @return whether a retry has written the record
      * @throws RecordFault if the task must fail
      */
-    public void refused(FaultContext at, @Nullable Object key, OutputRecord record, KafkaException firstRefusal) {
+    public boolean refused(FaultContext at, @Nullable Object key, OutputRecord record, KafkaException firstRefusal) {
         KafkaException refusal = firstRefusal;
         for (int attempt = 1; refusal != null && shouldRetry(at, key, record, refusal, attempt); attempt++) {
             refusal = output.topic(record.topic())
                     .send(record.partition(), record.timestamp(), record.key(), record.value(), record.headers());
         }
+        return refusal == null;
     }
 
     /**

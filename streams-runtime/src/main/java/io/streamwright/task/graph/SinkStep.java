@@ -188,11 +188,13 @@ final class SinkStep extends GraphNode {
         Header[] headers = record.headerArray();
 
         KafkaException refusal = to.topic.send(partition, record.timestamp(), key, value, headers);
-        if (refusal == null) {
-            to.count(RecordBytes.payload(key, value, headers));
-        } else {
+        boolean isWritten = true;
+        if (refusal != null) {
             var refused = new OutputRecord(to.name, partition, record.timestamp(), key, value, headers);
-            faults.refused(task.faultContext(name(), label), record.key(), refused, refusal);
+            isWritten = faults.refused(task.faultContext(name(), label), record.key(), refused, refusal);
+        }
+        if (isWritten) {
+            to.count(RecordBytes.payload(key, value, headers));
         }
         task.cursor().noteEffect();
     }
