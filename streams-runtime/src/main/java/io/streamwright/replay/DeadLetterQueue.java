@@ -9,6 +9,7 @@ import com.google.common.hash.HashCode;
 import io.streamwright.StreamsConfig;
 import io.streamwright.log.KeyPartitioner;
 import io.streamwright.log.LogClient;
+import io.streamwright.log.LogErrors;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.Logs;
 import io.streamwright.log.TransactionalWriter;
@@ -20,6 +21,7 @@ import io.streamwright.reset.stopped.Preflight;
 import io.streamwright.reset.stopped.ReplayLedger;
 import io.streamwright.reset.stopped.StoppedApplication;
 import io.streamwright.runtime.deployment.DeploymentTopic;
+import io.streamwright.runtime.deployment.LedgerId;
 import io.streamwright.runtime.deployment.LedgerTopic;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -37,6 +39,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.ProducerFencedException;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -110,7 +113,9 @@ public final class DeadLetterQueue {
     /** Passes all dead letters to a visitor, partition by partition. The application may run. */
     public void forEach(Consumer<DeadLetter> visitor) {
         try (StoppedApplication application = open()) {
-            new DeadLetterScan(application, topic).forEach((deadLetter, input) -> visitor.accept(deadLetter));
+            var scan = new DeadLetterScan(application, topic);
+            scan.gaps(Set.of()).forEach(warnings);
+            scan.forEach((deadLetter, input) -> visitor.accept(deadLetter));
         }
     }
 
@@ -156,6 +161,7 @@ public final class DeadLetterQueue {
         if (!scan.ledger().isCurrent(application.log().topics())) {
             throw new ProducerFencedException("the replay ledger has entries that were not read");
         }
+        recordLedgerId(application);
         var batch = new Batch(
                 writer,
                 scan.ledger(),
@@ -169,6 +175,21 @@ public final class DeadLetterQueue {
         });
         batch.commit();
         return batch.written;
+    }
+
+    private void recordLedgerId(StoppedApplication application) {
+        try {
+            LedgerId.record(application.log(), settings);
+        } catch (TimeoutException failure) { // for example, an instance that starts has fenced the write
+            throw new TimeoutException("nothing was replayed; run the replay again: " + failure.getMessage(), failure);
+        } catch (ApiException failure) {
+            if (!LogErrors.isDenied(failure)) {
+                throw failure;
+            }
+            warnings.accept("if topic " + LedgerTopic.of(application.id()).topic()
+                    + " is deleted, a later replay may not notice, because topic "
+                    + DeploymentTopic.nameFor(application.id()) + " cannot be written: " + failure.getMessage());
+        }
     }
 
     /** Returns the number of records to replay. */
@@ -216,6 +237,12 @@ public final class DeadLetterQueue {
                 sources.elementSet().stream().map(TopicPartition::topic).collect(Collectors.toSet());
         if (!topics.isEmpty()) {
             ReplayLedger.needToReplay(check, topics);
+            scan.gaps(topics)
+                    .forEach(
+                            gap -> check.ask(
+                                    ReplayLedger.LOST_HISTORY,
+                                    gap
+                                            + ". Select only records that were neither replayed nor processed again, for example with --since. Then"));
         }
         check.conclude();
         Set<TopicPartition> missing = Sets.difference(sources.elementSet(), application.partitionsOf(topics));
@@ -223,6 +250,7 @@ public final class DeadLetterQueue {
             throw new UnknownTopicOrPartitionException("some dead letters are from " + missing + ", which do not exist."
                     + " After a reset, start the application first. Otherwise select the others with --source-topic");
         }
+        scan.gaps(topics).forEach(warnings);
         leftOut.forEachEntry(
                 (status, count) -> warnings.accept(count + " left out as " + status + ": " + status.reason()));
         if (!withEffects.isEmpty()) {

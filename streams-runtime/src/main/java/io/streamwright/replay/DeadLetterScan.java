@@ -45,6 +45,7 @@ final class DeadLetterScan {
     private final Map<String, String> topicIds = new HashMap<>();
     private final Map<String, String> recordedIds = new HashMap<>();
     private final SetMultimap<String, String> otherApplicationsBySource = HashMultimap.create();
+    private final Map<String, String> gapsByApplication = new HashMap<>();
     private final Set<Identity> replayed = new HashSet<>();
 
     /** Two dead letters that share an identity are about the same record. */
@@ -71,6 +72,7 @@ final class DeadLetterScan {
         check.need(ledgerTopic, READ); // or replayed records would seem to wait
         check.conclude();
         this.ledger = new ReplayLedger(application.log(), application.id());
+        noteGap(application.id(), ledger);
         for (ReplayLedger.Copy copy : ledger.copies()) {
             if (copy.origin().map(origin -> !ledger.isInternal(origin)).orElse(true)) {
                 replayed.addAll(inInput(copy.inputId(), copy.origin()));
@@ -86,10 +88,26 @@ final class DeadLetterScan {
                 .source()
                 .filter(source -> isOfOther(deadLetter))
                 .ifPresent(source -> otherApplicationsBySource.put(source.topic(), deadLetter.application())));
-        Set.copyOf(otherApplicationsBySource.values()).stream()
-                .flatMap(other -> ReplayLedger.ofOther(application.log(), other).stream())
-                .flatMap(other -> other.copies().stream())
-                .forEach(copy -> replayed.addAll(inInput(copy.inputId(), copy.origin())));
+        for (String other : Set.copyOf(otherApplicationsBySource.values())) {
+            ReplayLedger.ofOther(application.log(), other).ifPresent(its -> {
+                noteGap(other, its);
+                its.copies().forEach(copy -> replayed.addAll(inInput(copy.inputId(), copy.origin())));
+            });
+        }
+    }
+
+    private void noteGap(String applicationId, ReplayLedger its) {
+        its.findGap(application.log()).ifPresent(gap -> gapsByApplication.put(applicationId, gap));
+    }
+
+    /** Returns the lost history of this application, and of the others that have dead letters from some topics. */
+    List<String> gaps(Set<String> sources) {
+        return Stream.concat(
+                        Stream.of(application.id()),
+                        sources.stream().flatMap(source -> otherApplications(source).stream()))
+                .distinct()
+                .flatMap(id -> Stream.ofNullable(gapsByApplication.get(id)))
+                .toList();
     }
 
     ReplayLedger ledger() {

@@ -11,6 +11,7 @@ import io.streamwright.reset.stopped.ReplayLedger;
 import io.streamwright.reset.stopped.Rewind;
 import io.streamwright.reset.stopped.StoppedApplication;
 import io.streamwright.runtime.deployment.Deployment;
+import io.streamwright.runtime.deployment.LedgerId;
 import io.streamwright.runtime.deployment.RepairMark;
 import io.streamwright.savepoint.SavedTopic.Role;
 import io.streamwright.task.input.CommittedTime;
@@ -89,7 +90,8 @@ record Restore(
             if (repair.hasLedger()) {
                 ReplayLedger.appendRewind(writer, target, rewind);
             }
-            repair.record(writer, deployment());
+            repair.record(
+                    writer, repair.hasLedger() ? LedgerId.addTo(deployment(), topics, target.id()) : deployment());
             repair.finish(writer, membership, offsets);
         }
     }

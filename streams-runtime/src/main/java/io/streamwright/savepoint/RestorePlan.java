@@ -151,8 +151,12 @@ final class RestorePlan {
         ReplayLedger own = inputs.ledger();
         Optional<String> refusal = own.refusalOf(again, isOwnState() ? Optional.of(offsetIn(own)) : Optional.empty());
         if (refusal.isEmpty() && isSameLog && !isOwnState()) {
-            refusal = ReplayLedger.ofOther(target.log(), manifest.applicationId())
-                    .flatMap(saved -> saved.refusalOf(again, Optional.of(offsetIn(saved))));
+            Optional<ReplayLedger> ofSavepoint = ReplayLedger.ofOther(target.log(), manifest.applicationId());
+            refusal = ofSavepoint.flatMap(saved -> saved.refusalOf(again, Optional.of(offsetIn(saved))));
+            ofSavepoint
+                    .flatMap(saved -> saved.findGap(target.log()))
+                    .ifPresent(gap -> check.ask(
+                            ReplayLedger.LOST_HISTORY, gap + ". If no input is read again that was replayed"));
         }
         refusal.or(() -> ReplayLedger.refusalByOthers(target, again)).ifPresent(check::refuse);
     }

@@ -13,12 +13,16 @@ import io.streamwright.reset.ApplicationReset;
 import io.streamwright.reset.DisturbedReset;
 import io.streamwright.reset.StartingPoint;
 import io.streamwright.reset.stopped.StoppedApplication;
+import io.streamwright.runtime.deployment.Deployment;
+import io.streamwright.runtime.deployment.DeploymentTopic;
 import io.streamwright.savepoint.Rescaling;
 import io.streamwright.savepoint.RestoreOptions;
 import io.streamwright.savepoint.Savepoint;
 import io.streamwright.savepoint.Savepoints;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -115,6 +119,47 @@ final class ReplayHistoryTest {
                 .restore(saved(1), RestoreOptions.defaults().overwriting().acceptingReplayed());
         reset().acceptingReplayed().run();
         assertThat(app.sumAfterFixAndReplay()).isEqualTo(211);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "fail fix replay forgetLedger",
+        "fail fix replay forgetLedger save run",
+        "fail fix replay expireLedger",
+        "fail fix replay run rescale forgetLedger run",
+        "fail reset fix run forgetLedger",
+        "save fail restore fix run forgetLedger",
+        "fail fix replay run forgetLedger rescaleRegardless run"
+    })
+    void ledgerHasLostEntries_replayIsRefusedUntilAccepted(String steps) throws InterruptedException {
+        play(false, steps);
+
+        assertThatThrownBy(app::replay).hasMessageContainingAll(LEDGER, "--accept lost-history");
+        app.run();
+        assertThat(app.sum()).isEqualTo(111);
+        assertThat(app.queue().accepting("lost-history").replay(any -> true)).isOne();
+    }
+
+    @Test
+    void ledgerHasLostACopy_repairsAreRefused_andTheListWarns() throws InterruptedException {
+        play(false, "save fail fix replay run forgetLedger");
+
+        for (String command : List.of("reset", "restore", "rescale")) {
+            assertThatThrownBy(() -> step(command), command).hasMessageContaining("--accept lost-history");
+        }
+        assertThat(app.statuses()).containsExactly(Status.WAITING);
+        assertThat(app.warnings).last().asString().contains(LEDGER, "has lost entries");
+    }
+
+    @Test
+    void ledgerOfAnotherApplicationIsDeleted_itsCopyIsNotRepeated() throws InterruptedException {
+        play(false, "save fail replay forgetLedger");
+        var other = new SummingApp(harness, "other", "in", "dead", false);
+
+        assertThatThrownBy(() -> Savepoints.of(other.settings).restore(saved(1), RestoreOptions.defaults()))
+                .hasMessageContainingAll(LEDGER, "--accept lost-history");
+        other.run();
+        assertThatThrownBy(other::replay).hasMessageContainingAll(LEDGER, "--accept lost-history");
     }
 
     @Test
@@ -250,6 +295,11 @@ final class ReplayHistoryTest {
             case "wipe" -> ApplicationReset.of(app.settings).run();
             case "rescale" -> tool.rescale(Rescaling.to(5), directory);
             case "forgetLedger" -> harness.log().topics().delete(LEDGER);
+            case "expireLedger" ->
+                harness.log()
+                        .topics()
+                        .deleteRecordsBefore(harness.log().topics().endOffsets(Set.of(new TopicPartition(LEDGER, 0))));
+            case "rescaleRegardless" -> tool.rescale(Rescaling.to(5).accepting("lost-history"), directory);
             case "asEarlierRelease" -> asEarlierRelease();
             default -> throw new IllegalArgumentException(name);
         }
@@ -263,7 +313,7 @@ final class ReplayHistoryTest {
         return ApplicationReset.of(app.settings).readingAllInputs(StartingPoint.earliest());
     }
 
-    /** Earlier releases added only the operator to a dead letter, and only input ids to the ledger. */
+    /** Earlier releases added only the operator to a dead letter, and only input ids to the ledger, whose id they did not record. */
     private void asEarlierRelease() {
         rewrite("dead", record -> {
             Stream.of(record.headers().toArray())
@@ -274,6 +324,18 @@ final class ReplayHistoryTest {
         });
         if (harness.log().topics().names().contains(LEDGER)) {
             rewrite(LEDGER, record -> new String(record.value(), UTF_8).startsWith("copy") ? new byte[0] : null);
+        }
+        Deployment recorded = DeploymentTopic.of(harness.log(), "app");
+        try (TransactionalWriter writer = new StoppedApplication("test", harness.log()).openWriter()) {
+            writer.begin();
+            DeploymentTopic.replace(
+                    harness.log(),
+                    "app",
+                    recorded,
+                    new Deployment(recorded.stores(), Map.of())
+                            .withTopics(recorded.topics().orElseThrow()),
+                    writer);
+            writer.commit().join();
         }
     }
 

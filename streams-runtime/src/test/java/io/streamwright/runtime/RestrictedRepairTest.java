@@ -425,6 +425,19 @@ final class RestrictedRepairTest {
                 topic -> topics.ownConfig(topic).orElseThrow());
     }
 
+    @Test
+    void brokersBeginToReportTopicIds_theLedgerIsNotTakenForAnother() throws InterruptedException {
+        pay(1);
+        Savepoint saved = save();
+        user.hasTopicIds = false;
+        tool().restore(saved, RestoreOptions.defaults().overwriting());
+        user.hasTopicIds = true;
+
+        run(reset());
+
+        assertThat(pay(10)).containsOnly(11L);
+    }
+
     /** Leaves the deployment record as an earlier release wrote it. */
     private void forgetTopics() {
         try (TransactionalWriter writer = new StoppedApplication("app", harness.log()).openWriter()) {

@@ -37,7 +37,7 @@ final class DeadLettersCommand {
     void list(@Mixin Selection selection, @Mixin SerdeOptions serdes) {
         ApplicationOptions.explaining(() -> {
             Predicate<DeadLetter> filter = selection.filter();
-            selection.queue().forEach(deadLetter -> {
+            queueOf(selection).forEach(deadLetter -> {
                 if (filter.test(deadLetter)) {
                     streams.out().println(toLine(deadLetter, serdes));
                 }
@@ -93,10 +93,7 @@ final class DeadLettersCommand {
                     List<String> accepted,
             @Option(names = "--dry-run", description = "Count the records without writing them.") boolean isDryRun) {
         ApplicationOptions.explaining(() -> {
-            DeadLetterQueue queue = selection
-                    .queue()
-                    .withProgress(streams.err()::println)
-                    .withWarnings(warning -> streams.err().println("warning: " + warning));
+            DeadLetterQueue queue = queueOf(selection);
             for (String name : Objects.requireNonNullElse(accepted, List.<String>of())) {
                 queue = queue.accepting(name);
             }
@@ -106,6 +103,13 @@ final class DeadLettersCommand {
                                     ? "records to replay (dry run): " + queue.countReplayable(selection.filter())
                                     : "records replayed: " + queue.replay(selection.filter()));
         });
+    }
+
+    private DeadLetterQueue queueOf(Selection selection) {
+        return selection
+                .queue()
+                .withProgress(streams.err()::println)
+                .withWarnings(warning -> streams.err().println("warning: " + warning));
     }
 
     /** The options that select dead letters. */

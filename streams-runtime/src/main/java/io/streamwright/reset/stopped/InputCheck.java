@@ -15,6 +15,7 @@ import io.streamwright.runtime.deployment.StoreRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
@@ -35,6 +36,7 @@ public final class InputCheck {
     private final Preflight check;
     private final StoppedApplication application;
     private final ReplayLedger ledger;
+    private final boolean ledgerHasGap;
     private final Set<String> intermediate;
     private final List<GrownInput> notInLedger = new ArrayList<>();
 
@@ -45,6 +47,11 @@ public final class InputCheck {
         this.application = inventory.application();
         this.intermediate = intermediate;
         this.ledger = new ReplayLedger(application.log(), application.id(), intermediate);
+        Optional<String> gap = ledger.findGap(application.log());
+        this.ledgerHasGap = gap.isPresent();
+        gap.ifPresent(finding -> check.ask(
+                ReplayLedger.LOST_HISTORY,
+                finding + ". If no input is read again that was replayed, or that precedes a rescale"));
         application.log().topics().partitionCounts(inventory.inputs()).forEach(this::findGrowth);
     }
 
@@ -220,6 +227,9 @@ public final class InputCheck {
 
     /** Adds to a transaction what later commands need to know about the inputs. */
     public void noteInLedger(TransactionalWriter writer) {
+        if (ledgerHasGap) {
+            ReplayLedger.appendGap(writer, application);
+        }
         notInLedger.forEach(grown -> ReplayLedger.appendGrowth(writer, application, grown));
         intermediate.forEach(topic -> ReplayLedger.appendIntermediate(writer, application, topic));
     }

@@ -20,6 +20,7 @@ import io.streamwright.log.client.CommittedScan;
 import io.streamwright.log.client.TopicCreation;
 import io.streamwright.loop.Clock;
 import io.streamwright.runtime.deployment.DeploymentTopic;
+import io.streamwright.runtime.deployment.LedgerId;
 import io.streamwright.runtime.deployment.LedgerTopic;
 import io.streamwright.runtime.deployment.RecordedTopics;
 import java.util.ArrayList;
@@ -61,6 +62,7 @@ import org.slf4j.LoggerFactory;
  *   <li>{@code grown TOPIC TOPIC_ID FORMER_COUNT IS_HASHED END_OFFSET...}, for a {@link GrownInput}. The key is the value.
  *   <li>{@code intermediate TOPIC}, for an input whose records a rewind has skipped. It then counts as internal. The key is the value.
  *   <li>{@code topics TEXT}, a copy of the {@link RecordedTopics} that outlasts a reset. The key is {@code topics}.
+ *   <li>{@code gap}, if earlier entries are lost. A repair writes it, since it removes the {@link LedgerId}. The key is the value.
  *   <li>{@code resetting}, which is ignored.
  * </ul>
  */
@@ -68,11 +70,15 @@ public final class ReplayLedger {
     /** Accepts that replayed records count twice. No topic or store can have this name. */
     public static final String COUNTED_TWICE = "replayed records";
 
+    /** Accepts that the ledger has lost entries. */
+    public static final String LOST_HISTORY = "lost-history";
+
     private static final Logger LOG = LoggerFactory.getLogger(ReplayLedger.class);
     private static final String COPY = "copy";
     private static final String SAVEPOINT = "savepoint";
     private static final String TOPICS = "topics";
     private static final String INTERMEDIATE = "intermediate";
+    private static final String GAP = "gap";
     private static final int INPUT_ID_BYTES = 32;
 
     private final String applicationId;
@@ -84,6 +90,7 @@ public final class ReplayLedger {
     private final List<GrownInput> grownInputs = new ArrayList<>();
     private final Set<String> intermediate;
     private Optional<RecordedTopics> topics = Optional.empty();
+    private boolean hasGapEntry;
 
     /** A replayed record, at an offset of the ledger. Earlier releases did not record its origin. */
     public record Copy(long offset, HashCode inputId, Optional<Origin> origin) {}
@@ -118,6 +125,7 @@ public final class ReplayLedger {
 
         switch (fields.get(0)) {
             case "resetting" -> {}
+            case GAP -> hasGapEntry = true;
             case TOPICS ->
                 topics = Optional.of(RecordedTopics.parse(String.join(" ", fields.subList(1, fields.size()))));
             case INTERMEDIATE -> intermediate.add(fields.get(1));
@@ -150,6 +158,19 @@ public final class ReplayLedger {
     public boolean isCurrent(LogTopics topics) {
         return endOffset > 0
                 || topics.stableOffsets(Set.of(LedgerTopic.of(applicationId))).containsValue(0L);
+    }
+
+    /** Returns a finding if entries are lost. Compaction loses none, and does not move the start offset. */
+    public Optional<String> findGap(LogClient log) {
+        TopicPartition ledger = LedgerTopic.of(applicationId);
+        boolean isTruncated =
+                endOffset > 0 && !log.topics().startOffsets(Set.of(ledger)).containsValue(0L);
+        return hasGapEntry || isTruncated || LedgerId.hasChanged(log, applicationId)
+                ? Optional.of(
+                        "topic " + ledger.topic()
+                                + " has lost entries: it was deleted, truncated or copied from another cluster,"
+                                + " or lacks cleanup.policy=compact. Earlier replays, restores, resets and rescales may be unknown")
+                : Optional.empty();
     }
 
     Optional<RecordedTopics> topics() {
@@ -311,6 +332,10 @@ public final class ReplayLedger {
 
     static void appendIntermediate(TransactionalWriter writer, StoppedApplication application, String topic) {
         append(writer, application.id(), toBytes(List.of(INTERMEDIATE, topic)), List.of(INTERMEDIATE, topic));
+    }
+
+    static void appendGap(TransactionalWriter writer, StoppedApplication application) {
+        append(writer, application.id(), GAP.getBytes(UTF_8), List.of(GAP));
     }
 
     public static void appendRewind(TransactionalWriter writer, StoppedApplication application, Rewind rewind) {

@@ -22,6 +22,7 @@ public record Deployment(Map<String, StoreRecord> stores, Map<String, String> ot
 
     private static final String TOPICS = "application topics";
     private static final String MARK = "application mark";
+    private static final String LEDGER = "application ledger";
     private static final String ORPHAN =
             "shape=repartition topic\ntopic=\ntopic.id=\nwritten.to=\ninputs=\nsources=\norphaned=true\n";
 
@@ -31,7 +32,7 @@ public record Deployment(Map<String, StoreRecord> stores, Map<String, String> ot
     }
 
     static boolean isAboutApplication(String key) {
-        return key.equals(TOPICS) || key.equals(MARK);
+        return key.equals(TOPICS) || key.equals(MARK) || key.equals(LEDGER);
     }
 
     public Optional<RecordedTopics> topics() {
@@ -40,6 +41,15 @@ public record Deployment(Map<String, StoreRecord> stores, Map<String, String> ot
 
     Optional<RepairMark> mark() {
         return entry(MARK).flatMap(RepairMark::parse);
+    }
+
+    /** Returns the id that the {@link LedgerTopic} had when it was first seen. */
+    Optional<String> ledgerId() {
+        return entry(LEDGER);
+    }
+
+    Deployment withLedgerId(String id) {
+        return with(LEDGER, id);
     }
 
     /** A restore by an earlier release rewrites an entry without its content. */

@@ -222,6 +222,9 @@ public final class DeploymentCheck {
         });
         reportTopics(existing, before, report);
         var next = new Deployment(after, recorded.others());
+        if (existing.contains(LedgerTopic.of(applicationId).topic())) {
+            next = LedgerId.addTo(next, topics, applicationId);
+        }
         boolean listsTopics =
                 ownTopics.isNeeded() || !after.isEmpty() || recorded.topics().isPresent();
         return new Comparison(recorded, listsTopics ? next.withTopics(ownTopics) : next, report);
