@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import org.apache.kafka.common.Metric;
 import org.apache.kafka.common.MetricName;
@@ -46,6 +47,17 @@ public interface LogClient extends AutoCloseable {
      *     maximum
      */
     TransactionalWriter openWriter(WriterOptions options);
+
+    /**
+     * Like {@link #openWriter(WriterOptions)}, for an id under which another process may have written more than the topics of {@link
+     * WriterOptions#load()}. Kafka can skip a marker of that process's last transaction, and only the places named here are checked for it.
+     *
+     * @param moreTopics topics that it may have written; they need not exist
+     * @param groupId the group whose offsets it may have committed
+     */
+    default TransactionalWriter openWriter(WriterOptions options, Set<String> moreTopics, Optional<String> groupId) {
+        return openWriter(options);
+    }
 
     /** Returns the means to commit buffered tasks; empty if each task must have a writer from {@link #openWriter}. */
     default Optional<GroupCommitSupport> groupCommit() {

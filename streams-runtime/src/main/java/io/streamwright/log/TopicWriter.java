@@ -63,12 +63,15 @@ public final class TopicWriter<K, V> implements AutoCloseable {
         this.target = target;
         this.positions = new WriterPosition(client, target.topic, writerId);
         this.owner = new Owner("writer of topic " + target.topic);
-        this.writer = client.openWriter(new WriterOptions(
-                writerId,
-                TRANSACTION_TIMEOUT,
-                REPLY_TIMEOUT,
-                WriterLoad.ofTopic(target.topic),
-                WriterOptions.Completion.VISIBLE));
+        this.writer = client.openWriter(
+                new WriterOptions(
+                        writerId,
+                        TRANSACTION_TIMEOUT,
+                        REPLY_TIMEOUT,
+                        WriterLoad.ofTopic(target.topic),
+                        WriterOptions.Completion.VISIBLE),
+                Set.of(positions.backupTopic()),
+                Optional.of(writerId));
     }
 
     /**

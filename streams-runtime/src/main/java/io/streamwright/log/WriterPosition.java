@@ -63,6 +63,10 @@ final class WriterPosition {
         this.backup = new TopicPartition(BACKUP_PREFIX + topic, 0);
     }
 
+    String backupTopic() {
+        return backup.topic();
+    }
+
     /** Saves the caller's position in its data source, such as a file offset, in the writer's open transaction. */
     void add(TransactionalWriter writer, String position) {
         backupKey

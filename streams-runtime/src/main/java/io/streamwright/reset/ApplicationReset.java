@@ -1,11 +1,13 @@
 package io.streamwright.reset;
 
+import com.google.common.collect.Sets;
 import io.streamwright.StreamsConfig;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.Logs;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.reset.stopped.ReplayLedger;
 import io.streamwright.reset.stopped.StoppedApplication;
+import io.streamwright.runtime.deployment.DeploymentTopic;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -137,7 +139,9 @@ public final class ApplicationReset {
     ResetPlan run(StoppedApplication application) {
         try (GroupMembership membership = application.join("reset");
                 TransactionalWriter writer = application.openWriter()) {
-            application.awaitTransactions(Set.of());
+            application.awaitTransactions(Sets.intersection(
+                    Set.of(DeploymentTopic.nameFor(application.id())),
+                    application.log().topics().names()));
             var reset = new Reset(application, settings, options);
             reset.plan().lines().forEach(line -> LOG.info("reset of application {}: {}", application.id(), line));
             reset.plan().keptLines().forEach(line -> LOG.warn("reset of application {}: {}", application.id(), line));

@@ -66,7 +66,12 @@ final class FaultyLogClient implements LogClient {
 
     @Override
     public TransactionalWriter openWriter(WriterOptions options) {
-        return opened(options, () -> log.openWriter(options), /* checksRecords= */ true);
+        return openWriter(options, Set.of(), Optional.empty());
+    }
+
+    @Override
+    public TransactionalWriter openWriter(WriterOptions options, Set<String> moreTopics, Optional<String> groupId) {
+        return opened(options, () -> log.openWriter(options, moreTopics, groupId), /* checksRecords= */ true);
     }
 
     private FaultyWriter opened(WriterOptions options, Supplier<TransactionalWriter> open, boolean checksRecords) {

@@ -23,8 +23,11 @@ import io.streamwright.kstream.SessionWindows;
 import io.streamwright.kstream.SlidingWindows;
 import io.streamwright.kstream.TimeWindows;
 import io.streamwright.log.LogClient;
+import io.streamwright.log.LogRecord;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.Logs;
+import io.streamwright.log.TransactionalWriter;
+import io.streamwright.log.WriterOptions;
 import io.streamwright.loop.Clock;
 import io.streamwright.reset.ApplicationReset;
 import io.streamwright.reset.StartingPoint;
@@ -126,6 +129,27 @@ final class DeploymentCheckTest {
 
         assertThat(harness.log().topics().names()).isEqualTo(topics);
         assertThat(report(topology(before)).summary()).contains("kept=[store store", "new=[] orphaned=[]");
+    }
+
+    @Test
+    void openTransactionHidesTheRecord_anUnchangedTopologyEndsIt() throws InterruptedException {
+        harness.createTopic("numbers", 1);
+        harness.createTopic("dead", 1);
+        var app = new SummingApp(harness, "summing", "numbers", "dead", false);
+        app.run();
+        app.run();
+        var partition = new TopicPartition(DeploymentTopic.nameFor("summing"), 0);
+        try (TransactionalWriter crashed = harness.log()
+                .openWriter(new WriterOptions(partition.topic(), Duration.ofMinutes(5), AppHarness.LONG))) {
+            crashed.begin();
+            crashed.append(partition, 0, new byte[1], null, LogRecord.NO_HEADERS);
+            crashed.flush().join();
+
+            app.run();
+
+            assertThat(harness.log().topics().stableOffsets(Set.of(partition)))
+                    .isEqualTo(harness.log().topics().endOffsets(Set.of(partition)));
+        }
     }
 
     @Test

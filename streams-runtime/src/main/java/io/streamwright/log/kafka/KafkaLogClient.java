@@ -185,9 +185,14 @@ final class KafkaLogClient implements LogClient {
 
     @Override
     public TransactionalWriter openWriter(WriterOptions options) {
+        return openWriter(options, Set.of(), Optional.empty());
+    }
+
+    @Override
+    public TransactionalWriter openWriter(WriterOptions options, Set<String> moreTopics, Optional<String> groupId) {
         checkOpen();
         transactionLog.ensure(options.transactionalId());
-        ends.missingMarkers().takeOver(options);
+        ends.missingMarkers().takeOver(options, moreTopics, groupId);
         return openWriter(options, newRecordChecks(/* boundsWait= */ false));
     }
 

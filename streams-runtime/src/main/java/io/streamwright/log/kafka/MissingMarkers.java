@@ -165,7 +165,7 @@ final class MissingMarkers {
      */
     void requireSettled(WriterOptions writer) {
         if (written.containsKey(writer.transactionalId())) {
-            awaitSettled(writer, writer.transactionTimeout());
+            awaitSettled(writer, Set.of(), Optional.empty(), writer.transactionTimeout());
         }
     }
 
@@ -174,16 +174,20 @@ final class MissingMarkers {
      *
      * @throws TimeoutException if that takes longer than the open timeout
      */
-    void takeOver(WriterOptions writer) {
-        Optional.ofNullable(written.get(writer.transactionalId())).ifPresent(TransactionTargets::abandon);
-        awaitSettled(writer, writer.openTimeout());
+    void takeOver(WriterOptions writer, Set<String> moreTopics, Optional<String> group) {
+        TransactionTargets own = written.get(writer.transactionalId());
+        if (own != null) { // that says nothing of another process, which may have used the id since
+            own.abandon();
+            awaitSettled(writer, Set.of(), Optional.empty(), writer.openTimeout());
+        }
+        awaitSettled(writer, moreTopics, group, writer.openTimeout());
     }
 
-    private void awaitSettled(WriterOptions writer, Duration limit) {
+    private void awaitSettled(WriterOptions writer, Set<String> moreTopics, Optional<String> group, Duration limit) {
         String id = writer.transactionalId();
         long startMs = clock.monotonicMs();
         while (true) {
-            Set<TopicPartition> open = trySettle(writer);
+            Set<TopicPartition> open = trySettle(writer, moreTopics, group);
             if (open == null) {
                 return;
             }
@@ -199,10 +203,14 @@ final class MissingMarkers {
     }
 
     /** Returns the partitions that the id waits for, as far as they are known; null if it is settled. */
-    private @Nullable Set<TopicPartition> trySettle(WriterOptions writer) {
+    private @Nullable Set<TopicPartition> trySettle(
+            WriterOptions writer, Set<String> moreTopics, Optional<String> group) {
         String id = writer.transactionalId();
         try {
-            return settle(Set.of(id), writer, Optional.empty()).get(id);
+            return settleByOffsets(id)
+                    ? null
+                    : settleByCoordinators(Set.of(id), writer, moreTopics, group)
+                            .get(id);
         } catch (RetriableException noResponse) { // its requests time out long before the writer does
             LOG.debug("the last transaction of {} cannot be checked yet", id, noResponse);
             return Set.of();
@@ -213,7 +221,7 @@ final class MissingMarkers {
     Map<String, Set<TopicPartition>> settle(Set<String> ids, WriterOptions like, Optional<String> group) {
         Set<String> unproven = new HashSet<>(ids);
         unproven.removeIf(this::settleByOffsets);
-        return unproven.isEmpty() ? Map.of() : settleByCoordinators(unproven, like, group);
+        return unproven.isEmpty() ? Map.of() : settleByCoordinators(unproven, like, Set.of(), group);
     }
 
     /** Seeks the first proof, and returns whether it has settled the id. */
@@ -228,12 +236,12 @@ final class MissingMarkers {
 
     /** Seeks the second proof. Every id needs it before it is opened, so this sees the topics of all writers. */
     private Map<String, Set<TopicPartition>> settleByCoordinators(
-            Set<String> ids, WriterOptions like, Optional<String> group) {
+            Set<String> ids, WriterOptions like, Set<String> moreTopics, Optional<String> group) {
         Map<String, TransactionTargets> own = Map.copyOf(Maps.filterKeys(written, ids::contains));
         blocked.writtenBy(like);
         Ends ends = awaitEnds(ids, like.openTimeout(), own);
         Map<String, Set<TopicPartition>> unsettled = new HashMap<>(ends.waiting());
-        Supplier<Set<TopicPartition>> anywhere = Suppliers.memoize(() -> partitions.of(like.load(), group));
+        Supplier<Set<TopicPartition>> anywhere = Suppliers.memoize(() -> partitions.of(like.load(), moreTopics, group));
         Map<String, Set<TopicPartition>> candidates = new HashMap<>();
         for (String id : ends.completed().keySet()) {
             TransactionTargets known = own.get(id);

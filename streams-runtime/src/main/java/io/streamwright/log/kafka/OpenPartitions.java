@@ -85,8 +85,8 @@ final class OpenPartitions {
     }
 
     /** Returns the partitions that a writer with this load may have written. */
-    Set<TopicPartition> of(WriterLoad load, Optional<String> group) {
-        Set<TopicPartition> all = existing(Sets.union(load.topics(), load.changelogs()));
+    Set<TopicPartition> of(WriterLoad load, Set<String> moreTopics, Optional<String> group) {
+        Set<TopicPartition> all = existing(Sets.union(Sets.union(load.topics(), load.changelogs()), moreTopics));
         group.flatMap(this::offsetsPartition).ifPresent(all::add);
         return all;
     }

@@ -13,6 +13,7 @@ import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.WriterOptions;
 import io.streamwright.loop.Pause;
 import io.streamwright.runtime.deployment.DeploymentTopic;
+import io.streamwright.runtime.deployment.LedgerTopic;
 import io.streamwright.runtime.deployment.RepairMark;
 import java.time.Duration;
 import java.util.Comparator;
@@ -166,8 +167,9 @@ public record StoppedApplication(String id, LogClient log) implements AutoClosea
         Set<TopicPartition> partitions = partitionsOf(topics);
         for (long waitedMs = 0; !isStable(partitions); waitedMs += POLL_MS) {
             if (waitedMs >= LIMIT.toMillis()) {
-                throw new TimeoutException("application " + id
-                        + " still has an open transaction, so nothing was changed; try again when it has timed out");
+                throw new TimeoutException(
+                        "application " + id + " still has an open transaction in __consumer_offsets or " + topics
+                                + ", so nothing was changed; try again when it has timed out. If it stays, let an administrator run: streamwright transactions --repair TOPIC");
             }
             Pause.forMs(POLL_MS);
         }
@@ -190,7 +192,11 @@ public record StoppedApplication(String id, LogClient log) implements AutoClosea
 
     /** Opens the writer of all tools, which fences a running replay and ends the transaction of a tool that was killed. */
     public TransactionalWriter openWriter() {
-        return log.openWriter(new WriterOptions(transactionalId(), LIMIT, LIMIT));
+        // Not the changelogs: a restore's last transaction writes none, and after an earlier one they are deleted
+        // again.
+        Set<String> written = new HashSet<>(Set.of(LedgerTopic.of(id).topic(), DeploymentTopic.nameFor(id)));
+        written.addAll(Inventory.topicsOf(offsets().keySet()));
+        return log.openWriter(new WriterOptions(transactionalId(), LIMIT, LIMIT), written, Optional.of(id));
     }
 
     String transactionalId() {

@@ -90,9 +90,10 @@ public final class DeploymentCheck {
      * @throws IncompatibleDeploymentException if a store is incompatible with its existing state
      */
     public synchronized DeploymentReport verify() {
+        boolean mayBeOutdated = deploymentTopic.hasOpenTransaction();
         Comparison comparison = compatibleComparison();
         mergedInputs.verify(comparison.report(), Strictness.of(config.originals()));
-        needsRecording = comparison.hasChanges();
+        needsRecording = mayBeOutdated || comparison.hasChanges();
         return comparison.report();
     }
 
@@ -113,6 +114,7 @@ public final class DeploymentCheck {
         try {
             deploymentTopic.createIfMissing(config);
             deploymentTopic.read(); // an instance that may not read the record must not write it
+            deploymentTopic.settle();
 
             Comparison comparison = compatibleComparison();
             if (comparison.hasChanges()) {

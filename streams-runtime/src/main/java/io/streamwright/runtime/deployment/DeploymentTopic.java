@@ -9,6 +9,7 @@ import io.streamwright.errors.ErrorClassifier;
 import io.streamwright.errors.TransactionApi;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogRecord;
+import io.streamwright.log.LogTopics;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.WriterOptions;
@@ -20,6 +21,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
@@ -142,7 +144,7 @@ public final class DeploymentTopic {
      * @throws TimeoutException if the write may succeed when repeated, for example after another instance fenced it
      */
     void write(Deployment before, Deployment after) {
-        try (TransactionalWriter writer = log.openWriter(new WriterOptions(name(), TIMEOUT, TIMEOUT))) {
+        try (TransactionalWriter writer = openWriter()) {
             writer.begin();
             append(before, after, writer);
             writer.commit().join();
@@ -151,6 +153,28 @@ public final class DeploymentTopic {
         } catch (KafkaException failure) {
             throw writeFailure(failure);
         }
+    }
+
+    /** Returns whether a transaction hides the latest records, for example because a broker has skipped its marker. */
+    boolean hasOpenTransaction() {
+        LogTopics topics = log.topics();
+        return topics.names().contains(name())
+                && !topics.stableOffsets(Set.of(partition)).equals(topics.endOffsets(Set.of(partition)));
+    }
+
+    /** Ends the last transaction of an instance if it is open, so that a change is not based on an outdated record. */
+    void settle() {
+        if (hasOpenTransaction()) {
+            try {
+                openWriter().close();
+            } catch (KafkaException failure) {
+                throw writeFailure(failure);
+            }
+        }
+    }
+
+    TransactionalWriter openWriter() {
+        return log.openWriter(new WriterOptions(name(), TIMEOUT, TIMEOUT), Set.of(name()), Optional.empty());
     }
 
     private void append(Deployment before, Deployment after, TransactionalWriter writer) {

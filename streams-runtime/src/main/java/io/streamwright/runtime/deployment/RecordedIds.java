@@ -11,12 +11,10 @@ import io.streamwright.log.LogClient;
 import io.streamwright.log.LogErrors;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.TransactionalWriter;
-import io.streamwright.log.WriterOptions;
 import io.streamwright.log.client.PartitionLookups;
 import io.streamwright.log.client.SubstituteId;
 import io.streamwright.loop.Clock;
 import io.streamwright.loop.Nonces;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -39,7 +37,6 @@ import org.slf4j.LoggerFactory;
 public final class RecordedIds {
     private static final Logger LOG = LoggerFactory.getLogger(RecordedIds.class);
     private static final String KEY_PREFIX = "id of ";
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final LogClient log;
     private final String applicationId;
@@ -144,9 +141,9 @@ public final class RecordedIds {
 
     /** All instances use one transactional id, and read after fencing, so none overwrites the ids of another. */
     private void update(Set<String> topics, Clock clock) {
-        var options = new WriterOptions(partition.topic(), TIMEOUT, TIMEOUT);
+        var deployment = new DeploymentTopic(log, applicationId, clock);
         try {
-            try (TransactionalWriter writer = log.openWriter(options)) {
+            try (TransactionalWriter writer = deployment.openWriter()) {
                 Map<String, Uuid> ids = scan();
                 Set<String> existing = log.topics().names();
                 writer.begin();
@@ -165,9 +162,9 @@ public final class RecordedIds {
                 }
                 PartitionLookups.resultOf(writer.commit());
             }
-            log.openWriter(options).close(); // waits until readers see the commit
+            deployment.openWriter().close(); // waits until readers see the commit
         } catch (KafkaException failure) {
-            throw new DeploymentTopic(log, applicationId, clock).writeFailure(failure);
+            throw deployment.writeFailure(failure);
         }
     }
 }

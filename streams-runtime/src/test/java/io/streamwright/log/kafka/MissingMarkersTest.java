@@ -372,7 +372,7 @@ final class MissingMarkersTest {
             return call.get();
         });
 
-        new MissingMarkers(late, Clock.system()).takeOver(options);
+        new MissingMarkers(late, Clock.system()).takeOver(options, Set.of(), Optional.empty());
 
         assertThat(requests).hasValueGreaterThan(1);
     }

@@ -1,0 +1,121 @@
+package io.streamwright.log.kafka;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.streamwright.StreamsConfig;
+import io.streamwright.harness.broker.KafkaBroker;
+import io.streamwright.log.GroupMembership;
+import io.streamwright.log.LogClient;
+import io.streamwright.log.LogRecord;
+import io.streamwright.log.Logs;
+import io.streamwright.log.TopicWriter;
+import io.streamwright.log.TransactionalWriter;
+import io.streamwright.log.WriterOptions;
+import io.streamwright.reset.stopped.StoppedApplication;
+import io.streamwright.runtime.deployment.LedgerId;
+import io.streamwright.testing.LongRuns;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Writers that belong to no task, whose last commit in another process has no markers. */
+@Tag("broker")
+@LongRuns.Only
+final class MarkersOfPredecessorsTest {
+    private static final Duration LONG = Duration.ofSeconds(60);
+    private static final int PEER = 2;
+    private static final Map<String, String> SETTINGS = Map.of("offsets.topic.num.partitions", "1");
+    private static final String POSITIONS = "__streamwright-positions-in";
+    private static final String LEDGER = "app-streamwright-replayed";
+    private static final String DEPLOYMENT = "app-streamwright-deployment-changelog";
+    private static final TopicPartition INPUT = new TopicPartition("in", 0);
+    private static final List<TopicPartition> ON_PEER = Stream.of(
+                    "in", POSITIONS, LEDGER, DEPLOYMENT, "__consumer_offsets")
+            .map(topic -> new TopicPartition(topic, 0))
+            .toList();
+
+    @Test
+    void markersWereSkippedInEveryPartition_successorsWriteThem() {
+        try (KafkaBroker broker = KafkaBroker.start(SETTINGS);
+                Admin admin = Admin.create(Map.of(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, broker.address()));
+                LogClient earlier = Logs.open(broker.address(), Map.of());
+                LogClient log = Logs.open(broker.address(), Map.of())) {
+            // These create the transaction log, before the peer could get a part of it.
+            TransactionalWriter copier = earlier.openWriter(new WriterOptions("copier", LONG, LONG));
+
+            TransactionalWriter start = earlier.openWriter(new WriterOptions(DEPLOYMENT, LONG, LONG));
+            try (KafkaBroker peer = broker.startPeer(PEER, SETTINGS)) {
+                KafkaFailures.await(admin.createTopics(ON_PEER.stream()
+                                .map(partition -> new NewTopic(partition.topic(), Map.of(0, List.of(PEER))))
+                                .toList())
+                        .all());
+                await().atMost(LONG).ignoreExceptions().until(() -> blocked(log).isEmpty());
+                try (TransactionalWriter first = log.openWriter(new WriterOptions("app-reset", LONG, LONG))) {
+                    send(first, List.of(), Optional.of("app")); // the successor remembers only this transaction
+                    first.commit().join();
+                }
+                TransactionalWriter command = earlier.openWriter(new WriterOptions("app-reset", LONG, LONG));
+                send(command, List.of("in", LEDGER, DEPLOYMENT), Optional.of("app"));
+                send(copier, List.of("in", POSITIONS), Optional.of("copier"));
+                send(start, List.of(DEPLOYMENT), Optional.empty());
+                peer.stop();
+                List.of(copier, command, start)
+                        .forEach(writer -> writer.commit().join());
+                peer.start();
+                await().atMost(LONG).ignoreExceptions().until(() -> blocked(log).equals(ON_PEER));
+
+                new StoppedApplication("app", log).openWriter().close();
+                try (var writer = TopicWriter.open(
+                        broker.address(), "in", new StringSerializer(), new StringSerializer(), "copier")) {
+                    assertThat(blocked(log)).containsExactly(new TopicPartition(DEPLOYMENT, 0));
+                    assertThat(writer.committedPosition()).contains("line 7");
+                }
+                long endOffset = endOfDeployment(log);
+                LedgerId.record(
+                        log, new StreamsConfig(Map.of("application.id", "app", "bootstrap.servers", broker.address())));
+
+                assertThat(endOfDeployment(log) - endOffset)
+                        .as("the missing marker, a record and its marker")
+                        .isEqualTo(3);
+                assertThat(blocked(log)).isEmpty();
+            }
+        }
+    }
+
+    private static void send(TransactionalWriter writer, List<String> topics, Optional<String> group) {
+        writer.begin();
+        topics.forEach(topic -> writer.append(
+                new TopicPartition(topic, 0), System.currentTimeMillis(), new byte[1], null, LogRecord.NO_HEADERS));
+        group.ifPresent(
+                id -> writer.addOffsets(Map.of(INPUT, new OffsetAndMetadata(0, "line 7")), new NoMember(id, "", -1)));
+        writer.flush().join();
+    }
+
+    private static long endOfDeployment(LogClient log) {
+        return log.topics().endOffsets(ON_PEER).get(new TopicPartition(DEPLOYMENT, 0));
+    }
+
+    private static List<TopicPartition> blocked(LogClient log) {
+        Map<TopicPartition, Long> ends = log.topics().endOffsets(ON_PEER);
+        Map<TopicPartition, Long> stable = log.topics().stableOffsets(ON_PEER);
+        return ON_PEER.stream()
+                .filter(partition -> stable.get(partition) < ends.get(partition))
+                .toList();
+    }
+
+    private record NoMember(String groupId, String memberId, int generation) implements GroupMembership {
+        @Override
+        public void close() {}
+    }
+}
