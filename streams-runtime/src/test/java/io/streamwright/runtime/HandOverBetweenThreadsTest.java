@@ -8,6 +8,7 @@ import io.streamwright.StreamsBuilder;
 import io.streamwright.StreamsConfig;
 import io.streamwright.harness.broker.KafkaBroker;
 import io.streamwright.log.Logs;
+import io.streamwright.log.TopicReader;
 import io.streamwright.process.JavaProcess;
 import io.streamwright.testing.LongRuns;
 import java.io.IOException;
@@ -16,8 +17,10 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Properties;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
@@ -33,6 +36,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 final class HandOverBetweenThreadsTest {
     private static final int KEYS = 500;
+    private static final int ROUNDS_PER_BURST = 10;
+    private static final int MAX_BURSTS = 200;
     private static final String HAS_HANDED_OVER = "has handed records over";
 
     @TempDir
@@ -75,6 +80,7 @@ final class HandOverBetweenThreadsTest {
                     writeUntil(harness, firstLine::isDone);
                     assertThat(Futures.getUnchecked(firstLine)).isEqualTo(HAS_HANDED_OVER);
                     if (processes.size() == 2) {
+                        writeRound(harness);
                         processes.remove().kill();
                     }
                 }
@@ -109,11 +115,30 @@ final class HandOverBetweenThreadsTest {
         finishWithoutHandOver(harness);
     }
 
+    /** Waits for the results of each burst, since a task that lags takes no records that are handed over. */
     private void writeUntil(AppHarness harness, BooleanSupplier isDone) {
-        await().atMost(Duration.ofMinutes(2)).pollInterval(Duration.ofMillis(1)).until(() -> {
-            writeRound(harness);
-            return isDone.getAsBoolean();
-        });
+        try (var output =
+                TopicReader.open(harness.address(), id + "-out", new StringDeserializer(), new StringDeserializer())) {
+            for (int burst = 0; !isDone.getAsBoolean(); burst++) {
+                assertThat(burst).as("bursts without enough handed records").isLessThan(MAX_BURSTS);
+                IntStream.range(0, ROUNDS_PER_BURST).forEach(any -> writeRound(harness));
+                Set<String> finished = new HashSet<>();
+                await().pollInSameThread()
+                        .atMost(Duration.ofMinutes(2))
+                        .pollInterval(Duration.ofMillis(1))
+                        .until(() -> {
+                            for (var result : output.poll(Duration.ofMillis(50))) {
+                                assertThat(result.value())
+                                        .as("a record out of sequence")
+                                        .isNotEqualTo("0");
+                                if (Integer.parseInt(result.value()) == rounds) {
+                                    finished.add(result.key());
+                                }
+                            }
+                            return finished.size() == KEYS || isDone.getAsBoolean();
+                        });
+            }
+        }
     }
 
     private void finishWithoutHandOver(AppHarness harness) throws InterruptedException {
