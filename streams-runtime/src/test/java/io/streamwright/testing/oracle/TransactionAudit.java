@@ -38,10 +38,17 @@ final class TransactionAudit {
         app.afterEachStep(this::checkMarkers);
     }
 
+    /** A replay belongs to no task. It records the ledger's id, and then writes records together with the ledger. */
+    private static boolean isOfReplay(Transaction transaction) {
+        List<String> topics =
+                transaction.partitions().stream().map(TopicPartition::topic).toList();
+        return topics.stream().allMatch(topic -> topic.endsWith(Subscription.DEPLOYMENT_TOPIC_SUFFIX))
+                || topics.stream().anyMatch(topic -> topic.endsWith(Subscription.REPLAY_TOPIC_SUFFIX));
+    }
+
     private void check(Transaction transaction) {
-        if (transaction.partitions().stream()
-                .anyMatch(written -> written.topic().endsWith(Subscription.REPLAY_TOPIC_SUFFIX))) {
-            return; // a replay belongs to no task
+        if (isOfReplay(transaction)) {
+            return;
         }
         List<TaskSpec> tasks = app.tasksIn(transaction);
         Set<TopicPartition> changelogs =
