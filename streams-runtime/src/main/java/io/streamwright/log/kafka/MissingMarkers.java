@@ -165,7 +165,7 @@ final class MissingMarkers {
      */
     void requireSettled(WriterOptions writer) {
         if (written.containsKey(writer.transactionalId())) {
-            awaitSettled(writer, Set.of(), Optional.empty(), writer.transactionTimeout());
+            awaitSettled(writer, Set.of(), Optional.empty(), clock.monotonicMs(), writer.transactionTimeout());
         }
     }
 
@@ -175,17 +175,18 @@ final class MissingMarkers {
      * @throws TimeoutException if that takes longer than the open timeout
      */
     void takeOver(WriterOptions writer, Set<String> moreTopics, Optional<String> group) {
+        long startMs = clock.monotonicMs();
         TransactionTargets own = written.get(writer.transactionalId());
         if (own != null) { // that says nothing of another process, which may have used the id since
             own.abandon();
-            awaitSettled(writer, Set.of(), Optional.empty(), writer.openTimeout());
+            awaitSettled(writer, Set.of(), Optional.empty(), startMs, writer.openTimeout());
         }
-        awaitSettled(writer, moreTopics, group, writer.openTimeout());
+        awaitSettled(writer, moreTopics, group, startMs, writer.openTimeout());
     }
 
-    private void awaitSettled(WriterOptions writer, Set<String> moreTopics, Optional<String> group, Duration limit) {
+    private void awaitSettled(
+            WriterOptions writer, Set<String> moreTopics, Optional<String> group, long startMs, Duration limit) {
         String id = writer.transactionalId();
-        long startMs = clock.monotonicMs();
         while (true) {
             Set<TopicPartition> open = trySettle(writer, moreTopics, group);
             if (open == null) {

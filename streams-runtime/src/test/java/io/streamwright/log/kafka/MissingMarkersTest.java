@@ -22,9 +22,13 @@ import io.streamwright.log.WriterLoad;
 import io.streamwright.log.WriterOptions;
 import io.streamwright.log.simulated.Proxies;
 import io.streamwright.loop.Clock;
+import io.streamwright.reset.stopped.StoppedApplication;
+import io.streamwright.runtime.deployment.DeploymentTopic;
+import io.streamwright.runtime.deployment.LedgerTopic;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -67,6 +71,7 @@ final class MissingMarkersTest {
     private final LogClient log = Logs.open(broker.address(), Map.of());
     private final Admin admin = Admin.create(Map.of(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, broker.address()));
     private final List<String> calls = new CopyOnWriteArrayList<>();
+    private final List<String> inspectedTopics = new CopyOnWriteArrayList<>();
     private boolean hidesOffsets;
 
     @AfterEach
@@ -297,6 +302,27 @@ final class MissingMarkersTest {
         }
     }
 
+    @Test
+    void commandFollowsOneOfAnotherProcess_looksForOpenTransactionsWhereCommandsWrite() {
+        String id = "markers-command";
+        String ledger = LedgerTopic.of(id).topic();
+        List.of(id, ledger, DeploymentTopic.nameFor(id)).forEach(topic -> createTopic(topic, LONG));
+        await().atMost(LONG).until(() -> log.topics().names().contains(DeploymentTopic.nameFor(id)));
+        try (GroupMembership member = log.join(id);
+                TransactionalWriter earlier = new StoppedApplication(id, log).openWriter()) {
+            earlier.begin();
+            earlier.addOffsets(Map.of(new TopicPartition(id, 0), new OffsetAndMetadata(0)), member);
+            earlier.commit().join();
+        }
+        await().atMost(LONG).until(() -> !log.topics().lastCommittedOffsets(id).isEmpty());
+
+        try (var next = new StoppedApplication(id, openNoting())) {
+            next.openWriter().close();
+        }
+
+        assertThat(inspectedTopics).containsOnly(id, ledger, DeploymentTopic.nameFor(id), "__consumer_offsets");
+    }
+
     /** Opens a client whose admin client adds the name of each method that is called to {@link #calls}. */
     private LogClient openNoting() {
         var clients = new DefaultKafkaClientSupplier() {
@@ -318,6 +344,10 @@ final class MissingMarkersTest {
             public Admin getAdmin(Map<String, Object> config) {
                 return Proxies.around(Admin.class, Admin.create(config), (method, arguments, call) -> {
                     calls.add(method);
+                    if (method.equals("describeProducers")) {
+                        ((Collection<?>) arguments[0])
+                                .forEach(partition -> inspectedTopics.add(((TopicPartition) partition).topic()));
+                    }
                     return call.get();
                 });
             }
