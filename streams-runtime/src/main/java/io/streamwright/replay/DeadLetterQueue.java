@@ -115,7 +115,12 @@ public final class DeadLetterQueue {
         try (StoppedApplication application = open()) {
             var scan = new DeadLetterScan(application, topic);
             scan.gaps(Set.of()).forEach(warnings);
-            scan.forEach((deadLetter, input) -> visitor.accept(deadLetter));
+            var resets = new UnknownResets(application, scan);
+            scan.forEach((deadLetter, input) -> {
+                resets.note(deadLetter);
+                visitor.accept(deadLetter);
+            });
+            resets.finding().ifPresent(warnings);
         }
     }
 
@@ -200,6 +205,7 @@ public final class DeadLetterQueue {
         Multiset<TopicPartition> sources = HashMultiset.create();
         Multiset<Status> leftOut = EnumMultiset.create(Status.class);
         Set<HashCode> withEffects = new HashSet<>();
+        var resets = new UnknownResets(application, scan);
         Predicate<DeadLetter> isFirst = scan.firstOfEachRecord();
         scan.forEach((deadLetter, input) -> {
             if (deadLetter.status() == Status.REPLAYED || !filter.test(deadLetter)) {
@@ -225,6 +231,7 @@ public final class DeadLetterQueue {
                                 + LedgerTopic.of(application.id()).topic()
                                 + ", so its dead letters do not show whether a restore or reset has made them void. Grant that ACL. If the selected records were not processed again since");
             }
+            resets.note(deadLetter);
             if (deadLetter.mayHaveEffects()) {
                 withEffects.add(deadLetter.inputId());
             }
@@ -235,14 +242,15 @@ public final class DeadLetterQueue {
         }
         Set<String> topics =
                 sources.elementSet().stream().map(TopicPartition::topic).collect(Collectors.toSet());
+        List<String> gaps = Stream.concat(scan.gaps(topics).stream(), resets.finding().stream())
+                .toList();
         if (!topics.isEmpty()) {
             ReplayLedger.needToReplay(check, topics);
-            scan.gaps(topics)
-                    .forEach(
-                            gap -> check.ask(
-                                    ReplayLedger.LOST_HISTORY,
-                                    gap
-                                            + ". Select only records that were neither replayed nor processed again, for example with --since. Then"));
+            gaps.forEach(
+                    gap -> check.ask(
+                            ReplayLedger.LOST_HISTORY,
+                            gap
+                                    + ". Select only records that were neither replayed nor processed again, for example with --since. Then"));
         }
         check.conclude();
         Set<TopicPartition> missing = Sets.difference(sources.elementSet(), application.partitionsOf(topics));
@@ -250,7 +258,7 @@ public final class DeadLetterQueue {
             throw new UnknownTopicOrPartitionException("some dead letters are from " + missing + ", which do not exist."
                     + " After a reset, start the application first. Otherwise select the others with --source-topic");
         }
-        scan.gaps(topics).forEach(warnings);
+        gaps.forEach(warnings);
         leftOut.forEachEntry(
                 (status, count) -> warnings.accept(count + " left out as " + status + ": " + status.reason()));
         if (!withEffects.isEmpty()) {

@@ -49,7 +49,7 @@ final class DeadLetterScan {
     private final Set<Identity> replayed = new HashSet<>();
 
     /** Two dead letters that share an identity are about the same record. */
-    private interface Identity {}
+    interface Identity {}
 
     private record InInput(HashCode inputId) implements Identity {}
 
@@ -77,7 +77,10 @@ final class DeadLetterScan {
             if (copy.origin().map(origin -> !ledger.isInternal(origin)).orElse(true)) {
                 replayed.addAll(inInput(copy.inputId(), copy.origin()));
             }
-            if (copy.origin().map(ledger::isInternal).orElse(true) && !ledger.isUndone(copy)) {
+            if (copy.origin()
+                            .map(origin -> ledger.isInternal(origin) && !wasResetByAnotherTool(origin))
+                            .orElse(true)
+                    && !ledger.isUndone(copy)) {
                 replayed.add(new InInternalTopic(
                         copy.inputId(),
                         ledger.rewindBefore(copy.origin().map(Origin::history).orElse(0L))));
@@ -180,7 +183,7 @@ final class DeadLetterScan {
                 : !origin.mayBeIn(topicIds.computeIfAbsent(topic, application::topicId));
     }
 
-    private List<Identity> identitiesOf(DeadLetter deadLetter) {
+    List<Identity> identitiesOf(DeadLetter deadLetter) {
         Origin origin = deadLetter.origin();
         return ledger.isInternal(origin)
                 ? List.of(new InInternalTopic(deadLetter.inputId(), ledger.rewindBefore(origin.history())))

@@ -130,6 +130,7 @@ final class Reset {
                 Set.of());
         if (repair.hasLedger()) {
             inputs.noteInLedger(writer);
+            ReplayLedger.appendReset(writer, application);
         }
         repair.delete(writer, membership, plan.deletedTopics());
         state.ifPresent(StateDirectory::delete);

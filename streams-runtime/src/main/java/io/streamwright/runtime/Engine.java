@@ -24,6 +24,7 @@ import io.streamwright.task.StandbyTask;
 import io.streamwright.task.Task;
 import io.streamwright.task.TaskAssembly;
 import io.streamwright.task.TaskDefinition;
+import io.streamwright.task.fault.RunHistory;
 import io.streamwright.task.graph.SharedWork;
 import io.streamwright.task.input.MetadataLimit;
 import io.streamwright.task.input.TaskInput;
@@ -72,7 +73,6 @@ final class Engine {
      *
      * @param layout supplies the application's current tasks and internal topics
      * @param time the settings for watermarks
-     * @param history the end offset of the replay ledger, read after joining the group, which keeps tools out
      */
     Engine(
             AppServices services,
@@ -84,7 +84,7 @@ final class Engine {
             GroupMembership membership,
             TimeSettings time,
             Threads threads,
-            long history,
+            RunHistory history,
             Cleanup cleanup) {
         this.services = services;
         this.settings = services.settings();

@@ -46,6 +46,7 @@ import io.streamwright.runtime.topics.TopicWatcher;
 import io.streamwright.runtime.topics.WindowChangelogs;
 import io.streamwright.store.rocksdb.DiskSpaceWait;
 import io.streamwright.task.StandbyTask;
+import io.streamwright.task.fault.RunHistory;
 import io.streamwright.task.graph.SharedWork;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.transaction.RetryPolicy;
@@ -164,6 +165,9 @@ final class RunningApp {
         cleanup.add(background::close);
         var loops = new ThreadedLoops(settings.workers().namePrefix(), services.clock(), services.supervisor()::fatal);
         cleanup.add(loops::close);
+        long ledgerOffset = call(
+                "look up the replay ledger",
+                () -> LedgerTopic.highWatermark(log.forBookkeeping().topics(), applicationId));
         this.engine = new Engine(
                 services,
                 config,
@@ -174,9 +178,7 @@ final class RunningApp {
                 membership,
                 settings.task().time(),
                 new Engine.Threads(loops, background, SharedWork.withThreads()),
-                call(
-                        "look up the replay ledger",
-                        () -> LedgerTopic.highWatermark(log.forBookkeeping().topics(), applicationId)),
+                new RunHistory(ledgerOffset, deployment::topicId),
                 cleanup);
         // After joining, because Kafka Streams would not purge them.
         var changelogs = new WindowChangelogs(log.forBookkeeping().topics(), settings.extraRetentionMs());

@@ -28,6 +28,7 @@ import io.streamwright.runtime.topics.TopicSetup;
 import io.streamwright.task.Task;
 import io.streamwright.task.TaskSettings;
 import io.streamwright.task.fault.RecordHandlers;
+import io.streamwright.task.fault.RunHistory;
 import io.streamwright.task.graph.SharedWork;
 import io.streamwright.task.graph.TaskEnvironment;
 import io.streamwright.task.time.TimeSettings;
@@ -186,7 +187,10 @@ public final class SteppedApp {
                     membership,
                     time,
                     new Engine.Threads(committers, null, new SharedWork(Runnable::run)),
-                    LedgerTopic.highWatermark(log.topics(), services.settings().applicationId()),
+                    new RunHistory(
+                            LedgerTopic.highWatermark(
+                                    log.topics(), services.settings().applicationId()),
+                            () -> ""),
                     cleanup);
             engine.globalLoop().ifPresent(loop -> cleanup.add(loop::close));
             var worker = new Worker(Thread.currentThread().getName(), layout.tasks(), engine);

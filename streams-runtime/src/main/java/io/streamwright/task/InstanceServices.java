@@ -1,5 +1,6 @@
 package io.streamwright.task;
 
+import io.streamwright.task.fault.RunHistory;
 import io.streamwright.task.graph.SharedWork;
 import io.streamwright.task.graph.Tracing;
 import io.streamwright.task.input.MetadataLimit;
@@ -10,11 +11,10 @@ import java.util.Optional;
  * What all tasks of an instance share.
  *
  * @param upstream reports how far in event time upstream tasks have written the repartition topics
- * @param history the end offset of the replay ledger, which orders dead letters among restores and resets
  */
 public record InstanceServices(
         UpstreamMonitor upstream,
         MetadataLimit metadataLimit,
         SharedWork work,
         Optional<Tracing> tracing,
-        long history) {}
+        RunHistory history) {}

@@ -99,7 +99,12 @@ final class ReplayHistoryTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"save fail replay run restore run", "fail replay run reset run", "fail fix replay run reset"})
+    @CsvSource({
+        "save fail replay run restore run",
+        "fail replay run reset run",
+        "fail replay run resetWithoutEntry run",
+        "fail fix replay run reset"
+    })
     void replayIntoARepartitionTopicIsUndone_countsOnce(String steps) throws InterruptedException {
         play(true, steps);
 
@@ -128,6 +133,10 @@ final class ReplayHistoryTest {
         "fail fix replay expireLedger",
         "fail fix replay run rescale forgetLedger run",
         "fail reset fix run forgetLedger",
+        "fail reset forgetLedger fix run",
+        "fail resetWithoutEntry fix run",
+        "fail reset forgetLedger fix run rescale",
+        "fail fix replay run forgetLedger forgetDeployment",
         "save fail restore fix run forgetLedger",
         "fail fix replay run forgetLedger rescaleRegardless run"
     })
@@ -149,6 +158,21 @@ final class ReplayHistoryTest {
         }
         assertThat(app.statuses()).containsExactly(Status.WAITING);
         assertThat(app.warnings).last().asString().contains(LEDGER, "has lost entries");
+    }
+
+    @Test
+    void recordedResetReadsNothingAgain_recordIsReplayed() throws InterruptedException {
+        play(false, "fail wipe run wipe");
+
+        assertThat(app.sumAfterFixAndReplay()).isEqualTo(100);
+    }
+
+    @Test
+    void ledgerLacksAReset_theListWarns() throws InterruptedException {
+        play(false, "fail reset forgetLedger fix run");
+
+        assertThat(app.statuses()).containsExactly(Status.WAITING);
+        assertThat(app.warnings).singleElement().asString().startsWith("1 of the waiting records failed before");
     }
 
     @Test
@@ -295,6 +319,11 @@ final class ReplayHistoryTest {
             case "wipe" -> ApplicationReset.of(app.settings).run();
             case "rescale" -> tool.rescale(Rescaling.to(5), directory);
             case "forgetLedger" -> harness.log().topics().delete(LEDGER);
+            case "forgetDeployment" -> harness.log().topics().delete(DeploymentTopic.nameFor("app"));
+            case "resetWithoutEntry" -> {
+                reset().run();
+                rewrite(LEDGER, entry -> new String(entry.value(), UTF_8).startsWith("copy") ? entry.value() : null);
+            }
             case "expireLedger" ->
                 harness.log()
                         .topics()

@@ -14,7 +14,9 @@ import io.streamwright.kstream.ValueMapper;
 import io.streamwright.log.Logs;
 import io.streamwright.processor.api.Record;
 import io.streamwright.replay.DeadLetterQueue;
+import io.streamwright.reset.ApplicationReset;
 import io.streamwright.reset.StartingPoint;
+import io.streamwright.runtime.deployment.LedgerTopic;
 import io.streamwright.savepoint.RestoreOptions;
 import io.streamwright.savepoint.SavedStore;
 import io.streamwright.savepoint.Savepoint;
@@ -98,6 +100,29 @@ final class SavepointOnKafkaTest {
                         .values())
                 .hasSize(KEYS)
                 .containsOnly(List.of(500L, 520L, 523L));
+    }
+
+    @Test
+    void ledgerIsDeletedAfterAReset_replayIsRefused(@TempDir Path directory) throws InterruptedException {
+        try (var kafka =
+                new AppHarness(directory, Logs.installed(), KafkaBroker.shared().address())) {
+            kafka.createTopic(input, PARTITIONS);
+            kafka.createTopic(id + ".dead", 1);
+            var app = new SummingApp(kafka, id, input, id + ".dead", false);
+            pay(kafka, "100");
+            app.run();
+            assertThat(app.queue().countReplayable(any -> true)).isEqualTo(KEYS);
+
+            ApplicationReset.of(app.settings)
+                    .readingAllInputs(StartingPoint.earliest())
+                    .run();
+            kafka.log().topics().delete(LedgerTopic.of(id).topic());
+            app.isFixed = true;
+            app.run();
+
+            assertThatThrownBy(app::replay)
+                    .hasMessageContainingAll(KEYS + " of the waiting records", "--accept lost-history");
+        }
     }
 
     private void pay(AppHarness log, String amount) {

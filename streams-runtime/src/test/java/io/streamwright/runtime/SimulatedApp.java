@@ -191,7 +191,7 @@ public final class SimulatedApp implements AutoCloseable {
 
     /** Deploys a changed copy of the {@link #blueprint}. */
     public void deploy(Blueprint changed) {
-        deploy(new SteppedMember.Application(changed, application.config(), timeline, Map.of()));
+        deploy(new SteppedMember.Application(changed, application.config(), timeline, Map.of(), ""));
     }
 
     private void deploy(SteppedMember.Application next) {
@@ -206,7 +206,8 @@ public final class SimulatedApp implements AutoCloseable {
             new RecordedIds(log, ID)
                     .assignAround(() -> topics.createMissing(layout.internalTopics()), layout, next.config(), timeline);
             check.record();
-            application = new SteppedMember.Application(next.blueprint(), next.config(), timeline, check.keyWatches());
+            application = new SteppedMember.Application(
+                    next.blueprint(), next.config(), timeline, check.keyWatches(), check.topicId());
         } finally {
             isDeploying = false;
         }

@@ -27,6 +27,7 @@ import io.streamwright.runtime.topics.TopicSetup;
 import io.streamwright.store.KeyWatch;
 import io.streamwright.task.StandbyTask;
 import io.streamwright.task.TaskDefinition;
+import io.streamwright.task.fault.RunHistory;
 import io.streamwright.task.graph.SharedWork;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.transaction.ErrorListener;
@@ -91,7 +92,7 @@ final class SteppedMember implements AutoCloseable {
                 membership,
                 services.settings().task().time(),
                 new Engine.Threads(committers, background, new SharedWork(blockingCalls)),
-                LedgerTopic.highWatermark(log.topics(), services.settings().applicationId()),
+                new RunHistory(LedgerTopic.highWatermark(log.topics(), id), app::deploymentId),
                 new Cleanup());
         var noStandbys = new Standbys(
                 "standby",
@@ -175,9 +176,14 @@ final class SteppedMember implements AutoCloseable {
     record Run(UUID id, Path directory, ErrorListener errors) {}
 
     /** What all runs of all instances share. */
-    record Application(Blueprint blueprint, StreamsConfig config, Clock clock, Map<String, KeyWatch> keyWatches) {
+    record Application(
+            Blueprint blueprint,
+            StreamsConfig config,
+            Clock clock,
+            Map<String, KeyWatch> keyWatches,
+            String deploymentId) {
         static Application of(Topology topology, StreamsConfig config, Clock clock) {
-            return new Application(topology.blueprint(config), topology.settings(config), clock, Map.of());
+            return new Application(topology.blueprint(config), topology.settings(config), clock, Map.of(), "");
         }
 
         /** Returns services that draw no random numbers. */

@@ -63,7 +63,7 @@ import org.slf4j.LoggerFactory;
  *   <li>{@code intermediate TOPIC}, for an input whose records a rewind has skipped. It then counts as internal. The key is the value.
  *   <li>{@code topics TEXT}, a copy of the {@link RecordedTopics} that outlasts a reset. The key is {@code topics}.
  *   <li>{@code gap}, if earlier entries are lost. A repair writes it, since it removes the {@link LedgerId}. The key is the value.
- *   <li>{@code resetting}, which is ignored.
+ *   <li>{@code resetting TOPIC_ID}, for the deployment topic that a reset is about to delete; ignored without an id. The key is the value.
  * </ul>
  */
 public final class ReplayLedger {
@@ -79,6 +79,7 @@ public final class ReplayLedger {
     private static final String TOPICS = "topics";
     private static final String INTERMEDIATE = "intermediate";
     private static final String GAP = "gap";
+    private static final String RESETTING = "resetting";
     private static final int INPUT_ID_BYTES = 32;
 
     private final String applicationId;
@@ -88,6 +89,7 @@ public final class ReplayLedger {
     private final Map<Long, Long> savepointsByCreatedMs = new HashMap<>();
     private final NavigableMap<Long, Long> firstOffsetsByTimeMs = new TreeMap<>();
     private final List<GrownInput> grownInputs = new ArrayList<>();
+    private final Map<String, Long> resetsByDeploymentId = new HashMap<>();
     private final Set<String> intermediate;
     private Optional<RecordedTopics> topics = Optional.empty();
     private boolean hasGapEntry;
@@ -124,8 +126,8 @@ public final class ReplayLedger {
         firstOffsetsByTimeMs.putIfAbsent(entry.timestamp(), entry.offset());
 
         switch (fields.get(0)) {
-            case "resetting" -> {}
             case GAP -> hasGapEntry = true;
+            case RESETTING -> fields.stream().skip(1).forEach(id -> resetsByDeploymentId.put(id, entry.offset()));
             case TOPICS ->
                 topics = Optional.of(RecordedTopics.parse(String.join(" ", fields.subList(1, fields.size()))));
             case INTERMEDIATE -> intermediate.add(fields.get(1));
@@ -184,6 +186,11 @@ public final class ReplayLedger {
     /** Returns whether a rewind has skipped records of an input, which were then written again. */
     public boolean isIntermediate(String topic) {
         return intermediate.contains(topic);
+    }
+
+    /** Returns whether the deployment topic with this id was deleted by a reset whose rewind is known. */
+    public boolean hasResetOf(String deploymentId) {
+        return rewinds.higherKey(resetsByDeploymentId.getOrDefault(deploymentId, Rewind.NO_ENTRY)) != null;
     }
 
     public List<Copy> copies() {
@@ -332,6 +339,14 @@ public final class ReplayLedger {
 
     static void appendIntermediate(TransactionalWriter writer, StoppedApplication application, String topic) {
         append(writer, application.id(), toBytes(List.of(INTERMEDIATE, topic)), List.of(INTERMEDIATE, topic));
+    }
+
+    /** Notes the deployment topic that a reset is about to delete, if it has an id. */
+    public static void appendReset(TransactionalWriter writer, StoppedApplication application) {
+        String id = application.deploymentId();
+        if (!id.isEmpty()) {
+            append(writer, application.id(), toBytes(List.of(RESETTING, id)), List.of(RESETTING, id));
+        }
     }
 
     static void appendGap(TransactionalWriter writer, StoppedApplication application) {

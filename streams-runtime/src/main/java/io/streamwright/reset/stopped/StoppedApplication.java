@@ -152,6 +152,12 @@ public record StoppedApplication(String id, LogClient log) implements AutoClosea
         }
     }
 
+    /** Returns the id of the deployment topic; empty if it has none, does not exist or is hidden by the ACLs. */
+    public String deploymentId() {
+        String topic = DeploymentTopic.nameFor(id);
+        return log.topics().names().contains(topic) ? topicId(topic) : "";
+    }
+
     /** Returns the partitions of those topics that exist. */
     public Set<TopicPartition> partitionsOf(Set<String> topics) {
         Set<TopicPartition> partitions = new HashSet<>();
@@ -168,7 +174,8 @@ public record StoppedApplication(String id, LogClient log) implements AutoClosea
         for (long waitedMs = 0; !isStable(partitions); waitedMs += POLL_MS) {
             if (waitedMs >= LIMIT.toMillis()) {
                 throw new TimeoutException(
-                        "application " + id + " still has an open transaction in __consumer_offsets or " + topics
+                        "application " + id + " still has an open transaction in "
+                                + String.join(" or ", Sets.union(Set.of("__consumer_offsets"), topics))
                                 + ", so nothing was changed; try again when it has timed out. If it stays, let an administrator run: streamwright transactions --repair TOPIC");
             }
             Pause.forMs(POLL_MS);

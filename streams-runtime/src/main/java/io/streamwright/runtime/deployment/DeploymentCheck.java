@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
  * when the group has admitted the instance and before its tasks open, so the descriptions cover all state that is ever
  * written.
  *
- * <p>Thread-safe: one lock.
+ * <p>Thread-safe: one lock, which {@link #topicId} does not take.
  */
 public final class DeploymentCheck {
     private static final Logger LOG = LoggerFactory.getLogger(DeploymentCheck.class);
@@ -66,6 +66,8 @@ public final class DeploymentCheck {
     private final SerdeCheck serdes;
     private boolean needsRecording;
     private boolean hasJoined;
+    // Volatile: read by workers.
+    private volatile String topicId = "";
 
     public DeploymentCheck(Blueprint topology, TaskLayout layout, StreamsConfig config, LogClient log, Clock clock) {
         this.applicationId = config.getString(StreamsConfig.APPLICATION_ID_CONFIG);
@@ -133,6 +135,11 @@ public final class DeploymentCheck {
                     denied.getMessage());
         }
         needsRecording = false;
+    }
+
+    /** Returns the id that the {@link DeploymentTopic} had at the last check; empty if it is missing or has none. */
+    public String topicId() {
+        return topicId;
     }
 
     private Comparison compatibleComparison() {
@@ -253,10 +260,9 @@ public final class DeploymentCheck {
                 .toList();
         Map<String, String> ids =
                 wanted.isEmpty() ? Map.of() : Maps.transformValues(topics.topicIds(wanted), Uuid::toString);
+        topicId = ids.getOrDefault(deploymentTopic.name(), "");
         return new TreeMap<>(Maps.transformValues(
-                stores,
-                store -> store.toRecord(
-                        ids.getOrDefault(store.topic(), ""), ids.getOrDefault(deploymentTopic.name(), ""))));
+                stores, store -> store.toRecord(ids.getOrDefault(store.topic(), ""), topicId)));
     }
 
     /** Checks and describes the internal topics that are no described store's changelog, under names that no store can have. */

@@ -7,6 +7,7 @@ import io.streamwright.loop.Clock;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 
 /**
@@ -35,6 +36,10 @@ public final class LedgerId {
         Deployment after = addTo(before, log.topics(), applicationId);
         if (!after.equals(before)) {
             topic.createIfMissing(config);
+            topic.settle();
+            if (hasChanged(log, applicationId)) {
+                throw new TimeoutException("an open transaction was hiding entries of topic " + topic.name());
+            }
             topic.write(before, after);
         }
     }

@@ -42,7 +42,7 @@ public final class DeadLetterOutput {
     private final Output output;
     private final Clock clock;
     private final String applicationId;
-    private final long history;
+    private final RunHistory history;
     private final Map<TopicPartition, CompletableFuture<Uuid>> topicIds;
 
     /** The topics that have rejected a null key. Without DESCRIBE_CONFIGS, each rejection costs aborts. */
@@ -50,20 +50,19 @@ public final class DeadLetterOutput {
 
     /** Creates an instance for processors outside a task, which name no application. */
     public DeadLetterOutput(Output output, Clock clock) {
-        this(output, clock, "", 0, Map.of());
+        this(output, clock, "", new RunHistory(0, () -> ""), Map.of());
     }
 
     /**
      * Creates an instance for a task.
      *
-     * @param history the value of {@link DeadLetterHeaders#HISTORY}
      * @param topicIds the lookups for the task's inputs, which are never awaited
      */
     public DeadLetterOutput(
             Output output,
             Clock clock,
             String applicationId,
-            long history,
+            RunHistory history,
             Map<TopicPartition, CompletableFuture<Uuid>> topicIds) {
         this.output = output;
         this.clock = clock;
@@ -100,8 +99,12 @@ public final class DeadLetterOutput {
                 .map(CompletableFuture::join)
                 .filter(SubstituteId::isLasting)
                 .ifPresent(id -> add(headers, DeadLetterHeaders.TOPIC_ID, id));
-        if (history != 0) {
-            add(headers, DeadLetterHeaders.HISTORY, history);
+        if (history.ledgerOffset() != 0) {
+            add(headers, DeadLetterHeaders.HISTORY, history.ledgerOffset());
+        }
+        String deploymentId = history.deploymentId().get();
+        if (!deploymentId.isEmpty()) {
+            add(headers, DeadLetterHeaders.DEPLOYMENT, deploymentId);
         }
         if (ofInput.stream().anyMatch(DeadLetterHeaders::isReserved)) {
             add(headers, DeadLetterHeaders.INHERITED, inherited);
