@@ -102,7 +102,7 @@ final class ReplayHistoryTest {
     @CsvSource({
         "save fail replay run restore run",
         "fail replay run reset run",
-        "fail replay run resetWithoutEntry run",
+        "fail resetWithoutEntry run replay run resetWithoutEntry run",
         "fail fix replay run reset"
     })
     void replayIntoARepartitionTopicIsUndone_countsOnce(String steps) throws InterruptedException {
