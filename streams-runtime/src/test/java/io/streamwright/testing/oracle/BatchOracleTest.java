@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Generated topologies keep the engine's promises under generated faults. docs/contributing.md has the options. */
 final class BatchOracleTest {
     private static final long SEED_WITH_MANY_FAULTS = 29;
+    private static final long SEED_WITH_UNFINISHED_EMISSION = 391_971_165;
 
     /** Shrinking a failure takes as long as a hundred seeds. */
     private static final AtomicInteger FAILURES_TO_SHRINK = new AtomicInteger(Integer.getInteger("oracle.shrink", 1));
@@ -58,6 +59,13 @@ final class BatchOracleTest {
     void rescaledTopology_endsWithTheBatchResults(long seed, @TempDir(factory = InMemoryTempDir.class) Path directory)
             throws IOException {
         check(seed, ",RESCALE", directory);
+    }
+
+    @Test
+    @Tag("slow")
+    void crashWhileWindowsAreEmitted_isRescaledAfterAnotherRun(@TempDir(factory = InMemoryTempDir.class) Path directory)
+            throws IOException {
+        check(SEED_WITH_UNFINISHED_EMISSION, ",RESCALE", directory);
     }
 
     static LongStream seedsOfHistories() {

@@ -33,6 +33,11 @@ import org.apache.kafka.common.TopicPartition;
 /** Rescales a simulated application, and changes its topology as the refusals tell a user to. */
 final class Rescales {
     private static final int MAX_STOPS = 20;
+    private static final long RUN_MS = 5_000;
+
+    /** The results of closed windows can take several transactions, which go on when the lag is already 0. */
+    private static final String ASKS_TO_RUN = "Run the application until it is idle";
+
     private static final Pattern ASKS_FOR_KEYS = Pattern.compile("store (\\S+) .*Rescaling\\.byKey");
 
     private final SimulatedApp app;
@@ -61,7 +66,23 @@ final class Rescales {
     }
 
     List<String> stopAndRescale(int count, boolean crashes) throws IOException {
-        stopAtLagZero(crashes);
+        Blueprint before = blueprint;
+        for (int stops = 1; ; stops++) {
+            stopAtLagZero(crashes);
+            try {
+                return rescaleTo(count);
+            } catch (SavepointException refusal) {
+                if (!refusal.getMessage().endsWith(ASKS_TO_RUN) || stops == MAX_STOPS) {
+                    throw refusal;
+                }
+            }
+            blueprint = before;
+            deploy();
+            app.runFor(RUN_MS);
+        }
+    }
+
+    private List<String> rescaleTo(int count) throws IOException {
         // The tool cannot know an input that has no offsets, if the application has no deployment record.
         Set<String> known = Inventory.topicsOf(app.cluster().committedOffsets().keySet());
         Predicate<String> isKnown = topic -> known.contains(topic) || topic.startsWith(id() + "-");
