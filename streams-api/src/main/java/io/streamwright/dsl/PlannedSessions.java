@@ -118,7 +118,8 @@ record PlannedSessions<K extends @Nullable Object, V extends @Nullable Object>(
                 LongMath.saturatedAdd(windows.inactivityGap(), windows.gracePeriodMs()),
                 true,
                 emission.type() == EmitStrategy.StrategyType.ON_WINDOW_CLOSE,
-                timeMs -> timeMs + 1);
+                timeMs -> timeMs + 1,
+                stored -> stored);
     }
 
     /**

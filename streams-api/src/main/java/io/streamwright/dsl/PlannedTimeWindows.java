@@ -117,7 +117,8 @@ record PlannedTimeWindows<K extends @Nullable Object, V extends @Nullable Object
                 windowing.graceMs(),
                 windowing.isSliding(),
                 emission.type() == EmitStrategy.StrategyType.ON_WINDOW_CLOSE,
-                windowing::firstStartEndingAfter);
+                windowing::firstStartEndingAfter,
+                stored -> windowing.startingAt(stored.start()));
     }
 
     /** Wraps a key serde, or the default one if null, in a time-windowed serde. */

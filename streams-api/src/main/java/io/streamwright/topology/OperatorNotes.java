@@ -7,6 +7,7 @@ import io.streamwright.processor.api.RecordMetadata;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -145,4 +146,14 @@ public interface OperatorNotes extends ProcessingContext, OriginContext, CacheAc
 
     /** Returns whether a store is connected to another processor than this one. */
     boolean sharesStore(String name);
+
+    /**
+     * Declares, in {@code init}, that this processor forwards the table in a store. A later call replaces the outlet.
+     *
+     * @param outlet gets the writes of other code to that store
+     */
+    void forwardsTable(String store, TableOutlet<?, ?> outlet);
+
+    /** Runs {@code work}, during which no record reaches the named nodes. */
+    void without(Set<String> nodes, Runnable work);
 }

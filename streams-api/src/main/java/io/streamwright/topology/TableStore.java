@@ -11,7 +11,7 @@ public interface TableStore<K, V> {
     StoredRow<K, V> row(K key);
 
     /**
-     * Writes a row and returns it.
+     * Writes a row and returns it. Unlike a write through the public interface of the store, it is not forwarded.
      *
      * @param value null deletes the row
      * @param previous the result of {@link #row} for this key, if the caller has it; saves serializing the key again

@@ -17,12 +17,14 @@ import io.streamwright.state.ValueTimestampHeaders;
 import io.streamwright.store.committed.KeyRange;
 import io.streamwright.store.committed.SuppliedStorage;
 import io.streamwright.store.view.StoreIterator;
+import io.streamwright.topology.RowChange;
 import io.streamwright.topology.RowsByTime;
 import io.streamwright.topology.StoredRow;
 import io.streamwright.topology.TableStore;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.kafka.common.serialization.Serializer;
 import org.apache.kafka.common.utils.Bytes;
@@ -85,8 +87,19 @@ abstract class TypedKeyValueStore<K, V, S> extends TypedStore<K, V> implements K
     public void put(K key, @Nullable S value) {
         Binding<K, V> binding = binding();
         long start = binding.meter().put().start();
-        put(binding.row(key, value, shape));
+        change(key, binding.row(key, value, shape), value);
         binding.putDone(start);
+    }
+
+    private void change(K key, Row<K, V> row, @Nullable S value) {
+        Consumer<RowChange<?, ?>> watcher = watcher();
+        if (watcher == null) {
+            put(row);
+            return;
+        }
+        Row<K, V> before = row.holding(binding().bytes().get(row.keyBytes()));
+        put(row);
+        watcher.accept(new RowChange<>(key, before, row, value == null ? -1 : shape.timestamp(value)));
     }
 
     private void put(Row<K, V> row) {
@@ -105,7 +118,7 @@ abstract class TypedKeyValueStore<K, V, S> extends TypedStore<K, V> implements K
         Row<K, V> row = current.row(key, value, shape);
         byte[] present = current.bytes().get(row.keyBytes());
         if (present == null) {
-            put(row);
+            change(key, row, value);
         }
         current.meter().putIfAbsent().stop(start);
         return current.serdes().read(present, shape);
@@ -116,7 +129,7 @@ abstract class TypedKeyValueStore<K, V, S> extends TypedStore<K, V> implements K
         Binding<K, V> current = binding();
         long start = current.meter().putAll().start();
         for (KeyValue<K, S> entry : entries) {
-            put(current.row(entry.key, entry.value, shape));
+            change(entry.key, current.row(entry.key, entry.value, shape), entry.value);
         }
         current.meter().putAll().stop(start);
     }
@@ -127,7 +140,7 @@ abstract class TypedKeyValueStore<K, V, S> extends TypedStore<K, V> implements K
         long start = current.meter().delete().start();
         Row<K, V> row = current.keyRow(key);
         byte[] present = current.bytes().get(row.keyBytes());
-        put(row);
+        change(key, row, null);
         current.meter().delete().stop(start);
         return current.serdes().read(present, shape);
     }

@@ -72,7 +72,7 @@ abstract class TypedSessionStore<K, V, S> extends TypedWindows<K, V> implements 
         Window session =
                 Objects.requireNonNull(sessionKey, "session cannot be null").window();
         Row<K, V> row = binding().row(sessionKey.key(), aggregate, shape);
-        putRow(row, windowKey(row.id(), session));
+        change(sessionKey, row, session.end());
     }
 
     @Override

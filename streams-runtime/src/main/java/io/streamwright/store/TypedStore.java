@@ -17,8 +17,10 @@ import io.streamwright.store.query.QueryExecutor;
 import io.streamwright.store.query.ShownValues;
 import io.streamwright.store.query.StoreStatus;
 import io.streamwright.store.view.StoreBytes;
+import io.streamwright.topology.RowChange;
 import io.streamwright.topology.StoredRow;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
@@ -47,6 +49,8 @@ public abstract class TypedStore<K, V> implements StateStore {
     private @Nullable Standalone standalone;
 
     private @Nullable TypedStore<K, V> withoutHeaders;
+
+    private @Nullable Consumer<RowChange<?, ?>> watcher;
 
     protected TypedStore(StoreSpec<?> spec) {
         this.spec = spec;
@@ -104,10 +108,24 @@ public abstract class TypedStore<K, V> implements StateStore {
             Binding<K, V> ours = binding();
             view = unopened.get();
             view.binding = ours;
+            view.watcher = watcher;
             view.opened(ours.bytes);
             withoutHeaders = view;
         }
         return view;
+    }
+
+    /** Reports each write through the public interface of the store, once it is done; null ends that. */
+    public final void watchWrites(@Nullable Consumer<RowChange<?, ?>> newWatcher) {
+        watcher = newWatcher;
+        if (withoutHeaders != null) {
+            withoutHeaders.watchWrites(newWatcher);
+        }
+    }
+
+    /** Returns the receiver of the writes through the public interface; null unless the store holds a table. */
+    protected final @Nullable Consumer<RowChange<?, ?>> watcher() {
+        return watcher;
     }
 
     /** Called once the store is open and can be read. */

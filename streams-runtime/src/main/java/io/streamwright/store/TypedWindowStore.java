@@ -72,7 +72,13 @@ abstract class TypedWindowStore<K, V, S> extends TypedWindows<K, V> implements W
         Binding<K, V> binding = binding();
         binding.bytes().requireWritable();
         long start = binding.meter().put().start();
-        putRow(binding.row(key, value, shape), windowStartTimestamp);
+        Row<K, V> row = binding.row(key, value, shape);
+        if (watcher() == null || windowStartTimestamp < 0) {
+            putRow(row, windowStartTimestamp);
+        } else {
+            Window window = TimeWindow.ofSize(windowStartTimestamp, supplier.windowSize());
+            change(new Windowed<>(key, window), row, value == null ? -1 : shape.timestamp(value));
+        }
         binding.putDone(start);
     }
 

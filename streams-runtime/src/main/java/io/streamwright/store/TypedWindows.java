@@ -18,6 +18,7 @@ import io.streamwright.store.window.WindowsSpec;
 import io.streamwright.topology.ExpiringStore;
 import io.streamwright.topology.FormerProgress;
 import io.streamwright.topology.HeldResult;
+import io.streamwright.topology.RowChange;
 import io.streamwright.topology.StoredRow;
 import io.streamwright.topology.StreamTimeKeeper;
 import io.streamwright.topology.TableStore;
@@ -30,6 +31,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
@@ -113,6 +115,28 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V>
         }
         binding.putDone(start);
         return new Row.InWindow<>(row, key.window(), windowKey);
+    }
+
+    /**
+     * Writes a row for the public interface of the store, and reports it unless its window has expired.
+     *
+     * @param timestamp negative if the row has none
+     */
+    final void change(Windowed<K> key, Row<K, V> row, long timestamp) {
+        Window window = key.window();
+        byte[] windowKey = windowKey(row.id(), window);
+        Consumer<RowChange<?, ?>> watcher = watcher();
+        if (watcher == null || hasExpired(spec.form().timeOf(windowKey))) {
+            putRow(row, windowKey);
+            return;
+        }
+        Row<K, V> before = row.holding(binding().bytes().get(layout().stored(windowKey)));
+        putRow(row, windowKey);
+        watcher.accept(new RowChange<>(
+                key,
+                new Row.InWindow<>(before, window, windowKey),
+                new Row.InWindow<>(row, window, windowKey),
+                timestamp));
     }
 
     @Override

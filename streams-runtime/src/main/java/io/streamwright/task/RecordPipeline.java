@@ -208,6 +208,9 @@ final class RecordPipeline implements TransactionParticipant {
         int checkedQueues = -1;
         int untilClock = clockStride;
         for (int count = 0; count < BATCH_RECORDS; count++) {
+            if (graph.tables().forwardQueued() && context.clocks().isPaused()) {
+                return false;
+            }
             if (steps == null || !steps.runNext()) {
                 // Nothing is fetched during a turn, so the decision holds until a queue runs empty.
                 int nonEmptyQueues = queues.nonEmptyCount();

@@ -12,15 +12,12 @@ import org.jspecify.annotations.Nullable;
  * Forwards the updates of a cogroup's aggregators. With caching, a row that several of them change yields one update
  * per transaction.
  *
- * <p>This node is not connected to the store; each update carries a reference to it.
- *
  * <p>Confined to the task's thread.
  */
 public final class MergeUpdates<K, V> extends ContextualProcessor<K, CogroupUpdate<K, V>, K, Change<V>>
         implements EmitOnCommit {
     private final TableRole role;
     private @Nullable TableUpdates<K, V> updates;
-    private boolean entered;
 
     private MergeUpdates(TableRole role) {
         this.role = role;
@@ -40,11 +37,6 @@ public final class MergeUpdates<K, V> extends ContextualProcessor<K, CogroupUpda
     public void process(Record<K, CogroupUpdate<K, V>> record) {
         TableUpdates<K, V> current = Objects.requireNonNull(updates, "updates of a table");
         CogroupUpdate<K, V> update = record.value();
-        if (!entered) {
-            // Registering this late is safe: no update was pending before the first record.
-            role.unforwarded().ifPresent(unforwarded -> current.enter(unforwarded, update.store()));
-            entered = true;
-        }
         current.send(record, update.value(), update.timestamp(), update.before(), update.after());
     }
 

@@ -1,22 +1,14 @@
 package io.streamwright.dsl.operator;
 
-import io.streamwright.kstream.Window;
-import io.streamwright.kstream.Windowed;
-import io.streamwright.processor.StateStore;
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.Record;
-import io.streamwright.processor.api.RecordMetadata;
-import io.streamwright.topology.HeldResult;
 import io.streamwright.topology.OperatorNotes;
-import io.streamwright.topology.Prefetch;
+import io.streamwright.topology.RowChange;
 import io.streamwright.topology.StoredRow;
 import io.streamwright.topology.WriteOrderTable;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.function.Supplier;
+import java.util.Set;
 import java.util.function.UnaryOperator;
-import org.apache.kafka.common.header.Headers;
-import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,7 +29,7 @@ final class PendingUpdates<K, V> extends TableUpdates<K, V> {
     private final boolean sendsOldValues;
 
     /** During {@link #emitPending}, also holds the updates already forwarded. */
-    private WriteOrderTable<Pending<K, V>> byKey = new WriteOrderTable<>(0);
+    private WriteOrderTable<HeldUpdate<K, V>> byKey = new WriteOrderTable<>(0);
 
     private int unforwarded;
     private @Nullable UnaryOperator<StoredRow<K, V>> deferredWrite;
@@ -49,8 +41,8 @@ final class PendingUpdates<K, V> extends TableUpdates<K, V> {
     }
 
     @Override
-    public void enter(UnforwardedUpdates registry, StateStore store) {
-        registry.enter(store, this);
+    void hold(Record<K, ?> cause, RowChange<K, V> change, Set<String> excluded) {
+        send(cause, null, cause.timestamp(), change.before(), change.after());
     }
 
     @Override
@@ -73,25 +65,20 @@ final class PendingUpdates<K, V> extends TableUpdates<K, V> {
             StoredRow<K, V> after) {
         byte[] id = after.id();
         int hash = after.idHash();
-        Pending<K, V> pending = byKey.find(id, hash);
+        HeldUpdate<K, V> pending = byKey.find(id, hash);
         if (pending == null) {
-            pending = new Pending<>(id, Objects.requireNonNull(before));
+            pending = new HeldUpdate<>(id, Objects.requireNonNull(before));
             byKey.add(pending, hash);
             count();
         } else {
-            if (pending.forwarded) {
-                pending.forwarded = false;
-                pending.before = Objects.requireNonNull(before);
+            if (pending.isForwarded()) {
+                pending.reopen(Objects.requireNonNull(before));
                 count();
             }
             byKey.written(pending);
         }
-        pending.after = after;
-        pending.window = cause.key() instanceof Windowed<?> windowed ? windowed.window() : null;
         // A deletion has no row to take its time from.
-        pending.timestamp = after.exists() ? timestamp : cause.timestamp();
-        pending.headers = HeaderCopies.of(cause);
-        pending.origin = context.recordMetadata().orElse(null);
+        pending.set(after, cause, after.exists() ? timestamp : cause.timestamp(), context);
     }
 
     void noteEffect() {
@@ -111,14 +98,14 @@ final class PendingUpdates<K, V> extends TableUpdates<K, V> {
     /** Returns the row of a key's cached update; null if it has none. */
     @Nullable
     StoredRow<K, V> lastWritten(StoredRow<K, V> current) {
-        Pending<K, V> pending = byKey.find(current.id(), current.idHash());
-        return pending == null || pending.forwarded ? null : pending.after;
+        HeldUpdate<K, V> pending = byKey.find(current.id(), current.idHash());
+        return pending == null || pending.isForwarded() ? null : pending.after();
     }
 
-    /** Returns the last forwarded state of a row, given its current state in the store. */
+    @Override
     StoredRow<K, V> lastForwarded(StoredRow<K, V> current) {
-        Pending<K, V> pending = byKey.find(current.id(), current.idHash());
-        return pending == null || pending.forwarded ? current : pending.before;
+        HeldUpdate<K, V> pending = byKey.find(current.id(), current.idHash());
+        return pending == null || pending.isForwarded() ? current : pending.before();
     }
 
     /**
@@ -131,7 +118,7 @@ final class PendingUpdates<K, V> extends TableUpdates<K, V> {
         }
         UnaryOperator<StoredRow<K, V>> write = deferredWrite;
         if (write != null) {
-            byKey.forEach(pending -> pending.after = write.apply(pending.after));
+            byKey.forEach(pending -> pending.stored(write.apply(pending.after())));
         }
         try {
             byKey.forEach(this::forward);
@@ -140,72 +127,24 @@ final class PendingUpdates<K, V> extends TableUpdates<K, V> {
         }
     }
 
-    private void forward(Pending<K, V> pending) {
-
-        // Marked first: a join that receives the update must look up the new row.
-        pending.forwarded = true;
+    private void forward(HeldUpdate<K, V> pending) {
         unforwarded--;
-        if (!pending.after.exists() && !pending.before.exists()) {
-            return;
+        if (pending.after().exists() || pending.before().exists()) {
+            pending.forward(context, sendsOldValues);
+        } else {
+            pending.discard();
         }
-        context.emit(pending, sendsOldValues, () -> {
-            Change<V> change =
-                    new Change<>(pending.after.value(), sendsOldValues ? pending.before.value() : null, true);
-            context.forward(
-                    new Record<>(pending.readKey(), change, pending.timestamp, pending.headers),
-                    Optional.ofNullable(pending.origin));
-        });
     }
 
     private void dropForwarded() {
-        WriteOrderTable<Pending<K, V>> rest = new WriteOrderTable<>(byKey.size());
+        WriteOrderTable<HeldUpdate<K, V>> rest = new WriteOrderTable<>(byKey.size());
         if (unforwarded > 0) {
             byKey.forEach(pending -> {
-                if (!pending.forwarded) {
-                    rest.add(pending, pending.after.idHash());
+                if (!pending.isForwarded()) {
+                    rest.add(pending, pending.after().idHash());
                 }
             });
         }
         byKey = rest;
-    }
-
-    private static final class Pending<K, V> extends WriteOrderTable.Entry implements Supplier<HeldResult> {
-        private StoredRow<K, V> before;
-        private StoredRow<K, V> after;
-        /** The key's window, if it has one: a serialized key does not hold the window's end. */
-        private @Nullable Window window;
-
-        private long timestamp;
-        private boolean forwarded;
-        private @Nullable Headers headers;
-        private @Nullable RecordMetadata origin;
-
-        Pending(byte[] id, StoredRow<K, V> before) {
-            super(id);
-            this.before = before;
-            this.after = before;
-        }
-
-        @Override
-        public HeldResult get() {
-            return new HeldResult(
-                    after.id(),
-                    after.serializedKey(),
-                    after.serializedValue(),
-                    timestamp,
-                    new RecordHeaders(headers).toArray(),
-                    Optional.ofNullable(origin));
-        }
-
-        @Override
-        protected int prefetchForAction() {
-            return Prefetch.array(after.id()) + after.prefetchValue();
-        }
-
-        @SuppressWarnings("unchecked") // only a Windowed key has a window
-        K readKey() {
-            K key = (after.exists() ? after : before).key();
-            return window == null ? key : (K) new Windowed<>(((Windowed<?>) key).key(), window);
-        }
     }
 }

@@ -72,7 +72,6 @@ public final class StoredTable<K, V> {
         }
         StateStore store = TableStores.table(context, role.store().get());
         TableUpdates<K, V> updates = TableUpdates.of(context, role);
-        role.unforwarded().ifPresent(unforwarded -> updates.enter(unforwarded, store));
         TableStore<K, V> rows = aggregation.isPresent() && role.timeToLiveMs().isEmpty()
                 ? updates.aggregatesIn(store, context, role, aggregation.get())
                 : TableStores.serialized(store);
@@ -105,7 +104,7 @@ public final class StoredTable<K, V> {
      */
     public static <K, V> @Nullable ValueAndTimestamp<V> forwarded(
             StateStore store, UnforwardedUpdates unforwarded, K key) {
-        PendingUpdates<K, V> updates = unforwarded.of(store);
+        TableUpdates<K, V> updates = unforwarded.of(store);
         StoredRow<K, V> current = TableStores.<K, V>serialized(store).row(key);
         return (updates == null ? current : updates.lastForwarded(current)).read();
     }

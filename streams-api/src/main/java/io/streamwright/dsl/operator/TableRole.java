@@ -2,6 +2,7 @@ package io.streamwright.dsl.operator;
 
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 
 /**
  * How a table operator stores its rows and forwards its updates, as decided from the complete topology.
@@ -13,6 +14,8 @@ import java.util.OptionalLong;
  * @param ofVersions whether a parent table is versioned
  * @param timeToLiveMs how long a row lives after its last update; empty if rows do not expire
  * @param needsFinalWindows whether a downstream operator relies on closed windows never changing
+ * @param closing present for a windowed aggregation
+ * @param reach how far a processor's write to the store is forwarded if caching is off
  */
 public record TableRole(
         Optional<String> store,
@@ -21,7 +24,16 @@ public record TableRole(
         Optional<UnforwardedUpdates> unforwarded,
         boolean ofVersions,
         OptionalLong timeToLiveMs,
-        boolean needsFinalWindows) {
+        boolean needsFinalWindows,
+        Optional<WindowClosing> closing,
+        Reach reach) {
+
+    /** Backs {@link io.streamwright.topology.TableOutlet#excludedFor}. */
+    public interface Reach {
+        Reach EVERYWHERE = (writer, users) -> Set.of();
+
+        Set<String> excludedFor(Optional<String> writer, Set<String> users);
+    }
 
     /** When a materialized table forwards its updates. */
     public enum Delivery {
@@ -29,6 +41,8 @@ public record TableRole(
         EACH,
         /** Updates are forwarded at commit, one per key and transaction. Used when caching is enabled. */
         WITH_COMMIT,
+        /** As {@link #EACH}, although caching is enabled: a cache would hide rows from a stream that is joined further downstream. */
+        EACH_DESPITE_CACHING,
         /**
          * Every update goes immediately, as a {@link CogroupUpdate}, to the cogroup's merge node, which caches or
          * forwards it.
@@ -50,6 +64,8 @@ public record TableRole(
                 Optional.empty(),
                 false,
                 timeToLiveMs,
-                needsFinalWindows);
+                needsFinalWindows,
+                Optional.empty(),
+                Reach.EVERYWHERE);
     }
 }

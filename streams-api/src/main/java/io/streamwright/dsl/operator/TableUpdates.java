@@ -1,25 +1,32 @@
 package io.streamwright.dsl.operator;
 
 import io.streamwright.StreamsConfig;
+import io.streamwright.kstream.Window;
+import io.streamwright.kstream.Windowed;
 import io.streamwright.processor.StateStore;
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.Record;
 import io.streamwright.state.VersionedKeyValueStore;
 import io.streamwright.topology.OperatorNotes;
+import io.streamwright.topology.RowChange;
 import io.streamwright.topology.StoredRow;
+import io.streamwright.topology.TableOutlet;
 import io.streamwright.topology.TableStore;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Set;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Forwards a materialized table's updates: immediately, at commit or through a cogroup's merge node, as its {@link
- * TableRole.Delivery} says.
+ * TableRole.Delivery} says. Every change of a row passes through here, whoever has written it.
  *
  * <p>Confined to the task's thread.
  */
-public abstract class TableUpdates<K, V> {
+public abstract class TableUpdates<K, V> implements TableOutlet<K, V> {
     private static final long CACHE_DEFAULT_BYTES = 10 * 1024 * 1024;
+
+    private UnaryOperator<Window> realWindow = UnaryOperator.identity();
 
     TableUpdates() {}
 
@@ -29,17 +36,23 @@ public abstract class TableUpdates<K, V> {
      */
     @SuppressWarnings("unchecked") // with HANDED_OVER, the child node expects CogroupUpdate values
     public static <K, V> TableUpdates<K, V> of(ProcessorContext<K, Change<V>> context, TableRole role) {
-        return switch (role.delivery()) {
-            case EACH -> new Each<>(context, role.sendsOldValues());
-            case WITH_COMMIT ->
-                cacheBytes(context.appConfigs()) > 0
-                        ? new PendingUpdates<>(context, role.sendsOldValues())
-                        : new Each<>(context, role.sendsOldValues());
-            case HANDED_OVER ->
-                new ToOther<>(
-                        (ProcessorContext<K, CogroupUpdate<K, V>>) (ProcessorContext<K, ?>) context,
-                        TableStores.table(context, role.store().orElseThrow()));
-        };
+        if (role.delivery() == TableRole.Delivery.HANDED_OVER) {
+            return new ToOther<>((ProcessorContext<K, CogroupUpdate<K, V>>) (ProcessorContext<K, ?>) context);
+        }
+        String name = role.store().orElseThrow();
+        StateStore store = TableStores.upstream(context, name);
+        boolean isCachingOn = role.delivery() != TableRole.Delivery.EACH && cacheBytes(context.appConfigs()) > 0;
+        TableUpdates<K, V> updates = isCachingOn && role.delivery() == TableRole.Delivery.WITH_COMMIT
+                ? new PendingUpdates<>(context, role.sendsOldValues())
+                : new ImmediateUpdates<>(
+                        context,
+                        role.sendsOldValues(),
+                        isCachingOn ? TableRole.Reach.EVERYWHERE : role.reach(),
+                        store instanceof VersionedKeyValueStore<?, ?>);
+        role.closing().ifPresent(closing -> updates.realWindow = closing.ofStored());
+        role.unforwarded().ifPresent(unforwarded -> unforwarded.enter(store, updates));
+        OperatorNotes.of(context).forwardsTable(name, updates);
+        return updates;
     }
 
     private static long cacheBytes(Map<String, Object> configs) {
@@ -52,11 +65,23 @@ public abstract class TableUpdates<K, V> {
                 : Long.parseLong(value.toString().trim());
     }
 
-    /**
-     * Registers this table's cached updates in {@code unforwarded} under {@code store}, so that joins can read the last
-     * forwarded values. Does nothing if the table does not cache.
-     */
-    public void enter(UnforwardedUpdates unforwarded, StateStore store) {}
+    @Override
+    @SuppressWarnings("unchecked") // only the window of the key changes
+    public final void changed(Record<K, ?> cause, RowChange<K, V> change, Set<String> excluded) {
+        K key = cause.key();
+        if (key instanceof Windowed<?> stored) {
+            key = (K) new Windowed<>(stored.key(), realWindow.apply(stored.window()));
+        }
+        hold(cause.withKey(key), change, excluded);
+    }
+
+    /** Keeps the write of other code until it can be forwarded. */
+    abstract void hold(Record<K, ?> cause, RowChange<K, V> change, Set<String> excluded);
+
+    /** Returns the last forwarded state of a row, given its current state in the store. */
+    StoredRow<K, V> lastForwarded(StoredRow<K, V> current) {
+        return current;
+    }
 
     /** Returns the rows for an aggregation that reads and writes its store through them alone. */
     public final TableStore<K, V> aggregatesIn(
@@ -75,6 +100,7 @@ public abstract class TableUpdates<K, V> {
     }
 
     /** Returns whether only the last update of each key in a transaction is forwarded. */
+    @Override
     public final boolean isCached() {
         return this instanceof PendingUpdates;
     }
@@ -101,42 +127,17 @@ public abstract class TableUpdates<K, V> {
     /** Forwards the updates that were cached until commit. */
     public void emitPending() {}
 
-    private static final class Each<K, V> extends TableUpdates<K, V> {
-        private final ProcessorContext<K, Change<V>> context;
-        private final boolean sendsOldValues;
-
-        Each(ProcessorContext<K, Change<V>> context, boolean sendsOldValues) {
-            this.context = context;
-            this.sendsOldValues = sendsOldValues;
-        }
-
-        @Override
-        boolean usesOldValue() {
-            return sendsOldValues;
-        }
-
-        @Override
-        public void send(
-                Record<K, ?> cause,
-                @Nullable V value,
-                long timestamp,
-                @Nullable StoredRow<K, V> before,
-                StoredRow<K, V> after) {
-            V oldValue = sendsOldValues ? Objects.requireNonNull(before).value() : null;
-            boolean latest = after.validToMs() == VersionedKeyValueStore.PUT_RETURN_CODE_VALID_TO_UNDEFINED;
-            context.forward(
-                    cause.withValue(new Change<>(value, oldValue, latest)).withTimestamp(timestamp));
-        }
-    }
-
-    /** Passes each update and its store to a cogroup's merge node. */
+    /** Passes each update to a cogroup's merge node. */
     private static final class ToOther<K, V> extends TableUpdates<K, V> {
         private final ProcessorContext<K, CogroupUpdate<K, V>> context;
-        private final StateStore store;
 
-        ToOther(ProcessorContext<K, CogroupUpdate<K, V>> context, StateStore store) {
+        ToOther(ProcessorContext<K, CogroupUpdate<K, V>> context) {
             this.context = context;
-            this.store = store;
+        }
+
+        @Override
+        void hold(Record<K, ?> cause, RowChange<K, V> change, Set<String> excluded) {
+            throw new IllegalStateException("the writes to a cogroup's store belong to its merge node");
         }
 
         @Override
@@ -151,7 +152,7 @@ public abstract class TableUpdates<K, V> {
                 long timestamp,
                 @Nullable StoredRow<K, V> before,
                 StoredRow<K, V> after) {
-            context.forward(cause.withValue(new CogroupUpdate<>(value, timestamp, before, after, store)));
+            context.forward(cause.withValue(new CogroupUpdate<>(value, timestamp, before, after)));
         }
     }
 }

@@ -17,22 +17,22 @@ import org.jspecify.annotations.Nullable;
  * the store.
  */
 public final class UnforwardedUpdates {
-    private final Map<StateStore, WeakReference<PendingUpdates<?, ?>>> byStore =
+    private final Map<StateStore, WeakReference<TableUpdates<?, ?>>> byStore =
             Collections.synchronizedMap(new WeakHashMap<>());
 
     private final Map<StateStore, WeakReference<Emission>> emissions = Collections.synchronizedMap(new WeakHashMap<>());
 
     public UnforwardedUpdates() {}
 
-    void enter(StateStore store, PendingUpdates<?, ?> updates) {
+    void enter(StateStore store, TableUpdates<?, ?> updates) {
         byStore.put(store, new WeakReference<>(updates));
     }
 
-    /** Returns the pending updates of a store; null if its table forwards updates immediately. */
+    /** Returns the updates of a store; null if its table has not registered them. */
     @SuppressWarnings("unchecked") // the store has this table's key and value types
-    <K, V> @Nullable PendingUpdates<K, V> of(StateStore store) {
-        WeakReference<PendingUpdates<?, ?>> updates = byStore.get(store);
-        return updates == null ? null : (PendingUpdates<K, V>) updates.get();
+    <K, V> @Nullable TableUpdates<K, V> of(StateStore store) {
+        WeakReference<TableUpdates<?, ?>> updates = byStore.get(store);
+        return updates == null ? null : (TableUpdates<K, V>) updates.get();
     }
 
     /**

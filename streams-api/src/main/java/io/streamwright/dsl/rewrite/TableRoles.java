@@ -69,17 +69,19 @@ public final class TableRoles {
      */
     public TableRole roleOf(TableNode table) {
         Optional<Materialization> store = storeOf(table);
-        boolean cached = store.map(Materialization::cached).orElse(false) && !uncached.contains(table.id());
+        Delivery withCaching = uncached.contains(table.id()) ? Delivery.EACH_DESPITE_CACHING : Delivery.WITH_COMMIT;
         return new TableRole(
                 store.map(Materialization::storeName),
-                cached ? Delivery.WITH_COMMIT : Delivery.EACH,
+                store.filter(Materialization::cached).isPresent() ? withCaching : Delivery.EACH,
                 sending.contains(table.id()) || knowing.contains(table.id()),
                 lookedUp.contains(table.id()) ? Optional.of(unforwarded) : Optional.empty(),
                 table.parents().stream()
                         .anyMatch(parent -> TableVersions.historyRetentionMs(plan::node, parent)
                                 .isPresent()),
                 store.map(Materialization::timeToLiveMs).orElse(OptionalLong.empty()),
-                store.isPresent() && finalWindowStores.contains(store.get().storeName()));
+                store.isPresent() && finalWindowStores.contains(store.get().storeName()),
+                table.closing(),
+                new UncachedWrites(plan, this, table));
     }
 
     /**

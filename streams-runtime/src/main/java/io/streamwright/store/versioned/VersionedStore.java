@@ -12,6 +12,7 @@ import io.streamwright.store.TypedStore;
 import io.streamwright.store.committed.KeyBytes;
 import io.streamwright.store.committed.SuppliedStorage;
 import io.streamwright.store.query.VersionHistory;
+import io.streamwright.topology.RowChange;
 import io.streamwright.topology.StoredRow;
 import io.streamwright.topology.TableStore;
 import java.time.Duration;
@@ -20,6 +21,7 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -60,7 +62,19 @@ public final class VersionedStore<K, V> extends TypedStore<K, V>
 
     @Override
     public long put(K key, @Nullable V value, long timestamp) {
-        return write(key, value, timestamp, null).validToMs();
+        Binding<K, V> binding = binding();
+        Version before = watcher() == null ? null : versions(binding).newest(keyBytes(binding, key));
+        StoredRow<K, V> after = write(key, value, timestamp, null);
+        report(key, before, after, timestamp);
+        return after.validToMs();
+    }
+
+    private void report(K key, @Nullable Version newest, StoredRow<K, V> after, long timestamp) {
+        Consumer<RowChange<?, ?>> watcher = watcher();
+        if (watcher != null && after.validToMs() != PUT_RETURN_CODE_NOT_PUT) {
+            var before = new VersionRow<>(binding().serdes(), after.id(), newest, PUT_RETURN_CODE_VALID_TO_UNDEFINED);
+            watcher.accept(new RowChange<>(key, before, after, timestamp));
+        }
     }
 
     @Override
@@ -135,8 +149,10 @@ public final class VersionedStore<K, V> extends TypedStore<K, V>
         }
         long start = binding.meter().delete().start();
         Version held = versions.asOf(keyBytes, timestamp);
-        versions.put(keyBytes, null, timestamp);
+        Version before = watcher() == null ? null : versions.newest(keyBytes);
+        long validTo = versions.put(keyBytes, null, timestamp);
         binding.meter().delete().stop(start);
+        report(key, before, new VersionRow<>(binding.serdes(), keyBytes, null, validTo), timestamp);
         return record(binding, held);
     }
 

@@ -33,6 +33,7 @@ import io.streamwright.topology.OperatorNotes;
 import io.streamwright.topology.OriginContext;
 import io.streamwright.topology.RawInput;
 import io.streamwright.topology.SerializedOrigin;
+import io.streamwright.topology.TableOutlet;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -77,6 +78,8 @@ public final class NodeContext extends TaskWideContext
     private long forwarded;
     private boolean hasCache;
     private Consumer<int[]> cachePrefetch = hashes -> {};
+
+    private TableWrites.@Nullable Declared table;
 
     private @Nullable Thread thread;
     private boolean acceptsAnyThread;
@@ -138,6 +141,7 @@ public final class NodeContext extends TaskWideContext
     void release() {
         task.punctuations().cancelAll(node);
         host.close();
+        table = null;
     }
 
     /** Runs the processor's {@code close}. */
@@ -481,6 +485,21 @@ public final class NodeContext extends TaskWideContext
     @Override
     public StateStore taskStore(String name) {
         return task.store(name);
+    }
+
+    @Override
+    public void forwardsTable(String store, TableOutlet<?, ?> outlet) {
+        table = new TableWrites.Declared(store, outlet);
+    }
+
+    /** Returns the materialized table that the running processor forwards, if any. */
+    Optional<TableWrites.Declared> table() {
+        return Optional.ofNullable(table);
+    }
+
+    @Override
+    public void without(Set<String> excluded, Runnable work) {
+        TableWrites.without(nodes.values(), excluded, work);
     }
 
     @Override

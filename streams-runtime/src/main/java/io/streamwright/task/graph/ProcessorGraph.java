@@ -50,6 +50,7 @@ public final class ProcessorGraph {
     private final TaskContext task;
     private final Output output;
     private final RecordFaults faults;
+    private final TableWrites tables;
 
     /**
      * Builds the graph. Its processors are created by {@link #init}.
@@ -65,6 +66,7 @@ public final class ProcessorGraph {
         this.task = task;
         this.output = output;
         this.faults = faults;
+        this.tables = new TableWrites(task, nodes.values());
         for (TopologyNode node : subTopology.nodes()) {
             nodes.put(node.name(), node.match(new Build(defaultExtractor)));
         }
@@ -86,6 +88,10 @@ public final class ProcessorGraph {
                     "no node " + name + " in the graph of " + task.environment().taskId());
         }
         return node;
+    }
+
+    public TableWrites tables() {
+        return tables;
     }
 
     public InputSource source(String name) {
@@ -131,22 +137,24 @@ public final class ProcessorGraph {
         }
         task.cursor().enterWithoutRecord(task.workTimeMs());
         nodes.values().forEach(node -> node.followsTime = node.time().needsRecords());
-        nodes.values().forEach(GraphNode::init);
+        tables.open(() -> nodes.values().forEach(GraphNode::init));
     }
 
     /** Like {@link #emitPending}, but each node first advances its event time and forwards the results that are then due. */
     public void advanceTime() {
         task.cursor().enterWithoutRecord(task.workTimeMs());
-        for (GraphNode node : nodes.values()) {
-            node.advanceTime();
-            node.emitPending();
-        }
+        tables.flush(() -> {
+            for (GraphNode node : nodes.values()) {
+                node.advanceTime();
+                node.emitPending();
+            }
+        });
     }
 
     /** Makes each node forward its cached table updates before a commit, parents before children. */
     public void emitPending() {
         task.cursor().enterWithoutRecord(task.workTimeMs());
-        nodes.values().forEach(GraphNode::emitPending);
+        tables.flush(() -> nodes.values().forEach(GraphNode::emitPending));
     }
 
     /** Forwards cached table updates ahead of the commit, parents before children. */
@@ -161,6 +169,7 @@ public final class ProcessorGraph {
 
     /** Closes all processors, then throws the first failure with the others suppressed. */
     public void close() {
+        tables.close();
         RuntimeException failure = null;
         for (GraphNode node : nodes.values()) {
             try {

@@ -311,6 +311,8 @@ final class TableOperatorsTest {
                 Optional.empty(),
                 false,
                 OptionalLong.empty(),
-                false);
+                false,
+                Optional.empty(),
+                TableRole.Reach.EVERYWHERE);
     }
 }

@@ -84,7 +84,6 @@ public final class AggregateSessions<K, V extends @Nullable Object, A>
         super.init(context);
         SessionStore<K, A> store = TableStores.table(context, role.store().orElseThrow());
         TableUpdates<Windowed<K>, A> updates = TableUpdates.of(context, role);
-        role.unforwarded().ifPresent(unforwarded -> updates.enter(unforwarded, store));
         OperatorClock clock = Clocks.open(
                 context,
                 store.name(),
@@ -180,12 +179,12 @@ public final class AggregateSessions<K, V extends @Nullable Object, A>
     }
 
     private void set(Opened<K, A> current, Record<K, V> cause, Windowed<K> session, @Nullable A after) {
-        if (emitsFinal) {
-            current.store.put(session, after);
-            return;
-        }
         TableStore<Windowed<K>, A> rows = TableStores.serialized(current.store);
         long endMs = session.window().end();
+        if (emitsFinal) {
+            rows.write(session, after, endMs, null);
+            return;
+        }
         StoredRow<Windowed<K>, A> before = rows.row(session);
         StoredRow<Windowed<K>, A> written = rows.write(session, after, endMs, before);
         current.updates.send(cause.withKey(session).withTimestamp(endMs), after, endMs, before, written);

@@ -40,8 +40,9 @@ final class ClosedWindows<K, A> implements FinalResults.Rows<K, ValueAndTimestam
      * Tracks the end time of a window that was just written to the store, so that the store is scanned for final
      * results once that window closes.
      */
-    void written(Window window) {
-        earliestEndMs = Math.min(earliestEndMs, window.end());
+    @Override
+    public void written(long endMs) {
+        earliestEndMs = Math.min(earliestEndMs, endMs);
     }
 
     @Override

@@ -11,13 +11,17 @@ import io.streamwright.kstream.Window;
 import io.streamwright.kstream.Windowed;
 import io.streamwright.processor.StateStore;
 import io.streamwright.processor.api.ProcessingContext;
+import io.streamwright.processor.api.Record;
 import io.streamwright.state.KeyValueIterator;
 import io.streamwright.topology.FormerProgress;
 import io.streamwright.topology.OperatorClock;
 import io.streamwright.topology.OperatorNotes;
+import io.streamwright.topology.RowChange;
+import io.streamwright.topology.TableOutlet;
 import io.streamwright.topology.Unread;
 import io.streamwright.topology.WindowScanOrder;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * for one transaction, emitting pauses for a commit and resumes in the next.
  *
  * <p>Closed windows stay in the store for queries, so progress is committed as the time range being emitted and the
- * number of its rows already done. The rows of that range no longer change, and nothing expires during a pause.
+ * number of its rows already done. No input changes the rows of that range, and nothing expires during a pause.
  *
  * <p>Progress is logged in the store whenever a window was due, which makes it independent of the offsets. It is also in
  * the offset metadata if there is room, because Kafka Streams and earlier releases read and advance only that copy. The
@@ -36,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * @param <K> the keys
  * @param <S> the stored values
  */
-final class FinalResults<K, S> implements AutoCloseable, UnforwardedUpdates.Emission {
+final class FinalResults<K, S> implements AutoCloseable, UnforwardedUpdates.Emission, TableOutlet<Windowed<K>, Object> {
 
     private static final String FROM = "from";
 
@@ -77,6 +81,7 @@ final class FinalResults<K, S> implements AutoCloseable, UnforwardedUpdates.Emis
             ProcessingContext context, TableRole role, StateStore store, OperatorClock clock, Rows<K, S> rows) {
         FinalResults<K, S> results = new FinalResults<>(OperatorNotes.of(context), store, clock, rows);
         results.reconcile();
+        results.context.forwardsTable(store.name(), results);
         role.unforwarded().ifPresent(unforwarded -> unforwarded.enterEmission(store, results));
         return results;
     }
@@ -218,6 +223,12 @@ final class FinalResults<K, S> implements AutoCloseable, UnforwardedUpdates.Emis
         return !range.hasNext() || scan().scansBefore((Windowed<K>) key, range.peekNextKey());
     }
 
+    /** Forwards nothing, since a window has only its final result. */
+    @Override
+    public void changed(Record<Windowed<K>, ?> cause, RowChange<Windowed<K>, Object> change, Set<String> excluded) {
+        rows.written(rows.closeMs(cause.key().window()));
+    }
+
     @Override
     public void close() {
         if (remaining != null) {
@@ -250,6 +261,9 @@ final class FinalResults<K, S> implements AutoCloseable, UnforwardedUpdates.Emis
 
         /** Returns the lowest {@code toMs} at which a window closes. */
         long closeMs(Window window);
+
+        /** Notes that a window with this end was written to the store. */
+        default void written(long endMs) {}
 
         void emit(KeyValue<Windowed<K>, S> row);
     }

@@ -51,7 +51,6 @@ final class WindowRows<K, V extends @Nullable Object, A> {
         this.adding = adding;
         this.closed = new ClosedWindows<>(windowing, store, context);
         this.forwardsChanges = emission == EmitStrategy.StrategyType.ON_WINDOW_UPDATE;
-        role.unforwarded().ifPresent(unforwarded -> updates.enter(unforwarded, store));
     }
 
     TimestampedWindowStore<K, A> store() {
@@ -96,7 +95,7 @@ final class WindowRows<K, V extends @Nullable Object, A> {
         if (forwardsChanges) {
             updates.send(cause.withKey(key), after, timestamp, before, written);
         } else {
-            closed.written(key.window());
+            closed.written(key.window().end());
         }
     }
 

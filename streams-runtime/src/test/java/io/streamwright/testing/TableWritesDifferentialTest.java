@@ -1,0 +1,79 @@
+package io.streamwright.testing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.streamwright.dsl.fixture.KafkaWrittenTopologies;
+import io.streamwright.dsl.fixture.WrittenTopologies;
+import io.streamwright.testing.DriverComparison.Seen;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.header.internals.RecordHeaders;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The writes of processors to the stores of tables are forwarded as in Kafka Streams. */
+@Tag("slow")
+final class TableWritesDifferentialTest {
+    private static final List<String> VALUES = List.of("a", "b", "delete", "null", "absent", "all");
+
+    static Set<String> topologies() {
+        return WrittenTopologies.all().keySet();
+    }
+
+    @ParameterizedTest
+    @MethodSource("topologies")
+    void withCache_allRecordsEqualThoseOfKafkaStreams(String topology, @TempDir Path directory) {
+        DriverComparison comparison = comparison(topology, directory, "10485760");
+        Seen expected = comparison.theirs(input(topology));
+
+        Seen seen = comparison.ours(input(topology));
+
+        assertThat(seen.records).containsKey("out1").containsOnlyKeys(expected.records.keySet());
+        expected.records.forEach((topic, records) ->
+                assertThat(seen.records.get(topic)).as(topic).containsExactlyElementsOf(records));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"source table", "cogroup", "time windows", "punctuator"})
+    void cacheSizeZero_streamIsAsInKafkaStreamsButOnlyOurCountIsTrue(String topology, @TempDir Path directory) {
+        DriverComparison comparison = comparison(topology, directory, "0");
+        Seen theirs = comparison.theirs(input(topology));
+
+        Seen ours = comparison.ours(input(topology));
+
+        assertThat(ours.records.get("out1")).isNotEmpty().isEqualTo(theirs.records.get("out1"));
+        String rows = "<" + ours.stores.get("rows").size() + ",";
+        assertThat(ours.stores.get("count").get("all")).startsWith(rows);
+        assertThat(theirs.stores.get("count").get("all")).doesNotStartWith(rows);
+    }
+
+    private static DriverComparison comparison(String topology, Path directory, String cacheBytes) {
+        return new DriverComparison(
+                WrittenTopologies.all().get(topology),
+                KafkaWrittenTopologies.all().get(topology),
+                directory,
+                cacheBytes);
+    }
+
+    private static List<ProducerRecord<String, String>> input(String topology) {
+        var random = new Random(topology.hashCode());
+        List<ProducerRecord<String, String>> records = new ArrayList<>();
+        for (long timestamp = 0; timestamp < 400; timestamp += 7) {
+            records.add(new ProducerRecord<>(
+                    "in" + (1 + random.nextInt(3)),
+                    null,
+                    timestamp,
+                    "k" + random.nextInt(3),
+                    VALUES.get(random.nextInt(VALUES.size())),
+                    new RecordHeaders().add("h", new byte[] {(byte) ('0' + random.nextInt(10))})));
+        }
+        return records;
+    }
+}
