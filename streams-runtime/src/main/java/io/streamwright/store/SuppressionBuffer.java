@@ -3,6 +3,7 @@ package io.streamwright.store;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import io.streamwright.log.LogRecord;
+import io.streamwright.log.embedded.coordinator.AddOutcome.Listed;
 import io.streamwright.metrics.MetricGroup;
 import io.streamwright.metrics.Sampler;
 import io.streamwright.metrics.Samples;
@@ -43,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to the task's thread.
  */
 final class SuppressionBuffer<K, V> extends TypedStore<K, V>
-        implements TimeOrderedBuffer<K, V>, TransactionalStore.Follower {
+        implements TimeOrderedBuffer<K, V>, ListedKeys<K>, TransactionalStore.Follower {
     private static final byte[] NOTHING = {};
     private static final int MAX_CACHED_ENTRIES = 1_024;
     private static final int MAX_ORIGIN_BYTES = 1 << 20;
@@ -224,6 +225,37 @@ final class SuppressionBuffer<K, V> extends TypedStore<K, V>
         return update == null
                 ? null
                 : new Waiting<>(value(binding, BufferedUpdate.of(update).prior()));
+    }
+
+    @Override
+    public List<Listed<K>> keysFrom(Bytes position, int maxKeys) {
+        Binding<K, V> binding = binding();
+        List<Listed<K>> keys = new ArrayList<>();
+        var updates = new KeyRange(BufferFormat.stored(position.get()), BufferFormat.INDEX.start());
+        try (StoreIterator entries = binding.bytes().iterate(updates, true)) {
+            for (; entries.isValid() && keys.size() < maxKeys; entries.advance()) {
+                byte[] key =
+                        Objects.requireNonNull(BufferFormat.key(entries.key().get()));
+                BufferedUpdate update = BufferedUpdate.of(entries.value());
+                keys.add(new Listed<>(
+                        Bytes.wrap(key),
+                        new Unread<>(
+                                () -> new HeldResult(
+                                        key, key, update.prior(), update.cause().timestamp()),
+                                () -> binding.serdes().readKey(Bytes.wrap(key)))));
+            }
+        }
+        return keys;
+    }
+
+    @Override
+    public Bytes positionOf(K key) {
+        return binding().serdes().key(key);
+    }
+
+    @Override
+    public boolean lists(K key) {
+        return waiting(key) != null;
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.streamwright.store;
 import io.streamwright.KeyValue;
 import io.streamwright.errors.InvalidStateStoreException;
 import io.streamwright.log.LogRecord;
+import io.streamwright.log.embedded.coordinator.AddOutcome.Listed;
 import io.streamwright.metrics.SampledTimer;
 import io.streamwright.metrics.StoreMeter;
 import io.streamwright.processor.StateStore;
@@ -17,10 +18,13 @@ import io.streamwright.state.ValueTimestampHeaders;
 import io.streamwright.store.committed.KeyRange;
 import io.streamwright.store.committed.SuppliedStorage;
 import io.streamwright.store.view.StoreIterator;
+import io.streamwright.topology.HeldResult;
 import io.streamwright.topology.RowChange;
 import io.streamwright.topology.RowsByTime;
 import io.streamwright.topology.StoredRow;
 import io.streamwright.topology.TableStore;
+import io.streamwright.topology.Unread;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Objects;
@@ -40,7 +44,8 @@ import org.jspecify.annotations.Nullable;
  * @param <V> the value type without timestamp or headers
  * @param <S> the value type of the public store interface
  */
-abstract class TypedKeyValueStore<K, V, S> extends TypedStore<K, V> implements KeyValueStore<K, S>, TableStore<K, V> {
+abstract class TypedKeyValueStore<K, V, S> extends TypedStore<K, V>
+        implements KeyValueStore<K, S>, ListedKeys<K>, TableStore<K, V> {
     private final KeyValueStoreSpec<K, V> spec;
     private final ValueShape<V, S> shape;
 
@@ -196,6 +201,34 @@ abstract class TypedKeyValueStore<K, V, S> extends TypedStore<K, V> implements K
         StoreIterator entries = current.bytes().iterate(range, forward);
         timer.stop(start);
         return new TypedIterator(entries, current.serdes());
+    }
+
+    @Override
+    public List<Listed<K>> keysFrom(Bytes position, int maxKeys) {
+        Binding<K, V> binding = binding();
+        List<Listed<K>> keys = new ArrayList<>();
+        try (StoreIterator entries = binding.bytes().iterate(new KeyRange(position, null), true)) {
+            for (; entries.isValid() && keys.size() < maxKeys; entries.advance()) {
+                var row = new Row<>(binding.serdes(), entries.key(), entries.value(), LogRecord.NO_HEADERS);
+                keys.add(new Listed<>(
+                        row.keyBytes(),
+                        new Unread<>(
+                                () -> new HeldResult(
+                                        row.id(), row.id(), row.serializedValue(), Math.max(0, row.timestamp())),
+                                row::key)));
+            }
+        }
+        return keys;
+    }
+
+    @Override
+    public Bytes positionOf(K key) {
+        return keyBytes(key);
+    }
+
+    @Override
+    public boolean lists(K key) {
+        return row(key).exists();
     }
 
     @Override

@@ -200,10 +200,15 @@ abstract class TypedSessionStore<K, V, S> extends TypedWindows<K, V> implements 
                 name(),
                 ranges,
                 inside,
-                (stored, value) -> new Windowed<>(
-                        readKey(binding, stored, value),
-                        new SessionWindow(SessionKey.startOf(stored.get()), layout().timeOf(stored))),
+                (stored, value) -> windowed(binding, stored, value),
                 stored -> binding.serdes().read(stored, shape));
+    }
+
+    @Override
+    Windowed<K> windowed(Binding<K, V> binding, Bytes stored, byte[] value) {
+        return new Windowed<>(
+                readKey(binding, stored, value),
+                new SessionWindow(SessionKey.startOf(stored.get()), layout().timeOf(stored)));
     }
 
     @Override

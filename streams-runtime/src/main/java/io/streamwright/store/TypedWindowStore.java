@@ -199,7 +199,8 @@ abstract class TypedWindowStore<K, V, S> extends TypedWindows<K, V> implements W
                 stored -> binding.serdes().read(stored, shape));
     }
 
-    private Windowed<K> windowed(Binding<K, V> binding, Bytes stored, byte[] value) {
+    @Override
+    Windowed<K> windowed(Binding<K, V> binding, Bytes stored, byte[] value) {
         return new Windowed<>(
                 readKey(binding, stored, value), TimeWindow.ofSize(layout().timeOf(stored), supplier.windowSize()));
     }

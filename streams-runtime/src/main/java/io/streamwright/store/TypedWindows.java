@@ -5,6 +5,7 @@ import io.streamwright.KeyValue;
 import io.streamwright.kstream.Window;
 import io.streamwright.kstream.Windowed;
 import io.streamwright.log.LogRecord;
+import io.streamwright.log.embedded.coordinator.AddOutcome.Listed;
 import io.streamwright.state.KeyValueIterator;
 import io.streamwright.state.StoreSpec;
 import io.streamwright.store.committed.KeyRange;
@@ -46,7 +47,12 @@ import org.slf4j.LoggerFactory;
  * @param <V> the value type without timestamp or headers
  */
 abstract class TypedWindows<K, V> extends TypedStore<K, V>
-        implements StreamTimeKeeper, EmissionKeeper, ExpiringStore, WindowScanOrder<K>, TableStore<Windowed<K>, V> {
+        implements StreamTimeKeeper,
+                EmissionKeeper,
+                ExpiringStore,
+                WindowScanOrder<K>,
+                ListedKeys<Windowed<K>>,
+                TableStore<Windowed<K>, V> {
     private static final Logger LOG = LoggerFactory.getLogger(TypedWindows.class);
 
     private final WindowsSpec spec;
@@ -185,14 +191,52 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V>
 
     @Override
     public <S> Unread<KeyValue<Windowed<K>, S>> takeNext(KeyValueIterator<Windowed<K>, S> scan) {
-        return ((WindowEntries<Windowed<K>, S>) scan).nextUnread((key, stored) -> {
-            ValueLayout values = binding().serdes().layout();
-            return new HeldResult(
-                    key.get(),
-                    layout().keyOf(key),
-                    values.value(stored),
-                    values.timestamp(stored, layout().timeOf(key)));
-        });
+        return ((WindowEntries<Windowed<K>, S>) scan).nextUnread(this::asResult);
+    }
+
+    private HeldResult asResult(Bytes key, byte[] stored) {
+        ValueLayout values = binding().serdes().layout();
+        return new HeldResult(
+                key.get(), layout().keyOf(key), values.value(stored), values.timestamp(stored, layout().timeOf(key)));
+    }
+
+    /** Deserializes the key of an entry. */
+    abstract Windowed<K> windowed(Binding<K, V> binding, Bytes stored, byte[] value);
+
+    @Override
+    public List<Listed<Windowed<K>>> keysFrom(Bytes position, int maxKeys) {
+        Binding<K, V> binding = binding();
+        List<Listed<Windowed<K>>> keys = new ArrayList<>();
+        Times times = times(binding, 0, Long.MAX_VALUE);
+        for (KeyRange range : ranges(binding, times, part -> layout().ranges(null, null, part.fromMs, part.toMs))) {
+            KeyRange rest = range.from(position);
+            if (rest.isEmpty() || keys.size() == maxKeys) {
+                continue;
+            }
+            // A supplied store is searched by times, and not from any entry on.
+            try (StoreIterator entries =
+                    binding.bytes().iterate(spec().location().isPresent() ? rest : range, true)) {
+                for (; entries.isValid() && keys.size() < maxKeys; entries.advance()) {
+                    Bytes key = entries.key();
+                    byte[] value = entries.value();
+                    if (key.compareTo(position) >= 0 && times.contain(layout().timeOf(key))) {
+                        keys.add(new Listed<>(
+                                key, new Unread<>(() -> asResult(key, value), () -> windowed(binding, key, value))));
+                    }
+                }
+            }
+        }
+        return keys;
+    }
+
+    @Override
+    public Bytes positionOf(Windowed<K> key) {
+        return scanned(key);
+    }
+
+    @Override
+    public boolean lists(Windowed<K> key) {
+        return row(key).exists();
     }
 
     private Bytes scanned(Windowed<K> key) {

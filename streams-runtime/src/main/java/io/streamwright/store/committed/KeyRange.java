@@ -53,6 +53,11 @@ public record KeyRange(@Nullable Bytes start, @Nullable Bytes end) {
         return end == null ? all.tailMap(start, true) : all.subMap(start, true, end, false);
     }
 
+    /** Returns the part of this range that is not before a key. */
+    public KeyRange from(Bytes key) {
+        return start == null || start.compareTo(key) < 0 ? new KeyRange(key, end) : this;
+    }
+
     /** Returns the part of this range that follows a key in iteration order. */
     public KeyRange beyond(Bytes key, boolean forward) {
         return forward

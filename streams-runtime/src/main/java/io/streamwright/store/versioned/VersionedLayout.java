@@ -30,6 +30,8 @@ final class VersionedLayout {
     private static final int VERSION_KEY_START = 1 + Integer.BYTES;
     private static final int MOMENT_KEY_START = 1 + Long.BYTES;
 
+    static final KeyRange ALL_VERSIONS = KeyRange.ofPrefix(Bytes.wrap(new byte[] {VERSION}));
+
     private VersionedLayout() {}
 
     /** Returns the store key of a version. */

@@ -1,5 +1,7 @@
 package io.streamwright.store.versioned;
 
+import io.streamwright.KeyValue;
+import io.streamwright.log.embedded.coordinator.AddOutcome.Listed;
 import io.streamwright.state.BuiltInVersionedStore;
 import io.streamwright.state.Stores;
 import io.streamwright.state.ValueAndTimestamp;
@@ -7,14 +9,18 @@ import io.streamwright.state.VersionedKeyValueStore;
 import io.streamwright.state.VersionedRecord;
 import io.streamwright.state.VersionedRecordIterator;
 import io.streamwright.state.VersionedStoreSpec;
+import io.streamwright.store.ListedKeys;
 import io.streamwright.store.StoreSerdes;
 import io.streamwright.store.TypedStore;
 import io.streamwright.store.committed.KeyBytes;
+import io.streamwright.store.committed.KeyRange;
 import io.streamwright.store.committed.SuppliedStorage;
 import io.streamwright.store.query.VersionHistory;
+import io.streamwright.topology.HeldResult;
 import io.streamwright.topology.RowChange;
 import io.streamwright.topology.StoredRow;
 import io.streamwright.topology.TableStore;
+import io.streamwright.topology.Unread;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -33,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * <p>Confined to the task's thread.
  */
 public final class VersionedStore<K, V> extends TypedStore<K, V>
-        implements VersionedKeyValueStore<K, V>, VersionHistory<K, V>, TableStore<K, V> {
+        implements VersionedKeyValueStore<K, V>, VersionHistory<K, V>, ListedKeys<K>, TableStore<K, V> {
     private static final Logger LOG = LoggerFactory.getLogger(VersionedStore.class);
 
     private final VersionedStoreSpec<K, V> spec;
@@ -111,6 +117,46 @@ public final class VersionedStore<K, V> extends TypedStore<K, V>
     @Override
     public boolean isBeforeHistory(long timestamp) {
         return !versions(binding()).takes(timestamp);
+    }
+
+    @Override
+    public List<Listed<K>> keysFrom(Bytes position, int maxKeys) {
+        Binding<K, V> binding = binding();
+        List<Listed<K>> keys = new ArrayList<>();
+        KeyRange rest = VersionedLayout.ALL_VERSIONS.from(position);
+        while (keys.size() < maxKeys) {
+            KeyValue<Bytes, byte[]> oldest = binding.bytes().nearest(rest, true);
+            if (oldest == null) {
+                break;
+            }
+            byte[] key = VersionedLayout.keyOf(oldest.key);
+            Bytes last = VersionedLayout.version(key, Long.MAX_VALUE);
+            Version newest = newest(binding, key);
+            if (newest != null) {
+                keys.add(new Listed<>(
+                        last,
+                        new Unread<>(
+                                () -> new HeldResult(key, key, newest.value(), newest.timestampMs()),
+                                () -> binding.serdes().readKey(Bytes.wrap(key)))));
+            }
+            rest = rest.beyond(last, true);
+        }
+        return keys;
+    }
+
+    @Override
+    public Bytes positionOf(K key) {
+        return VersionedLayout.version(keyBytes(binding(), key), Long.MAX_VALUE);
+    }
+
+    @Override
+    public boolean lists(K key) {
+        return row(key).exists();
+    }
+
+    /** Returns the lowest timestamp with which a write becomes a key's latest version. */
+    public long latestFromMs(K key) {
+        return versions(binding()).latestFromMs(keyBytes(binding(), key));
     }
 
     private Versions versions(Binding<K, V> binding) {

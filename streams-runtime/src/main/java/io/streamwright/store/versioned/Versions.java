@@ -128,6 +128,11 @@ record Versions(StoreBytes bytes, BuiltInVersionedStore supplier) {
         return next == null ? null : VersionedLayout.timestampOf(next.key);
     }
 
+    long latestFromMs(byte[] key) {
+        KeyValue<Bytes, byte[]> newest = newestChange(key);
+        return Math.max(horizonMs(header()), newest == null ? 0 : VersionedLayout.timestampOf(newest.key));
+    }
+
     private @Nullable KeyValue<Bytes, byte[]> newestChange(byte[] key) {
         return bytes.nearest(VersionedLayout.versions(key, 0, Long.MAX_VALUE), false);
     }

@@ -1,0 +1,21 @@
+package io.streamwright.store;
+
+import io.streamwright.topology.Unread;
+import java.util.List;
+import org.apache.kafka.common.utils.Bytes;
+
+/** A store of a table that lists its keys in batches, in an order that survives a restore. Used only on the task's thread. */
+public interface ListedKeys<K> {
+
+    /** Returns up to {@code maxKeys} keys from a position on, in ascending order of their positions. */
+    List<Listed<K>> keysFrom(Bytes position, int maxKeys);
+
+    /** Returns the position that a key has or would have. */
+    Bytes positionOf(K key);
+
+    /** Returns whether a key is listed. */
+    boolean lists(K key);
+
+    /** A key that is not deserialized yet. */
+    record Listed<K>(Bytes position, Unread<K> key) {}
+}
