@@ -90,6 +90,7 @@ final class Lowering implements PlanNode.Cases {
     private final NullKeys nullKeys;
     private final SharedStores shared;
     private final SinkLowering sinks;
+    private final TableDescriptions tables;
     private final Topology topology;
     private final TopologyGraph graph;
 
@@ -102,6 +103,7 @@ final class Lowering implements PlanNode.Cases {
         this.lookups = new TableLookups(plan, roles);
         this.nullKeys = NullKeys.in(plan);
         this.sinks = new SinkLowering(plan, roles, lookups, graph);
+        this.tables = new TableDescriptions(plan, roles, lookups);
     }
 
     /**
@@ -120,6 +122,7 @@ final class Lowering implements PlanNode.Cases {
         }
         lowering.sinks.addSharedTopics();
         lowering.describeStores();
+        lowering.graph.describeTables(lowering.tables.describe());
         return lowering.topology;
     }
 

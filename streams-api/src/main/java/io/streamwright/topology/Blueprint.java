@@ -1,6 +1,9 @@
 package io.streamwright.topology;
 
 import com.google.common.collect.Collections2;
+import com.google.common.graph.Graph;
+import com.google.common.graph.GraphBuilder;
+import com.google.common.graph.MutableGraph;
 import com.google.common.graph.Traverser;
 import io.streamwright.state.DslStoreSuppliers;
 import java.util.Collection;
@@ -27,7 +30,8 @@ public record Blueprint(
         List<SubTopology> globals,
         Map<String, StoreNode> stores,
         Map<String, RepartitionTopic> repartitionTopics,
-        List<Set<String>> copartitioned) {
+        List<Set<String>> copartitioned,
+        Tables tables) {
     public Blueprint {
         subTopologies = List.copyOf(subTopologies);
         globals = List.copyOf(globals);
@@ -45,7 +49,7 @@ public record Blueprint(
     public Blueprint withStoresOf(DslStoreSuppliers kind, boolean headers) {
         Map<String, StoreNode> decided = new HashMap<>();
         stores.forEach((name, store) -> decided.put(name, store.of(kind, headers)));
-        return new Blueprint(subTopologies, globals, decided, repartitionTopics, copartitioned);
+        return new Blueprint(subTopologies, globals, decided, repartitionTopics, copartitioned, tables);
     }
 
     /** Returns the sub-topologies of tasks, and then those of global stores. */
@@ -91,6 +95,33 @@ public record Blueprint(
                         ? writersOf(Collections2.filter(source.topics(), TopicRef::internal))
                         : nodes(next.parents()))
                 .breadthFirst(node);
+    }
+
+    /** Returns the graph of all nodes by name, in which a repartition topic's sinks lead to its source. */
+    public Graph<String> flow() {
+        MutableGraph<String> flow = GraphBuilder.directed().build();
+        for (SubTopology part : subTopologies) {
+            for (TopologyNode node : part.nodes()) {
+                flow.addNode(node.name());
+                node.parents().forEach(parent -> flow.putEdge(parent, node.name()));
+            }
+            part.sources()
+                    .forEach(source -> writersOf(Collections2.filter(source.topics(), TopicRef::internal))
+                            .forEach(sink -> flow.putEdge(sink.name(), source.name())));
+        }
+        return flow;
+    }
+
+    /** Returns the user's topics that some nodes write, sorted, except those that are chosen for each record. */
+    public List<String> outputsOf(Set<String> nodes) {
+        return sinks().stream()
+                .filter(sink -> nodes.contains(sink.name()))
+                .flatMap(sink -> sink.topic().stream())
+                .filter(topic -> !topic.internal())
+                .map(TopicRef::name)
+                .distinct()
+                .sorted()
+                .toList();
     }
 
     /** Returns the subscription store of the foreign-key join whose responses a sink writes, if it is such a sink. */

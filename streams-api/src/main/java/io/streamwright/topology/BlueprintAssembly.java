@@ -73,7 +73,8 @@ final class BlueprintAssembly implements TopologyNode.Cases<TopologyNode> {
             Set<String> globalKeepers,
             List<Set<String>> copartitionedSources,
             Map<String, StoreContent> contents,
-            TableJoinAnalysis joins) {
+            TableJoinAnalysis joins,
+            Tables tables) {
         List<SubTopology> parts = new ArrayList<>();
         List<SubTopology> globals = new ArrayList<>();
         for (int id = 0; id < groups.size(); id++) {
@@ -95,7 +96,8 @@ final class BlueprintAssembly implements TopologyNode.Cases<TopologyNode> {
                         contents.getOrDefault(name, StoreContent.UNKNOWN))));
         checkRepartitionTopics();
         checkChangelogSources();
-        return new Blueprint(parts, globals, storeNodes, repartitionTopics, copartitionedTopics(copartitionedSources));
+        return new Blueprint(
+                parts, globals, storeNodes, repartitionTopics, copartitionedTopics(copartitionedSources), tables);
     }
 
     private Map<String, CallSite> callSitesOf(Collection<TopologyNode> group) {

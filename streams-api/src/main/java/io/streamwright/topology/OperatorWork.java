@@ -72,7 +72,8 @@ public interface OperatorWork {
     enum Kind {
         TIMER,
         CALL,
-        SINK
+        SINK,
+        FILL
     }
 
     /** Describes what the work waits for, as the end of a sentence that starts with the operator's name. */

@@ -65,6 +65,7 @@ public final class TopologyGraph {
     private final Set<String> loadedFirst = new LinkedHashSet<>();
     private final Map<String, CallSite> callSites = new HashMap<>();
     private final Map<String, StoreContent> storeContents = new HashMap<>();
+    private Tables tables = Tables.NONE;
     private GeneratedNames generatedNames = GeneratedNames.NONE;
     private final ProcessorWrapper wrapper;
     private final Map<String, CallSite> storeCallSites = new HashMap<>();
@@ -484,6 +485,11 @@ public final class TopologyGraph {
         storeContents.put(store, content);
     }
 
+    /** Records how the tables of the DSL derive from each other. */
+    public void describeTables(Tables described) {
+        tables = described;
+    }
+
     /** Uses a source topic as a store's changelog instead of a dedicated topic. */
     public void useSourceAsChangelog(String store, String topic) {
         if (changelogSources.putIfAbsent(store, topic) != null) {
@@ -511,7 +517,13 @@ public final class TopologyGraph {
         var joins = new TableJoinAnalysis(all, repartitionTopics.keySet(), tablesByJoin, loadedFirst);
         joins.requireAwaited(callSites);
         return new BlueprintAssembly(stores, storesOf, repartitionTopics, changelogSources, readOnlyKeepers, callSites)
-                .assemble(groups(all), Set.copyOf(globalKeepers.values()), copartitionedSources, storeContents, joins);
+                .assemble(
+                        groups(all),
+                        Set.copyOf(globalKeepers.values()),
+                        copartitionedSources,
+                        storeContents,
+                        joins,
+                        tables);
     }
 
     /**

@@ -61,7 +61,13 @@ record DriverTopology(Set<String> declared, boolean singlePartition, boolean isL
                     .blueprint()
                     .subTopologies();
         }
-        return new Blueprint(parts, topology.globals(), topology.stores(), repartitions, topology.copartitioned());
+        return new Blueprint(
+                parts,
+                topology.globals(),
+                topology.stores(),
+                repartitions,
+                topology.copartitioned(),
+                topology.tables());
     }
 
     /** A new driver has no committed offsets, which {@link AutoOffsetReset#none()} would refuse. */

@@ -72,6 +72,11 @@ public record TableLookups(Plan plan, TableRoles roles) {
                     .map(closing -> rows.emittedOnClose(new WindowedTable(name, closing), unforwarded))
                     .orElse(rows);
         }
+        return computed(table);
+    }
+
+    /** Returns the lookup that computes a table's rows from its parents, even if it has a store. */
+    public TableLookup<Object, Object> computed(TableNode table) {
         if (table instanceof TableTransform transform) {
             return lookup(transform.parents().get(0)).through(rowsOf(transform));
         }

@@ -191,6 +191,7 @@ final class Rescales {
                         (name, topic) -> sized.contains(name)
                                 ? new RepartitionTopic(topic.topic(), OptionalInt.of(count))
                                 : topic),
-                original.copartitioned());
+                original.copartitioned(),
+                original.tables());
     }
 }

@@ -1,0 +1,217 @@
+package io.streamwright.dsl;
+
+import static java.util.Optional.empty;
+
+import io.streamwright.dsl.operator.UpstreamWindows;
+import io.streamwright.dsl.operator.WindowClosing;
+import io.streamwright.dsl.operator.WindowedTable;
+import io.streamwright.dsl.operator.join.TableLookup;
+import io.streamwright.dsl.plan.Aggregation;
+import io.streamwright.dsl.plan.ForeignKeyJoin;
+import io.streamwright.dsl.plan.Plan;
+import io.streamwright.dsl.plan.PlanNode;
+import io.streamwright.dsl.plan.Regrouping;
+import io.streamwright.dsl.plan.Repartition;
+import io.streamwright.dsl.plan.StreamStep;
+import io.streamwright.dsl.plan.Suppression;
+import io.streamwright.dsl.plan.TableJoin;
+import io.streamwright.dsl.plan.TableNode;
+import io.streamwright.dsl.plan.TableSource;
+import io.streamwright.dsl.plan.TableTransform;
+import io.streamwright.dsl.rewrite.TableLookups;
+import io.streamwright.dsl.rewrite.TableRoles;
+import io.streamwright.dsl.rewrite.WindowLineage;
+import io.streamwright.dsl.settings.Materialization;
+import io.streamwright.kstream.Windowed;
+import io.streamwright.processor.api.ProcessorContext;
+import io.streamwright.state.ValueAndTimestamp;
+import io.streamwright.topology.TableOperator;
+import io.streamwright.topology.TableOperator.Kind;
+import io.streamwright.topology.TableRows;
+import io.streamwright.topology.Tables;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Describes the tables of a plan for the engine. Used for one build, on one thread. */
+final class TableDescriptions {
+    private final Plan plan;
+    private final TableRoles roles;
+    private final TableLookups lookups;
+
+    /** Must run before any table is lowered, because it adds to their roles. */
+    TableDescriptions(Plan plan, TableRoles roles, TableLookups lookups) {
+        this.plan = plan;
+        this.roles = roles;
+        this.lookups = lookups;
+        for (PlanNode node : plan.nodes()) {
+            // A fill must know which final results were emitted.
+            if (node instanceof TableNode table
+                    && table.closing().filter(WindowClosing::emitsFinal).isPresent()
+                    && !plan.childrenOf(node.id()).stream().allMatch(StreamStep.class::isInstance)) {
+                roles.makeBeLookedUp(table);
+            }
+        }
+    }
+
+    Tables describe() {
+        List<TableOperator> all = new ArrayList<>();
+        for (PlanNode node : plan.inTurn()) {
+            if (node instanceof ForeignKeyJoin join) {
+                TableOperator subscriptions = subscriptionsOf(join);
+                all.add(subscriptions);
+                all.add(operator(join, Kind.FOREIGN_KEY_JOIN, List.of(subscriptions.node()), empty(), empty()));
+            } else if (node instanceof TableNode table) {
+                all.add(describe(table));
+            } else if (node instanceof StreamStep && parentOf(node) instanceof TableNode table) {
+                all.add(new TableOperator(
+                        node.name(),
+                        Kind.TO_STREAM,
+                        List.of(table.name()),
+                        empty(),
+                        OptionalLong.empty(),
+                        rowsOf(table),
+                        empty()));
+            }
+        }
+        return new Tables(all);
+    }
+
+    private TableOperator describe(TableNode table) {
+        List<String> parents = plan.parentNames(table);
+        if (table instanceof TableTransform || table instanceof TableJoin) {
+            return operator(
+                    table,
+                    table instanceof TableJoin ? Kind.JOIN : Kind.TRANSFORMATION,
+                    parents,
+                    rows(table, keyStoresBefore(table), () -> lookups.computed(table)),
+                    empty());
+        }
+        if (table instanceof Suppression suppression) {
+            return new TableOperator(
+                    table.name(),
+                    suppression.rule().untilWindowCloses() ? Kind.FINAL_RESULTS : Kind.SUPPRESSION,
+                    parents,
+                    Optional.of(suppression.rule().store()),
+                    OptionalLong.empty(),
+                    rowsOf(parentOf(table)),
+                    empty());
+        }
+        if (table instanceof Aggregation
+                && parentOf(table) instanceof Repartition topic
+                && parentOf(topic) instanceof Regrouping grouping) {
+            var topics = new TableOperator.Topics(
+                    grouping.name(), topic.route().sink(), Map.of(topic.route().topic(), table.name()));
+            return operator(
+                    table,
+                    Kind.AGGREGATION,
+                    plan.parentNames(grouping),
+                    rowsOf(parentOf(grouping)),
+                    Optional.of(topics));
+        }
+        return operator(
+                table, table instanceof TableSource ? Kind.SOURCE : Kind.OF_STREAM, List.of(), empty(), empty());
+    }
+
+    private TableOperator subscriptionsOf(ForeignKeyJoin join) {
+        ForeignKeyJoin.Names names = join.names();
+        String sender = names.registration().subscribe();
+        Map<String, String> readers = Map.of(
+                names.registration().topic(),
+                names.responder().keep(),
+                names.response().topic(),
+                names.response().resolve());
+        return new TableOperator(
+                names.responder().all(),
+                Kind.SUBSCRIPTIONS,
+                plan.parentNames(join),
+                Optional.of(names.responder().store()),
+                OptionalLong.empty(),
+                rowsOf(plan.node(join.left())),
+                Optional.of(new TableOperator.Topics(sender, sender, readers)));
+    }
+
+    private TableOperator operator(
+            TableNode table,
+            Kind kind,
+            List<String> parents,
+            Optional<TableRows> rows,
+            Optional<TableOperator.Topics> topics) {
+        Optional<Materialization> store = roles.storeOf(table);
+        return new TableOperator(
+                table.name(),
+                kind,
+                parents,
+                store.map(Materialization::storeName),
+                store.map(Materialization::timeToLiveMs).orElse(OptionalLong.empty()),
+                rows,
+                topics);
+    }
+
+    private PlanNode parentOf(PlanNode node) {
+        return plan.node(node.parents().get(0));
+    }
+
+    private Optional<TableRows> rowsOf(PlanNode table) {
+        return rows(table, keyStoresOf(table.id()), () -> lookups.of(table.id()));
+    }
+
+    private Optional<TableRows> rows(
+            PlanNode table, List<String> keyStores, Supplier<TableLookup<Object, Object>> lookup) {
+        return keyStores.isEmpty()
+                ? empty()
+                : Optional.of(new LookedUpRows(keyStores, lookup, () -> WindowLineage.of(plan, table.id())));
+    }
+
+    private List<String> keyStoresOf(int id) {
+        var table = (TableNode) plan.node(id);
+        return roles.storeOf(table).map(store -> List.of(store.storeName())).orElseGet(() -> keyStoresBefore(table));
+    }
+
+    private List<String> keyStoresBefore(TableNode table) {
+        Set<String> stores = new LinkedHashSet<>();
+        if (table instanceof TableTransform || table instanceof TableJoin || table instanceof Suppression) {
+            stores.addAll(keyStoresOf(table.parents().get(0)));
+        }
+        if (table instanceof TableJoin join && join.type().keepsRight()) {
+            stores.addAll(keyStoresOf(join.right()));
+        } else if (table instanceof Suppression suppression) {
+            stores.add(suppression.rule().store()); // has the rows whose deletion waits
+        }
+        return List.copyOf(stores);
+    }
+
+    private record LookedUpRows(
+            List<String> keyStores, Supplier<TableLookup<Object, Object>> lookup, Supplier<UpstreamWindows> windows)
+            implements TableRows {
+        @Override
+        public TableRows.Reader open(ProcessorContext<?, ?> context) {
+            TableLookup.Rows<Object, Object> rows = lookup.get().open(context, TableLookup.Moment.FORWARDED);
+            List<WindowedTable> aggregations = windows.get().aggregations();
+            return new TableRows.Reader() {
+                @Override
+                public @Nullable ValueAndTimestamp<Object> find(Object key) {
+                    return rows.find(key);
+                }
+
+                @Override
+                public boolean isOpenWindow(Object key) {
+                    return key instanceof Windowed<?> windowed
+                            && aggregations.stream()
+                                    .anyMatch(table -> windowed.window().end() > table.closedEndMs(context));
+                }
+
+                @Override
+                public void close() {
+                    rows.close();
+                }
+            };
+        }
+    }
+}

@@ -1,0 +1,29 @@
+package io.streamwright.topology;
+
+import io.streamwright.processor.api.ProcessorContext;
+import io.streamwright.state.ValueAndTimestamp;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Lists a table's rows as the operators behind it last saw them, provided that no update is cached. Immutable. */
+public interface TableRows {
+
+    /** Returns stores of one task that together have every key of the table. */
+    List<String> keyStores();
+
+    /** Opens a reader, for a context that is connected to all stores of the task. */
+    Reader open(ProcessorContext<?, ?> context);
+
+    /** Confined to the task's thread. */
+    interface Reader extends AutoCloseable {
+        /** Returns a row; null if there is none. */
+        @Nullable
+        ValueAndTimestamp<Object> find(Object key);
+
+        /** Returns whether a key has a window that an aggregation before the table may still update. */
+        boolean isOpenWindow(Object key);
+
+        @Override
+        void close();
+    }
+}
