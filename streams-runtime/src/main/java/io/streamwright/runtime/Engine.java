@@ -107,13 +107,15 @@ final class Engine {
                 services.clock(),
                 membership::requestRound,
                 background);
+        upstream.awaitRows((task, committed) -> definitions.fills().plan().owesRows(task.id(), committed));
         this.forTasks = new InstanceServices(
                 upstream,
                 new MetadataLimit(log),
                 threads.work(),
                 definitions.tracing(),
                 history,
-                services.localTasks().partitioner());
+                services.localTasks().partitioner(),
+                definitions.fills());
         this.repartitionTopics = services.topology().repartitionTopics().values().stream()
                 .map(topic -> topic.topic().resolve(settings.applicationId()))
                 .collect(Collectors.toUnmodifiableSet());

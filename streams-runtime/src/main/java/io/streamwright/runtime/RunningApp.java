@@ -25,6 +25,7 @@ import io.streamwright.loop.Pause;
 import io.streamwright.runtime.deployment.Deployment;
 import io.streamwright.runtime.deployment.DeploymentCheck;
 import io.streamwright.runtime.deployment.DeploymentTopic;
+import io.streamwright.runtime.deployment.FillEnd;
 import io.streamwright.runtime.deployment.LedgerTopic;
 import io.streamwright.runtime.deployment.RecordedIds;
 import io.streamwright.runtime.deployment.RepairMark;
@@ -126,7 +127,7 @@ final class RunningApp {
         cleanup.add(partitioner::close);
         services.localTasks().partitioner(partitioner);
 
-        var definitions = new TaskDefinitions(services, log, deployment.keyWatches());
+        var definitions = new TaskDefinitions(services, log, deployment.keyWatches(), deployment.fills());
         var member = new LocalMember(
                 services,
                 config,
@@ -230,19 +231,21 @@ final class RunningApp {
             cleanup.add(watcher::close);
             services.board().errors().observe(watcher::errorOccurred);
         }
+        FillEnd fillEnd = deployment.fillEnd();
         long summaryMs = config.getLong(StreamsConfig.LOG_SUMMARY_INTERVAL_MS_CONFIG);
         cleanup.add(new StatusLoop(
                 threadName("status"),
                 services.statusSources(),
                 log.forBookkeeping(),
                 summaryMs,
-                () -> everySecond(diskSpace, background))::close);
+                () -> everySecond(diskSpace, fillEnd, background))::close);
         logStart(config, layout.current());
         this.limitations =
                 isRemote ? () -> logLimitations(config, layout.current(), member.failoverTimeoutMs() > 0) : () -> {};
     }
 
-    private void everySecond(DiskSpaceWait diskSpace, Executor background) {
+    private void everySecond(DiskSpaceWait diskSpace, FillEnd fillEnd, Executor background) {
+        fillEnd.poll(background);
         diskSpace.checkBlockedWrites();
         workers.isolateSlowTasks(background);
         participant.limitWaitForMovingTasks();

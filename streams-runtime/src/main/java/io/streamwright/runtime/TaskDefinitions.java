@@ -18,6 +18,7 @@ import io.streamwright.store.TaskStore;
 import io.streamwright.task.GlobalTask;
 import io.streamwright.task.StandbyTask;
 import io.streamwright.task.TaskDefinition;
+import io.streamwright.task.fill.Fills;
 import io.streamwright.task.graph.TaskEnvironment;
 import io.streamwright.task.graph.Tracing;
 import io.streamwright.topology.Blueprint;
@@ -40,15 +41,17 @@ final class TaskDefinitions {
     private final LogClient log;
     private final Blueprint topology;
     private final RuntimeSettings settings;
+    private final Fills fills;
     private final OffsetHistory offsetHistory;
     private final Optional<Tracing> tracing;
     private final Map<String, KeyWatch> keyWatches;
 
     TaskDefinitions(AppServices services, LogClient log) {
-        this(services, log, Map.of());
+        this(services, log, Map.of(), new Fills(services.topology()));
     }
 
-    TaskDefinitions(AppServices services, LogClient log, Map<String, KeyWatch> keyWatches) {
+    TaskDefinitions(AppServices services, LogClient log, Map<String, KeyWatch> keyWatches, Fills fills) {
+        this.fills = fills;
         this.keyWatches = keyWatches;
         this.services = services;
         this.log = log;
@@ -105,6 +108,10 @@ final class TaskDefinitions {
 
     Optional<Tracing> tracing() {
         return tracing;
+    }
+
+    Fills fills() {
+        return fills;
     }
 
     OffsetHistory offsetHistory() {

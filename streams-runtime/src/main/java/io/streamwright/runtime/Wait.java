@@ -55,7 +55,9 @@ public record Wait(Kind kind, String sentence) {
         /** A transactional sink, such as a database, is slow to open or to commit. */
         SINK,
         /** The task has had work and no commit for too long, and the cause is not known. */
-        UNKNOWN
+        UNKNOWN,
+        /** The task sends the rows of its tables to new operators, or applies forwarded edits, before it takes input. */
+        FILL
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.streamwright.task;
 
 import io.streamwright.log.OutputPartitioner;
 import io.streamwright.task.fault.RunHistory;
+import io.streamwright.task.fill.Fills;
 import io.streamwright.task.graph.SharedWork;
 import io.streamwright.task.graph.Tracing;
 import io.streamwright.task.input.MetadataLimit;
@@ -19,4 +20,5 @@ public record InstanceServices(
         SharedWork work,
         Optional<Tracing> tracing,
         RunHistory history,
-        OutputPartitioner partitioner) {}
+        OutputPartitioner partitioner,
+        Fills fills) {}

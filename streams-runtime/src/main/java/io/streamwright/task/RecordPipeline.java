@@ -11,6 +11,8 @@ import io.streamwright.store.committed.KeyBytes;
 import io.streamwright.task.fault.RecordFaults;
 import io.streamwright.task.fault.Setbacks;
 import io.streamwright.task.fault.Verdicts;
+import io.streamwright.task.fill.FillRouter;
+import io.streamwright.task.graph.BeforeInput;
 import io.streamwright.task.graph.ProcessorGraph;
 import io.streamwright.task.graph.TaskContext;
 import io.streamwright.task.graph.WorkUnits;
@@ -24,8 +26,10 @@ import io.streamwright.task.time.EventTime;
 import io.streamwright.topology.Prefetch;
 import io.streamwright.transaction.TaskWriter;
 import io.streamwright.transaction.TransactionParticipant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.function.UnaryOperator;
@@ -72,7 +76,11 @@ final class RecordPipeline implements TransactionParticipant {
     private final InputQueues queues;
     private final WorkUnits units;
     private final StoreFeeds feeds;
+    private final List<BeforeInput> beforeInput = new ArrayList<>();
     private Delivery delivery = this::deliver;
+
+    /** Null unless an input can have the rows of a fill. */
+    private @Nullable FillRouter router;
 
     /** Null until a processor has calls or timers. */
     private @Nullable StepsBetweenRecords steps;
@@ -88,6 +96,9 @@ final class RecordPipeline implements TransactionParticipant {
 
     /** Whether processors wrote to stores in {@code init}, and no transaction was opened since. */
     boolean hasInitWrites;
+
+    /** Whether {@link #pendingBeforeInput} is present. */
+    private boolean isBeforeInput;
 
     private long recordsAtSeal;
     private boolean commitsStart;
@@ -137,8 +148,24 @@ final class RecordPipeline implements TransactionParticipant {
         delivery = wrapper.apply(delivery);
     }
 
+    /** Adds work that comes before all input, and after the work that was added earlier. */
+    void runBeforeInput(BeforeInput work) {
+        beforeInput.add(work);
+    }
+
+    Optional<BeforeInput> pendingBeforeInput() {
+        return beforeInput.stream().filter(BeforeInput::isPending).findFirst();
+    }
+
+    void routeInput(FillRouter newRouter) {
+        router = newRouter;
+    }
+
     /** Returns whether {@link #process} has anything to do. */
     boolean hasWork(long nowMs) {
+        if (isBeforeInput) {
+            return steps == null || steps.work.takesInput() || steps.work.untilDueMs() == 0;
+        }
         time.poll(
                 nowMs,
                 context.punctuations().hasStreamTimeSchedule()
@@ -164,7 +191,7 @@ final class RecordPipeline implements TransactionParticipant {
      */
     long untilTimerMs() {
         return Longs.min(
-                punctuations.untilWallClockMs(),
+                isBeforeInput ? Long.MAX_VALUE : punctuations.untilWallClockMs(),
                 steps == null ? Long.MAX_VALUE : steps.work.untilDueMs(),
                 time.needsReadings() ? EventTime.POLL_INTERVAL_MS : Long.MAX_VALUE);
     }
@@ -183,6 +210,10 @@ final class RecordPipeline implements TransactionParticipant {
             commitsStart = false;
             context.requestCommit();
         }
+        if (isBeforeInput) {
+            processBeforeInput(deadlineMs);
+            return;
+        }
         if (context.usesPunctuations()) {
             punctuations.byWallClock();
         }
@@ -193,6 +224,40 @@ final class RecordPipeline implements TransactionParticipant {
         if (context.clocks().isPaused()) {
             context.requestCommit(); // the commit continues the emission
         }
+    }
+
+    private void processBeforeInput(long deadlineMs) {
+        BeforeInput work = pendingBeforeInput().orElseThrow();
+        do {
+            if (steps == null || steps.work.takesInput()) {
+                work.runNext();
+                budget.size.taken();
+                faults.check();
+                context.setbacks().stepFinished();
+                context.clearInterrupt();
+            } else if (steps.runNext()) { // a call has reached its limit
+                flushCaches();
+            } else {
+                return;
+            }
+            if (budget.isCacheFull()) {
+                flushCaches();
+            }
+        } while (work.isPending() && !budget.isFull() && context.clock().monotonicMs() < deadlineMs);
+        holdWhileBeforeInput();
+    }
+
+    private void holdWhileBeforeInput() {
+        isBeforeInput = pendingBeforeInput().isPresent();
+        context.clocks().hold(isBeforeInput);
+    }
+
+    /** Forwards every update of a table, also those that processors have written. */
+    void flushCaches() {
+        flush(() -> {
+            graph.flushCaches();
+            graph.tables().forwardAll();
+        });
     }
 
     /**
@@ -265,11 +330,19 @@ final class RecordPipeline implements TransactionParticipant {
 
     private void processNext(InputQueue queue) {
         LogRecord raw = queue.nextRaw();
+        boolean isOldRow = router != null && router.isRow(queue.partition(), raw);
+        if (isOldRow) {
+            time.mark(queue);
+        }
         Record<@Nullable Object, @Nullable Object> next = queue.take();
         long timestamp = next.timestamp();
         context.cursor().enterRecord(queue.partition(), raw, timestamp);
-        time.onRecord(timestamp);
-        if (taken.next()) {
+        if (isOldRow) {
+            time.resetToMark(queue);
+        } else {
+            time.onRecord(timestamp);
+        }
+        if (taken.next() && !isOldRow) {
             latenessMs.record((double) Math.max(0, context.time().streamTime() - timestamp));
         }
         budget.startEmission();
@@ -380,7 +453,11 @@ final class RecordPipeline implements TransactionParticipant {
     public void closeProcessors() {
         feeds.close();
         time.close();
-        graph.close();
+        try {
+            beforeInput.forEach(BeforeInput::close);
+        } finally {
+            graph.close();
+        }
     }
 
     @Override
@@ -405,6 +482,7 @@ final class RecordPipeline implements TransactionParticipant {
         isInRecord = false;
         commitsStart |= offsets.rewind(committed, graph::init);
         hasInitWrites = context.hasWrites();
+        holdWhileBeforeInput();
     }
 
     /** Passes an input record through the processors. */

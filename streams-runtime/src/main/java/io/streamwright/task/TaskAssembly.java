@@ -7,6 +7,9 @@ import io.streamwright.processor.api.Record;
 import io.streamwright.task.fault.DeadLetterOutput;
 import io.streamwright.task.fault.RecordFaults;
 import io.streamwright.task.fault.RecordHandlers;
+import io.streamwright.task.fill.FillPlan;
+import io.streamwright.task.fill.FillRouter;
+import io.streamwright.task.fill.TaskFill;
 import io.streamwright.task.graph.ProcessorGraph;
 import io.streamwright.task.graph.SkipRecorder;
 import io.streamwright.task.graph.TaskContext;
@@ -85,6 +88,9 @@ public record TaskAssembly(
                     resources.writer());
             trace.ifPresent(spans -> traceRecords(pipeline, spans));
             connectSink(pipeline);
+            if (instance.fills().concern(definition.subTopology())) {
+                connectFill(pipeline, instance.fills().plan(), definition);
+            }
             definition.restoredThrough().forEach((store, keeper) -> recordSkips(pipeline, store, keeper));
             context.work()
                     .connect(
@@ -149,6 +155,23 @@ public record TaskAssembly(
         context.connectSink(sink);
         if (pipeline.inputs().stream().anyMatch(TaskSink::isSinkTopic)) {
             var unused = sink.get();
+        }
+    }
+
+    private static void connectFill(RecordPipeline pipeline, FillPlan plan, TaskDefinition definition) {
+        var router = new FillRouter(plan, definition.subTopology(), pipeline.context, pipeline.graph.calls());
+        pipeline.runBeforeInput(pipeline.offsets.add(new TaskFill(
+                plan,
+                pipeline.context,
+                pipeline.inputs.queues().all(),
+                router,
+                pipeline.graph.calls(),
+                pipeline::flushCaches)));
+        if (router.hasInputs()) {
+            pipeline.routeInput(router);
+            pipeline.wrapDelivery(
+                    plain -> (InputQueue queue, LogRecord raw, Record<@Nullable Object, @Nullable Object> record) ->
+                            router.takeInput(queue.partition(), raw, record, () -> plain.deliver(queue, raw, record)));
         }
     }
 

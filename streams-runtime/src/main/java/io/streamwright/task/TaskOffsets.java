@@ -103,7 +103,10 @@ final class TaskOffsets {
 
     private String metadata(InputQueue queue, SavedTimes dueTimes) {
         Map<String, Long> closings = context.time().closings();
-        if (!context.usesPunctuations() && keepers.isEmpty() && closings.isEmpty() && !time.hasTimesToSave(queue)) {
+        if (!context.usesPunctuations()
+                && !anyKeeper(OffsetKeeper::hasState)
+                && closings.isEmpty()
+                && !time.hasTimesToSave(queue)) {
             assert save(queue, false).equals(new SavedTimes()) : "hasTimesToSave lacks a time that save has";
             return CommittedTime.encode(queue.partitionTime());
         }

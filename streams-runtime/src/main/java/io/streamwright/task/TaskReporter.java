@@ -117,7 +117,9 @@ public final class TaskReporter {
         TransactionCounters counters = transaction.counters();
         if (task.lastStepMs >= timeDueMs || counters != countersAtTime) {
             time = pipeline.time.status(labels);
-            operatorWait = context.work().waiting(labels);
+            operatorWait = context.clocks().isHeld()
+                    ? pipeline.pendingBeforeInput().map(work -> work.describe(labels))
+                    : context.work().waiting(labels);
             countersAtTime = counters;
             timeDueMs = task.lastStepMs + TIME_STATUS_INTERVAL_MS;
         }

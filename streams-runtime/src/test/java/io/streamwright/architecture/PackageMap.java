@@ -47,7 +47,8 @@ final class PackageMap {
             store.rocksdb : PUBLIC topology loop lock rocksdb metrics log store
             rows          : PUBLIC topology log store dsl task.timer
             transaction   : PUBLIC topology loop metrics log store
-            task          : PUBLIC topology loop metrics log store transaction task.input task.output task.fault task.time task.rollback task.graph task.sink
+            task          : PUBLIC topology loop metrics log store transaction task.input task.output task.fault task.time task.rollback task.graph task.sink task.fill
+            task.fill     : PUBLIC topology loop log store transaction task.input task.graph dsl
             task.sink     : PUBLIC topology log transaction task.input task.rollback
             task.timer    : PUBLIC topology store
             task.graph    : PUBLIC topology loop metrics log store transaction task.input task.output task.fault task.time task.rollback task.timer task.sink
@@ -58,7 +59,7 @@ final class PackageMap {
             task.fault    : PUBLIC loop metrics log transaction task.input task.output task.rollback
             assign        : PUBLIC topology loop metrics log
             inspect       : PUBLIC topology loop metrics log store transaction task task.input task.fault assign
-            runtime       : PUBLIC topology loop lock metrics log log.embedded log.kafka store store.rocksdb transaction task task.input task.fault assign inspect task.time task.graph rows
+            runtime       : PUBLIC topology loop lock metrics log log.embedded log.kafka store store.rocksdb transaction task task.input task.fault assign inspect task.time task.graph task.fill rows
             micrometer    : loop runtime
             reset         : . errors topology loop log assign runtime
             savepoint     : . errors topology loop lock log assign task.input task.time task.sink task.timer store dsl runtime reset rows

@@ -191,7 +191,7 @@ public final class SimulatedApp implements AutoCloseable {
 
     /** Deploys a changed copy of the {@link #blueprint}. */
     public void deploy(Blueprint changed) {
-        deploy(new SteppedMember.Application(changed, application.config(), timeline, Map.of(), ""));
+        deploy(new SteppedMember.Application(changed, application.config(), timeline));
     }
 
     private void deploy(SteppedMember.Application next) {
@@ -207,7 +207,7 @@ public final class SimulatedApp implements AutoCloseable {
                     .assignAround(() -> topics.createMissing(layout.internalTopics()), layout, next.config(), timeline);
             check.record();
             application = new SteppedMember.Application(
-                    next.blueprint(), next.config(), timeline, check.keyWatches(), check.topicId());
+                    next.blueprint(), next.config(), timeline, check.keyWatches(), check.topicId(), check.fills());
         } finally {
             isDeploying = false;
         }

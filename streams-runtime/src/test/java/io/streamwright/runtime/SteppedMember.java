@@ -28,6 +28,7 @@ import io.streamwright.store.KeyWatch;
 import io.streamwright.task.StandbyTask;
 import io.streamwright.task.TaskDefinition;
 import io.streamwright.task.fault.RunHistory;
+import io.streamwright.task.fill.Fills;
 import io.streamwright.task.graph.SharedWork;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.transaction.ErrorListener;
@@ -78,7 +79,7 @@ final class SteppedMember implements AutoCloseable {
                 Strictness.STRICT);
         var topics = new TopicSetup(log, false, 1);
         topics.createMissing(layout.current().internalTopics());
-        definitions = new TaskDefinitions(services, log, app.keyWatches());
+        definitions = new TaskDefinitions(services, log, app.keyWatches(), app.fills());
         var member = new LocalMember(services, config, log, layout, definitions, () -> {});
         RebalanceParticipant participant = member.createParticipant();
         membership = log.join(member.options(), participant);
@@ -181,9 +182,15 @@ final class SteppedMember implements AutoCloseable {
             StreamsConfig config,
             Clock clock,
             Map<String, KeyWatch> keyWatches,
-            String deploymentId) {
+            String deploymentId,
+            Fills fills) {
+
+        Application(Blueprint blueprint, StreamsConfig config, Clock clock) {
+            this(blueprint, config, clock, Map.of(), "", new Fills(blueprint));
+        }
+
         static Application of(Topology topology, StreamsConfig config, Clock clock) {
-            return new Application(topology.blueprint(config), topology.settings(config), clock, Map.of(), "");
+            return new Application(topology.blueprint(config), topology.settings(config), clock);
         }
 
         /** Returns services that draw no random numbers. */

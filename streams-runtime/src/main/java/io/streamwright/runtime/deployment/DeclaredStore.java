@@ -110,6 +110,7 @@ record DeclaredStore(
                 Optional.of(partitioning),
                 Map.of(),
                 content.emitsOnClose(),
+                Map.of(),
                 false);
     }
 

@@ -1,5 +1,6 @@
 package io.streamwright.runtime.deployment;
 
+import com.google.common.base.Suppliers;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.streamwright.StreamsConfig;
@@ -14,6 +15,8 @@ import io.streamwright.log.OutputPartitioner;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.loop.Clock;
 import io.streamwright.store.KeyWatch;
+import io.streamwright.task.fill.Fill;
+import io.streamwright.task.fill.Fills;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.SinkDefinition;
 import java.util.HashSet;
@@ -25,6 +28,8 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -65,11 +70,14 @@ public final class DeploymentCheck {
     private final MergedInputsCheck mergedInputs;
     private final PendingWorkCheck pending;
     private final SerdeCheck serdes;
+    private final Clock clock;
+    private final Fills fills;
     private boolean needsRecording;
     private boolean hasJoined;
     private boolean ignoresPartitioner;
     // Volatile: read by workers.
     private volatile String topicId = "";
+    private volatile Optional<RecordedFill> recordedFill = Optional.empty();
 
     public DeploymentCheck(Blueprint topology, TaskLayout layout, StreamsConfig config, LogClient log, Clock clock) {
         this.applicationId = config.getString(StreamsConfig.APPLICATION_ID_CONFIG);
@@ -85,6 +93,8 @@ public final class DeploymentCheck {
         this.pending = new PendingWorkCheck(log, applicationId);
         this.serdes = new SerdeCheck(log, config);
         this.config = config;
+        this.clock = clock;
+        this.fills = new Fills(topology);
     }
 
     /**
@@ -98,6 +108,7 @@ public final class DeploymentCheck {
         Comparison comparison = compatibleComparison();
         mergedInputs.verify(comparison.report(), Strictness.of(config.originals()));
         needsRecording = mayBeOutdated || comparison.hasChanges();
+        follow(RecordedFill.in(comparison.after().stores()));
         ignoresPartitioner = OutputPartitioner.isCustom(config) && mustKeepHash(comparison.before());
         if (ignoresPartitioner) {
             comparison
@@ -152,9 +163,18 @@ public final class DeploymentCheck {
             if (comparison.hasChanges()) {
                 deploymentTopic.write(comparison.before(), comparison.after());
             }
+            follow(RecordedFill.in(comparison.after().stores()));
         } catch (ApiException denied) {
             if (!LogErrors.isDenied(denied)) {
                 throw denied;
+            }
+            Set<String> unfilled = fills.plan().fill().targets();
+            if (!unfilled.isEmpty()) {
+                LOG.warn(
+                        "{} cannot be filled without topic {}. If they are new, they lack the existing rows of their tables",
+                        unfilled,
+                        deploymentTopic.name());
+                follow(Optional.empty());
             }
             // Applications whose topics are created by hand must run without this one.
             LOG.warn(
@@ -165,6 +185,21 @@ public final class DeploymentCheck {
                     denied.getMessage());
         }
         needsRecording = false;
+    }
+
+    /** Returns what the tasks must fill. That is final once {@link #record} has returned. */
+    public Fills fills() {
+        return fills;
+    }
+
+    private void follow(Optional<RecordedFill> next) {
+        recordedFill = next;
+        fills.follow(next.map(RecordedFill::fill).orElse(Fill.NONE));
+    }
+
+    /** Returns the job that removes the fill from the record when it is finished. */
+    public FillEnd fillEnd() {
+        return new FillEnd(deploymentTopic, topics, applicationId, () -> recordedFill);
     }
 
     /** Returns the id that the {@link DeploymentTopic} had at the last check; empty if it is missing or has none. */
@@ -218,6 +253,13 @@ public final class DeploymentCheck {
         Map<String, StoreRecord> after = describeStores(existing);
         var report = new DeploymentReport(applicationId, Strictness.of(config.originals()));
         var compatibility = new StoreCompatibility(topics, applicationId, existing, layout);
+        Supplier<Map<TopicPartition, OffsetAndMetadata>> committed =
+                Suppliers.memoize(() -> topics.lastCommittedOffsets(applicationId));
+        var missed = new MissedInput(committed, before);
+        var fillCheck = new FillCheck(topology, layout, applicationId, topics, existing, before, committed);
+        Optional<RecordedFill> planned = fillCheck.plan(after, acceptedChanges, clock.nowMs(), report);
+        Fill fill = planned.map(RecordedFill::fill).orElse(Fill.NONE);
+        report.filled(fill);
         stores.forEach((name, store) -> {
             StoreRecord old = before.get(name);
             StoreRecord now = Objects.requireNonNull(after.get(name));
@@ -228,7 +270,12 @@ public final class DeploymentCheck {
                     conflict.isEmpty() && now.hasOwnChangelog() && existing.contains(now.topic()));
             after.put(name, now.following(old, read.serdes()));
             read.warnings().forEach(warning -> report.warning("store " + name + ": " + warning));
+            boolean returnsAsItWas =
+                    old != null && old.isOrphaned() && !fill.targets().contains(name);
             conflict = conflict.or(read::conflict);
+            if (conflict.isEmpty() && old != null && returnsAsItWas && existing.contains(now.topic())) {
+                conflict = missed.conflict(name, old, now);
+            }
             if (conflict.isPresent() && !acceptedChanges.contains(name)) {
                 report.incompatible(name, conflict.get());
                 return;
@@ -243,9 +290,14 @@ public final class DeploymentCheck {
                                                         ? " but is compatible; remove it from the list"
                                                         : " but is compatible; remove it from the list, unless it has keys with several schema ids"));
             }
-            if (old != null && old.isOrphaned()) {
+            if (returnsAsItWas) {
                 report.warning(
-                        "store " + name + " is used again, and lacks the records that were processed without it");
+                        "store " + name + " is used again, and lacks any records that were processed without it");
+            } else if (old == null
+                    && !before.isEmpty()
+                    && !existing.contains(now.topic())
+                    && !fill.targets().contains(name)) {
+                report.startsEmpty(name);
             }
         });
         checkPendingWork(Maps.filterValues(before, old -> old.isStore() && !old.isOrphaned()), after, existing, report);
@@ -256,10 +308,11 @@ public final class DeploymentCheck {
             }
             // While its changelog exists, a later store of this name would restore from it.
             if (old.hasOwnChangelog() && existing.contains(old.topic())) {
-                after.put(name, old.orphaned());
+                after.put(name, missed.orphan(old));
             }
         });
-        reportTopics(existing, before, report);
+        reportTopics(existing, before, topic -> fillCheck.mayAbandon(topic, fill), report);
+        planned.ifPresent(entry -> after.put(RecordedFill.NAME, entry.toRecord()));
         var next = new Deployment(after, recorded.others());
         if (existing.contains(LedgerTopic.of(applicationId).topic())) {
             next = LedgerId.addTo(next, topics, applicationId);
@@ -294,8 +347,10 @@ public final class DeploymentCheck {
         Map<String, String> ids =
                 wanted.isEmpty() ? Map.of() : Maps.transformValues(topics.topicIds(wanted), Uuid::toString);
         topicId = ids.getOrDefault(deploymentTopic.name(), "");
-        return new TreeMap<>(Maps.transformValues(
+        Map<String, StoreRecord> records = new TreeMap<>(Maps.transformValues(
                 stores, store -> store.toRecord(ids.getOrDefault(store.topic(), ""), topicId)));
+        Ancestry.addTo(records, topology.tables());
+        return records;
     }
 
     /** Checks and describes the internal topics that are no described store's changelog, under names that no store can have. */
@@ -329,7 +384,11 @@ public final class DeploymentCheck {
         return serdes.keyWatches(topology.stores().values());
     }
 
-    private void reportTopics(Set<String> existing, Map<String, StoreRecord> before, DeploymentReport report) {
+    private void reportTopics(
+            Set<String> existing,
+            Map<String, StoreRecord> before,
+            Predicate<String> mayAbandon,
+            DeploymentReport report) {
         Set<String> unused = new TreeSet<>(Sets.filter(
                 existing,
                 name -> name.startsWith(applicationId + "-")
@@ -353,7 +412,7 @@ public final class DeploymentCheck {
             if (!acceptedChanges.contains(name)) {
                 pending.verifyCombining(name, layout, existing, before, report);
                 if (wasReadUntilNow(name, existing, before) && pending.hasUnreadRecords(name)) {
-                    report.unread(name);
+                    report.unread(name, mayAbandon.test(name));
                 }
             }
             SinkDefinition.readerOf(applicationId, name)

@@ -3,6 +3,7 @@ package io.streamwright.runtime.deployment;
 import io.streamwright.StreamsConfig;
 import io.streamwright.Strictness;
 import io.streamwright.errors.IncompatibleDeploymentException;
+import io.streamwright.task.fill.Fill;
 import io.streamwright.topology.RowKind;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,6 +31,9 @@ public final class DeploymentReport {
 
     private final List<String> warnings = new ArrayList<>();
 
+    private final List<String> empty = new ArrayList<>();
+    private Fill fill = Fill.NONE;
+
     DeploymentReport(String applicationId, Strictness strictness) {
         this.strictness = strictness;
         this.applicationId = applicationId;
@@ -37,6 +41,14 @@ public final class DeploymentReport {
 
     void used(String resource, boolean exists) {
         (exists ? kept : added).add(resource);
+    }
+
+    void filled(Fill planned) {
+        fill = planned;
+    }
+
+    void startsEmpty(String store) {
+        empty.add(store);
     }
 
     void orphaned(String resource) {
@@ -65,7 +77,13 @@ public final class DeploymentReport {
         incompatible.add("topic " + topic + ": " + reason + ".");
     }
 
-    void unread(String topic) {
+    void unread(String topic, boolean isNeedless) {
+        if (isNeedless) {
+            warning(
+                    "topic " + topic
+                            + " is no longer in the topology, so its unread updates do not reach the table that was removed or renamed");
+            return;
+        }
         incompatible.add(
                 "topic " + topic + ": it is no longer in the topology, but has unread records or an open transaction."
                         + " Keep its name, or run the previous version until its lag is 0.");
@@ -99,6 +117,19 @@ public final class DeploymentReport {
 
     public void log() {
         LOG.info("deployment of application {}: {}", applicationId, summary());
+        if (!fill.targets().isEmpty()) {
+            LOG.info(
+                    "application {} fills {} from their tables before it takes further input, and first clears {}. Keys that only a renamed store had stay in its outputs",
+                    applicationId,
+                    fill.targets(),
+                    fill.cleared());
+        }
+        if (!empty.isEmpty()) {
+            LOG.info(
+                    "application {}: the new stores {} start empty, because no table with rows feeds them",
+                    applicationId,
+                    empty);
+        }
         warnings().forEach(warning -> LOG.warn("application {}: {}", applicationId, warning));
     }
 
@@ -118,6 +149,7 @@ public final class DeploymentReport {
     }
 
     public String summary() {
-        return "kept=" + kept + " new=" + added + " orphaned=" + orphaned;
+        return "kept=" + kept + " new=" + added + " orphaned=" + orphaned
+                + (fill.targets().isEmpty() ? "" : " filled=" + fill.targets());
     }
 }

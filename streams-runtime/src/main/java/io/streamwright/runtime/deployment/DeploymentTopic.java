@@ -145,6 +145,11 @@ public final class DeploymentTopic {
      */
     void write(Deployment before, Deployment after) {
         try (TransactionalWriter writer = openWriter()) {
+            // Tasks may already follow another instance's fill. From here on, a further writer would fence this one.
+            if (!RecordedFill.in(before.stores()).equals(RecordedFill.in(after.stores()))
+                    && !read().stores().equals(before.stores())) {
+                throw new TimeoutException("another instance has just changed it");
+            }
             writer.begin();
             append(before, after, writer);
             writer.commit().join();

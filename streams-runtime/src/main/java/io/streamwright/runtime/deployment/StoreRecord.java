@@ -36,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  * @param grown the inputs that were rescaled, whose older records are no longer in the partitions of their keys; true for one whose
  *     keys the rows have followed by the default partitioner
  * @param emitsOnClose whether its windows are emitted only when they close; false in the records of earlier releases
+ * @param notes the lines whose names begin with {@code note.}, without that prefix: those of {@link Ancestry}, {@link MissedInput} and {@link RecordedFill}
  * @param isOrphaned whether the application has since run without the store
  */
 public record StoreRecord(
@@ -50,9 +51,12 @@ public record StoreRecord(
         Optional<Partitioning> partitioning,
         Map<String, Boolean> grown,
         boolean emitsOnClose,
+        Map<String, String> notes,
         boolean isOrphaned) {
+    private static final String NOTE = "note.";
     private static final String REPARTITION = "repartition topic";
     private static final String CHANGELOG = "changelog topic";
+    private static final String ORIGINAL = "original";
     private static final Splitter LIST = Splitter.on(',').omitEmptyStrings();
 
     public StoreRecord {
@@ -60,6 +64,7 @@ public record StoreRecord(
         sources = ImmutableSortedSet.copyOf(sources);
         outputs = ImmutableSortedSet.copyOf(outputs);
         grown = ImmutableSortedMap.copyOf(grown);
+        notes = ImmutableSortedMap.copyOf(notes);
     }
 
     /**
@@ -81,6 +86,29 @@ public record StoreRecord(
         return withoutOperator(REPARTITION, "", Map.of(), Optional.empty());
     }
 
+    /** Returns an entry with notes about the tasks of some inputs. Earlier releases take it for an orphaned topic, and remove it. */
+    static StoreRecord ofNotes(Map<String, Integer> inputs, Map<String, String> notes) {
+        return new StoreRecord(
+                CHANGELOG,
+                "",
+                "",
+                ORIGINAL,
+                inputs,
+                inputs.keySet(),
+                Set.of(),
+                RecordedSerdes.UNKNOWN,
+                Optional.empty(),
+                Map.of(),
+                false,
+                notes,
+                true);
+    }
+
+    /** Returns whether an entry {@linkplain #ofNotes of notes} comes from a savepoint. */
+    boolean isCopy() {
+        return !writtenTo.equals(ORIGINAL);
+    }
+
     /** Describes a key-value store that no topology has used yet. */
     public static StoreRecord ofNewStore(String changelog) {
         return withoutOperator(StoreRole.KEY_VALUE_STORE, changelog, Map.of(), Optional.empty());
@@ -100,6 +128,7 @@ public record StoreRecord(
                 partitioning,
                 Map.of(),
                 false,
+                Map.of(),
                 false);
     }
 
@@ -126,6 +155,10 @@ public record StoreRecord(
                 Maps.transformValues(
                         LIST.withKeyValueSeparator(':').split(fields.getOrDefault("grown", "")), Boolean::valueOf),
                 Boolean.parseBoolean(fields.get("emits.on.close")),
+                fields.entrySet().stream()
+                        .filter(field -> field.getKey().startsWith(NOTE))
+                        .collect(Collectors.toMap(
+                                field -> field.getKey().substring(NOTE.length()), Map.Entry::getValue)),
                 Boolean.parseBoolean(required(fields, "orphaned")));
     }
 
@@ -151,7 +184,10 @@ public record StoreRecord(
                         partitioning.map(Partitioning::toLines).orElse("") + "grown="
                                 + Joiner.on(',').withKeyValueSeparator(':').join(grown),
                         "emits.on.close=" + emitsOnClose,
-                        "orphaned=" + isOrphaned)
+                        notes.entrySet().stream()
+                                        .map(note -> NOTE + note.getKey() + "=" + note.getValue() + "\n")
+                                        .collect(Collectors.joining())
+                                + "orphaned=" + isOrphaned)
                 .getBytes(StandardCharsets.UTF_8);
     }
 
@@ -171,6 +207,31 @@ public record StoreRecord(
 
     public boolean hasOwnChangelog() {
         return !topic.isEmpty() && !inputs.containsKey(topic);
+    }
+
+    /** Returns this record with further notes. */
+    StoreRecord noting(Map<String, String> more) {
+        Map<String, String> all = new HashMap<>(notes);
+        all.putAll(more);
+        return new StoreRecord(
+                shape,
+                topic,
+                topicId,
+                writtenTo,
+                inputs,
+                sources,
+                outputs,
+                serdes,
+                partitioning,
+                grown,
+                emitsOnClose,
+                all,
+                isOrphaned);
+    }
+
+    /** Returns the items of a note that is a list; none if it is missing. */
+    Set<String> noted(String name) {
+        return ImmutableSortedSet.copyOf(LIST.split(notes.getOrDefault(name, "")));
     }
 
     StoreRecord orphaned() {
@@ -217,6 +278,7 @@ public record StoreRecord(
                 partitioning,
                 newGrown,
                 emitsOnClose,
+                notes,
                 orphaned);
     }
 
@@ -237,6 +299,7 @@ public record StoreRecord(
                 partitioning.map(known -> known.renamed(newName)),
                 grown,
                 emitsOnClose,
+                notes,
                 isOrphaned);
     }
 }

@@ -103,6 +103,7 @@ final class Diagnosis {
                         standstill + ", with " + count(lag(inputs), "offset") + " of " + names(partitions(inputs))
                                 + " to go; the cause is not known.");
             case EMPTY_PARTITION,
+                    FILL,
                     OPEN_TRANSACTION,
                     RESTORE,
                     GLOBAL_RESTORE,
@@ -171,6 +172,7 @@ final class Diagnosis {
                 .or(() -> failedRead(task.thread()))
                 .or(this::paused)
                 .or(this::failedGlobals)
+                .or(() -> operator(status, OperatorWork.Kind.FILL, Kind.FILL))
                 .or(() -> operator(status, OperatorWork.Kind.SINK, Kind.SINK))
                 .or(() -> operator(status, OperatorWork.Kind.CALL, Kind.CALL))
                 .or(() -> table(status, inputs))

@@ -40,6 +40,10 @@ public abstract class GraphNode {
     @Nullable
     ForwardCall forwardCall;
 
+    /** Null unless some records are not meant for all nodes. */
+    @Nullable
+    Router router;
+
     GraphNode(String name, NodeTime time, Clock clock) {
         this.clock = clock;
         this.time = time;
@@ -132,17 +136,28 @@ public abstract class GraphNode {
                 cursor.record(own);
             }
             cursor.moveTo(children[index]);
-            BusyTimer busy = children[index].busy;
-            if (busy == null) {
-                children[index].process(own);
-                continue;
+            GraphNode child = children[index];
+            if (child.router != null) {
+                child.router.deliver(child.name, own, child::processTimed);
+            } else if (child.busy == null) {
+                child.process(own);
+            } else {
+                child.processTimed(own);
             }
-            busy.start();
-            try {
-                children[index].process(own);
-            } finally {
-                busy.stop();
-            }
+        }
+    }
+
+    private void processTimed(Record<@Nullable Object, @Nullable Object> record) {
+        BusyTimer timer = busy;
+        if (timer == null) {
+            process(record);
+            return;
+        }
+        timer.start();
+        try {
+            process(record);
+        } finally {
+            timer.stop();
         }
     }
 

@@ -47,7 +47,7 @@ public final class OperatorSteps {
         return step != null;
     }
 
-    private void run(OperatorWork.Step step, GraphNode node) {
+    void run(OperatorWork.Step step, GraphNode node) {
         RawInput input = step.input();
         if (input == null) {
             task.cursor().enterWithoutRecord(step.timestamp());

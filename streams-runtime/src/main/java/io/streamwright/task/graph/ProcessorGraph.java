@@ -94,6 +94,10 @@ public final class ProcessorGraph {
         return tables;
     }
 
+    public NodeCalls calls() {
+        return new NodeCalls(nodes, task, faults);
+    }
+
     public InputSource source(String name) {
         return (SourceStep) child(name);
     }

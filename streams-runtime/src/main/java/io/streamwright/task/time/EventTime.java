@@ -337,7 +337,7 @@ public final class EventTime implements TableGate.Upstream {
         if (needsReadings) {
             applyReadings();
         }
-        if (passes || clocks.isPaused()) {
+        if ((passes || clocks.isPaused()) && !clocks.isHeld()) {
             long nextMs = Math.max(taskTime.streamTime(), nextStreamTimeMs());
             clocks.pass(visitNodes, node -> node.takeStreamTime(nextMs, punctuateNode));
             if (!clocks.isPaused()) {
@@ -353,7 +353,9 @@ public final class EventTime implements TableGate.Upstream {
             long number = lastOutputNumber() + 1;
             outputs.forEach(output -> output.advance(number, sharedNewestMs(output), clocks.isPaused()));
             awaited.stream().filter(any -> !clocks.isPaused()).forEach(InputTime::passed);
-            processed.poll(Maps.toMap(queues, InputQueue::consumedOffset), () -> true, clocks.work(any -> true));
+            if (!clocks.isHeld()) {
+                processed.poll(Maps.toMap(queues, InputQueue::consumedOffset), () -> true, clocks.work(any -> true));
+            }
         }
         if (needsReadings) {
             decideUrgency();
@@ -520,6 +522,6 @@ public final class EventTime implements TableGate.Upstream {
     }
 
     private boolean isBusy() {
-        return clocks.work(any -> true).stream().anyMatch(OperatorWork::isBusy);
+        return clocks.isHeld() || clocks.work(any -> true).stream().anyMatch(OperatorWork::isBusy);
     }
 }

@@ -76,6 +76,7 @@ final class OffsetReader {
         topics.lastCommittedOffsets(group, partitions)
                 .forEach((partition, committed) -> positions.put(
                         partition, new Position(committed.offset(), layout.decode(committed.metadata()))));
+        layout.markFilling(positions);
         Map<TopicPartition, Long> ends = offsets(partitions, OffsetQuery.END, newFailures);
         var uncommitted =
                 Sets.difference(Maps.filterValues(ends, end -> end > 0).keySet(), positions.keySet());

@@ -47,6 +47,7 @@ public final class OperatorClocks {
 
     private List<NodeTime> working = List.of();
     private boolean paused;
+    private boolean isHeld;
     private long mark;
 
     /** Creates nodes that follow their records and never pause, as standby and global stores need. */
@@ -179,6 +180,16 @@ public final class OperatorClocks {
     boolean mayEmit() {
         paused = paused || !budget.getAsBoolean();
         return !paused;
+    }
+
+    /** Pauses without any pass, or lets the next pass end that pause. */
+    public void hold(boolean holds) {
+        isHeld = holds;
+        paused |= holds;
+    }
+
+    public boolean isHeld() {
+        return isHeld;
     }
 
     public boolean isPaused() {

@@ -107,6 +107,15 @@ record Reading(
     record Position(long offset, CommittedTime time) {
         static final Position NONE = new Position(0, CommittedTime.NONE);
 
+        /** Returns this position for a task that has results to emit before it takes input. */
+        Position busy() {
+            var saved = new SavedTimes();
+            saved.merge(time.saved());
+            saved.put(OperatorClocks.PAUSED, 1);
+            saved.put(PROCESSED, NONE_PROCESSED);
+            return new Position(offset, new CommittedTime(time.partitionTime(), time.closings(), saved));
+        }
+
         long handedRecords() {
             return time.saved().get(SavedTimes.HANDED_RECORDS, 0);
         }

@@ -6,6 +6,7 @@ import com.google.common.util.concurrent.Futures;
 import io.streamwright.assign.TaskSpec;
 import io.streamwright.log.LogTopics;
 import io.streamwright.loop.Clock;
+import io.streamwright.task.input.SavedTimes;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.SubTopology;
 import java.util.List;
@@ -18,6 +19,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.KafkaException;
@@ -74,6 +76,7 @@ public final class UpstreamMonitor {
     private final NavigableMap<Long, Reading> history = new TreeMap<>();
 
     private volatile WatermarkLayout layout;
+    private volatile BiPredicate<TaskSpec, SavedTimes> owesRows = (task, committed) -> false;
     private volatile Progress latest = Progress.NONE;
     private volatile long readAtMs = Long.MIN_VALUE;
     private volatile long changedAtMs;
@@ -103,12 +106,18 @@ public final class UpstreamMonitor {
         this.background = background;
         this.timedNodes = topology.subTopologies().stream()
                 .collect(Collectors.toMap(SubTopology::id, part -> TimedNodes.of(part, topology, applicationId)));
-        this.layout = new WatermarkLayout(timedNodes, tasks.get(), settings);
+        this.layout = new WatermarkLayout(timedNodes, tasks.get(), settings, owesRows);
+    }
+
+    /** Makes time wait for the tasks that have yet to send old rows, as judged by what they have committed. Call it before any task opens. */
+    public void awaitRows(BiPredicate<TaskSpec, SavedTimes> areOwed) {
+        owesRows = areOwed;
+        layout = new WatermarkLayout(timedNodes, tasks.get(), layout.settings, areOwed);
     }
 
     WatermarkLayout layout() {
         if (!layout.isFor(tasks.get())) {
-            layout = new WatermarkLayout(timedNodes, tasks.get(), layout.settings);
+            layout = new WatermarkLayout(timedNodes, tasks.get(), layout.settings, owesRows);
         }
         return layout;
     }

@@ -8,6 +8,7 @@ import com.google.common.collect.Sets;
 import io.streamwright.assign.TaskSpec;
 import io.streamwright.processor.TaskId;
 import io.streamwright.task.input.CommittedTime;
+import io.streamwright.task.input.SavedTimes;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import org.apache.kafka.common.TopicPartition;
 
 /** Decides which repartition topics have a watermark, and which tasks write them. Nothing changes after construction. */
@@ -32,11 +34,24 @@ final class WatermarkLayout {
     final TimeSettings settings;
 
     private final Map<Integer, TimedNodes> timedNodes;
+    private final BiPredicate<TaskSpec, SavedTimes> owesRows;
+
+    /** The tasks that send old rows after this deployment, in no order of time. */
+    private final List<TaskSpec> filling;
+
     private final List<TaskSpec> tasks;
     private final SetMultimap<String, TopicPartition> partitionsByTopic = HashMultimap.create();
     private final Set<String> readBesideOthers = new HashSet<>();
 
-    WatermarkLayout(Map<Integer, TimedNodes> timedNodes, List<TaskSpec> tasks, TimeSettings settings) {
+    WatermarkLayout(
+            Map<Integer, TimedNodes> timedNodes,
+            List<TaskSpec> tasks,
+            TimeSettings settings,
+            BiPredicate<TaskSpec, SavedTimes> owesRows) {
+        this.owesRows = owesRows;
+        this.filling = tasks.stream()
+                .filter(task -> owesRows.test(task, new SavedTimes()))
+                .toList();
         this.timedNodes = timedNodes;
         this.tasks = tasks;
         this.settings = settings;
@@ -79,6 +94,7 @@ final class WatermarkLayout {
         inputs.forEach(input -> add(input.topic()));
         boolean isOrdered = all.size() == 1
                 && inputs.size() == 1
+                && filling.stream().noneMatch(task -> task.id().equals(all.get(0).task))
                 && !timed(all.get(0).task).heldTopics().contains(topic)
                 && inputs.stream().noneMatch(input -> hasWatermark(input.topic()));
         boolean hasWatermark = !isOrdered || settings.advancesWhenIdle() || readBesideOthers.contains(topic);
@@ -95,6 +111,21 @@ final class WatermarkLayout {
         CommittedTime time = CommittedTime.decode(metadata);
         timedNodes.values().forEach(timed -> timed.table().unpack(time.saved()));
         return time;
+    }
+
+    /** Marks the tasks that owe rows as busy, which they cannot do themselves before their first commit. */
+    void markFilling(Map<TopicPartition, Reading.Position> positions) {
+        for (TaskSpec task : filling) {
+            List<Reading.Position> own = task.inputs().keySet().stream()
+                    .filter(positions::containsKey)
+                    .map(input -> Objects.requireNonNull(positions.get(input)))
+                    .toList();
+            if (owesRows.test(
+                    task,
+                    SavedTimes.union(own.stream().map(one -> one.time().saved()).toList()))) {
+                task.inputs().keySet().forEach(input -> positions.computeIfPresent(input, (any, one) -> one.busy()));
+            }
+        }
     }
 
     TimedNodes timed(TaskId task) {

@@ -21,6 +21,7 @@ const KINDS = new Map([
   ['UPSTREAM', ['Upstream task', 'info']],
   ['THROTTLED', ['Throttled', 'info']],
   ['TABLE', ['Joined table', 'info']],
+  ['FILL', ['Filling', 'info']],
   ['EMPTY_PARTITION', ['Empty partition', 'info']],
   ['STREAM_TIME', ['Stream time', 'info']],
   ['TIMER', ['Timer', 'info']],

@@ -1,0 +1,68 @@
+package io.streamwright.runtime.deployment;
+
+import com.google.common.collect.Maps;
+import io.streamwright.log.LogTopics;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import org.apache.kafka.common.KafkaException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Removes a fill from the deployment record once all tasks have done their part. From then on, nothing depends on their
+ * offset metadata, which tools and Kafka Streams erase.
+ *
+ * <p>Thread-safe: one check runs at a time.
+ */
+public final class FillEnd {
+    private static final Logger LOG = LoggerFactory.getLogger(FillEnd.class);
+
+    private final DeploymentTopic topic;
+    private final LogTopics topics;
+    private final String applicationId;
+    private final Supplier<Optional<RecordedFill>> recorded;
+    private final AtomicBoolean isCheckingOrDone = new AtomicBoolean();
+
+    FillEnd(DeploymentTopic topic, LogTopics topics, String applicationId, Supplier<Optional<RecordedFill>> recorded) {
+        this.topic = topic;
+        this.topics = topics;
+        this.applicationId = applicationId;
+        this.recorded = recorded;
+    }
+
+    /** Starts a check, unless there is no fill. Call it periodically. */
+    public void poll(Executor background) {
+        Optional<RecordedFill> fill = recorded.get();
+        if (fill.isPresent() && isCheckingOrDone.compareAndSet(false, true)) {
+            background.execute(() -> isCheckingOrDone.set(removeIfFinished(fill.get())));
+        }
+    }
+
+    private boolean removeIfFinished(RecordedFill own) {
+        try {
+            if (!own.isFinished(topics.lastCommittedOffsets(applicationId), topics.names())) {
+                return false;
+            }
+            Deployment before = topic.read();
+            if (RecordedFill.in(before.stores())
+                    .filter(entry -> entry.fill().equals(own.fill()))
+                    .isPresent()) {
+                topic.write(
+                        before,
+                        new Deployment(
+                                Maps.filterKeys(before.stores(), name -> !name.equals(RecordedFill.NAME)),
+                                before.others()));
+            }
+            LOG.info(
+                    "all tasks of application {} have sent their rows to {}, which are complete once their topics have no lag",
+                    applicationId,
+                    own.fill().targets());
+            return true;
+        } catch (KafkaException | IllegalStateException failure) { // also that of a log which is closed meanwhile
+            LOG.info("the end of the fill is checked again later: {}", failure.toString());
+            return false;
+        }
+    }
+}

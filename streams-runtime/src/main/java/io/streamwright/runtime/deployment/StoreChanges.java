@@ -1,0 +1,94 @@
+package io.streamwright.runtime.deployment;
+
+import com.google.common.collect.Maps;
+import com.google.common.collect.Multimap;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Which stores a deployment keeps, adds and removes. A store that is neither kept nor new returns.
+ *
+ * @param before the recorded stores
+ * @param now those of the starting topology whose rows survive a restart
+ * @param added those without a record or rows in a changelog. Kafka Streams and the first release kept no record
+ * @param consumed the source nodes with a committed offset above 0, and their topics
+ */
+record StoreChanges(
+        Map<String, StoreRecord> before,
+        Map<String, StoreRecord> now,
+        Set<String> added,
+        Multimap<String, String> consumed,
+        Set<String> existingTopics) {
+
+    boolean isDescribed(String store) {
+        return now.containsKey(store);
+    }
+
+    boolean isNew(String store) {
+        return added.contains(store);
+    }
+
+    boolean isKept(String store) {
+        return isDescribed(store)
+                && !isNew(store)
+                && recorded(store).filter(StoreRecord::isOrphaned).isEmpty();
+    }
+
+    boolean isAddedOrRemoved(String store) {
+        return isDescribed(store) ? !isKept(store) : before.containsKey(store);
+    }
+
+    /** Returns whether a store may have rows when its task opens, also from a source topic that restores it. */
+    boolean mayHaveRows(String store) {
+        StoreRecord next = now.get(store);
+        return next != null && (!isNew(store) || consumed.containsValue(next.topic()));
+    }
+
+    /** The record forgets a store without a changelog when it is removed, but its files stay. */
+    boolean mayHaveLocalRows(String store) {
+        return Objects.requireNonNull(now.get(store)).topic().isEmpty();
+    }
+
+    boolean lacksChangelog(String store) {
+        return !existingTopics.contains(Objects.requireNonNull(now.get(store)).topic());
+    }
+
+    boolean hasConsumed(String sourceNode) {
+        return consumed.containsKey(sourceNode);
+    }
+
+    Optional<Ancestry> ancestryOf(String store) {
+        return recorded(store).flatMap(Ancestry::in);
+    }
+
+    /** Returns whether the results of a store are known to have reached a topic. */
+    boolean reached(String store, String output) {
+        return isKept(store)
+                && recorded(store).filter(old -> old.outputs().contains(output)).isPresent();
+    }
+
+    /** Returns whether they are known to have reached none of some topics. Records without a partitioning may lack the outputs. */
+    boolean reachedNoneOf(String store, List<String> outputs) {
+        return recorded(store)
+                .filter(old -> old.partitioning().isPresent() && Collections.disjoint(old.outputs(), outputs))
+                .isPresent();
+    }
+
+    /** Returns whether a store that this deployment removes may have been the same operator's. */
+    boolean mayReplaceAnother(String store, Ancestry ancestry) {
+        Set<String> sources = Objects.requireNonNull(now.get(store)).sources();
+        return Maps.filterKeys(before, name -> !isDescribed(name)).values().stream()
+                .filter(old -> old.isStore() && !old.isOrphaned() && !Collections.disjoint(old.sources(), sources))
+                .anyMatch(old -> Ancestry.in(old)
+                        .map(its -> its.operators().equals(ancestry.operators()))
+                        .orElse(true));
+    }
+
+    private Optional<StoreRecord> recorded(String store) {
+        return Optional.ofNullable(before.get(store));
+    }
+}

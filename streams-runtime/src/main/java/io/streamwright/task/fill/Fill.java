@@ -1,0 +1,27 @@
+package io.streamwright.task.fill;
+
+import com.google.common.collect.ImmutableSortedSet;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * What a deployment has decided to fill. It is recorded before any task opens, and removed when all tasks have done their part.
+ *
+ * @param id greater than that of any earlier fill of the application
+ * @param targets the stores, and {@linkplain FillPlan#nameOf outputs}
+ * @param cleared those that may have outdated rows
+ * @param quiet those that only materialize an operator whose results were forwarded before
+ * @param outdatedBelow in the targets' repartition topics, the end of the records that earlier deployments have left unread
+ */
+public record Fill(
+        long id, Set<String> targets, Set<String> cleared, Set<String> quiet, Map<TopicPartition, Long> outdatedBelow) {
+    public static final Fill NONE = new Fill(0, Set.of(), Set.of(), Set.of(), Map.of());
+
+    public Fill {
+        targets = ImmutableSortedSet.copyOf(targets);
+        cleared = ImmutableSortedSet.copyOf(cleared);
+        quiet = ImmutableSortedSet.copyOf(quiet);
+        outdatedBelow = Map.copyOf(outdatedBelow);
+    }
+}

@@ -1,0 +1,192 @@
+package io.streamwright.task.fill;
+
+import static java.util.Objects.requireNonNull;
+
+import io.streamwright.processor.TaskId;
+import io.streamwright.store.ListedKeys.Listed;
+import io.streamwright.task.graph.BeforeInput;
+import io.streamwright.task.graph.NodeCalls;
+import io.streamwright.task.graph.OperatorWait;
+import io.streamwright.task.graph.TaskContext;
+import io.streamwright.task.input.InputQueue;
+import io.streamwright.task.input.OffsetKeeper;
+import io.streamwright.task.input.SavedTimes;
+import io.streamwright.topology.OperatorWork;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs a task's part of a {@link Fill}.
+ *
+ * <p><b>Invariant: an operator that is being filled has had exactly the rows up to the task's stage and key, and the updates
+ * of those rows.</b> The stage and key commit with the rows, in the offset metadata. The id of the last fill stays there,
+ * since another instance may have read that fill before it was removed from the deployment record.
+ *
+ * <p>Confined to the task's thread.
+ */
+public final class TaskFill implements BeforeInput, OffsetKeeper {
+    private static final Logger LOG = LoggerFactory.getLogger(TaskFill.class);
+    private static final long LOG_INTERVAL_MS = 10_000;
+    private static final String STAGE = "fill/stage";
+
+    private final FillPlan plan;
+    private final TaskContext task;
+    private final TaskId id;
+    private final List<Stage> stages;
+    private final Collection<InputQueue> inputs;
+    private final StoreAccess stores;
+    private final FillRouter router;
+    private final NodeCalls nodes;
+    private final Runnable flushCaches;
+
+    private long sentId = SavedTimes.NONE;
+    private int index;
+    private long estimatedKeys;
+    private long logAtMs = Long.MIN_VALUE;
+
+    /** That of the current stage; null if none is left. */
+    private @Nullable KeyScan scan;
+
+    /** Null until the current stage runs. */
+    private @Nullable StageRun run;
+
+    public TaskFill(
+            FillPlan plan,
+            TaskContext task,
+            Collection<InputQueue> inputs,
+            FillRouter router,
+            NodeCalls nodes,
+            Runnable flushCaches) {
+        this.plan = plan;
+        this.task = task;
+        this.id = task.environment().taskId();
+        this.stages = plan.stagesOf(id);
+        this.inputs = inputs;
+        this.stores = new StoreAccess(task);
+        this.router = router;
+        this.nodes = nodes;
+        this.flushCaches = flushCaches;
+    }
+
+    @Override
+    public void restore(SavedTimes committed) {
+        sentId = committed.get(FillPlan.SENT);
+        if (!plan.owesRows(id, committed)) {
+            enter(stages.size());
+        } else if (committed.get(FillPlan.RUNNING) == plan.fill().id()) {
+            enter((int) committed.get(STAGE));
+            requireNonNull(scan).restore(committed, stages.get(index).action() == Stage.Action.CLEAR);
+        } else {
+            enter(0);
+        }
+    }
+
+    private void enter(int next) {
+        close();
+        index = next;
+        scan = null;
+        if (index < stages.size()) {
+            scan = new KeyScan(stores.keys(stages.get(index).keyStore()));
+            estimatedKeys = stores.estimatedRows(stages.get(index).keyStore());
+        } else if (!plan.targets().isEmpty()) {
+            sentId = Math.max(sentId, plan.fill().id());
+        }
+        router.await(stages.subList(index, stages.size()), this::isSent);
+    }
+
+    private boolean isSent(Object key) {
+        Stage stage = stages.get(index);
+        return stage.action() != Stage.Action.CLEAR
+                && (stores.anyLists(stage.earlierStores(), key)
+                        || requireNonNull(scan).changed(key));
+    }
+
+    @Override
+    public boolean isPending() {
+        return scan != null;
+    }
+
+    @Override
+    public void runNext() {
+        Stage stage = stages.get(index);
+        KeyScan keys = requireNonNull(scan);
+        if (run == null) {
+            flushCaches.run();
+            run = new StageRun(stage, plan.isQuiet(stage.table()), stores, nodes, router);
+        }
+        Listed<Object> key = keys.next();
+        if (key != null) {
+            run.run(key);
+            return;
+        }
+        flushCaches.run();
+        LOG.info(
+                "task {} has {} {}: {} rows of store {} were read",
+                id,
+                stage.action() == Stage.Action.CLEAR ? "cleared" : "sent its rows to",
+                stage.target(),
+                keys.taken(),
+                stage.keyStore());
+        enter(index + 1);
+    }
+
+    @Override
+    public OperatorWait describe(UnaryOperator<String> labels) {
+        return new OperatorWait(
+                OperatorWork.Kind.FILL, labels.apply(stages.get(index).node()), progress());
+    }
+
+    private String progress() {
+        Stage stage = stages.get(index);
+        long taken = requireNonNull(scan).taken();
+        return (stage.action() == Stage.Action.CLEAR
+                        ? "removes the outdated rows of " + stage.target()
+                        : "fills " + stage.target() + " from store " + stage.keyStore())
+                + ": " + taken + (estimatedKeys > taken ? " of about " + estimatedKeys : "") + " rows, step "
+                + (index + 1) + " of " + stages.size();
+    }
+
+    @Override
+    public boolean hasState() {
+        return scan != null || sentId != SavedTimes.NONE;
+    }
+
+    @Override
+    public void save(TopicPartition input, SavedTimes saved) {
+        if (scan != null) {
+            saved.put(FillPlan.RUNNING, plan.fill().id());
+            saved.put(STAGE, index);
+            scan.save(saved);
+            logProgress();
+        } else if (sentId != SavedTimes.NONE) {
+            saved.put(FillPlan.SENT, sentId);
+            if (inputs.stream()
+                    .anyMatch(queue ->
+                            queue.consumedOffset() < plan.fill().outdatedBelow().getOrDefault(queue.partition(), 0L))) {
+                saved.put(FillPlan.SKIPS, 1);
+            }
+        }
+    }
+
+    private void logProgress() {
+        long nowMs = task.clock().monotonicMs();
+        if (nowMs >= logAtMs) {
+            logAtMs = nowMs + LOG_INTERVAL_MS;
+            LOG.info("task {} {}", id, progress());
+        }
+    }
+
+    @Override
+    public void close() {
+        StageRun open = run;
+        run = null;
+        if (open != null) {
+            open.close();
+        }
+    }
+}

@@ -1,0 +1,80 @@
+package io.streamwright.task.graph;
+
+import io.streamwright.processor.api.Record;
+import io.streamwright.task.fault.RecordFaults;
+import io.streamwright.topology.HeldResult;
+import io.streamwright.topology.OperatorWork;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Starts work in the middle of a task's graph, at nodes that are given by name. Confined to the task's thread. */
+public final class NodeCalls {
+    private final Map<String, GraphNode> nodes;
+    private final TaskContext task;
+    private final RecordFaults faults;
+    private final OperatorSteps steps;
+
+    NodeCalls(Map<String, GraphNode> nodes, TaskContext task, RecordFaults faults) {
+        this.nodes = nodes;
+        this.task = task;
+        this.faults = faults;
+        this.steps = new OperatorSteps(task, faults);
+    }
+
+    /**
+     * Runs a unit of work on a stored row, which its dead letter shows.
+     *
+     * @param id tells it from the node's other units, also after a rewind
+     */
+    public void runUnit(String node, Object id, HeldResult row, Runnable work) {
+        steps.run(new OperatorWork.Step(id, row.timestamp(), null, null, work, null, null, () -> row), node(node));
+        task.cursor().moveTo(null);
+    }
+
+    /** Gives a record to a node. */
+    public void deliver(String node, Record<@Nullable Object, @Nullable Object> record) {
+        task.cursor().timestamp(record.timestamp());
+        task.cursor().record(record);
+        GraphNode.deliver(record, new GraphNode[] {node(node)}, task.cursor());
+    }
+
+    /** Forwards a record in the name of a processor. */
+    public void forward(String processor, Record<Object, Object> record) {
+        var step = (ProcessorStep) node(processor);
+        task.cursor().moveTo(step);
+        step.context().forward(record);
+    }
+
+    /** Forwards the cached updates of the node that is running. */
+    public void flushCache(String node) {
+        node(node).flushCache();
+        task.cursor().moveTo(node(node));
+    }
+
+    /** Sends all records through a router from now on; null ends that. */
+    public void route(@Nullable Router router) {
+        nodes.values().forEach(node -> node.router = router);
+    }
+
+    /** Returns a context that is connected to all stores. It belongs to a source, which has no schedules of its own. */
+    public NodeContext openContext() {
+        var context = new NodeContext(
+                task,
+                nodes.values().iterator().next(),
+                faults,
+                task.stores().all().keySet(),
+                nodes);
+        context.bindToThread();
+        return context;
+    }
+
+    /** Closes the user of such a context, and ends its schedules. */
+    public void closeContext(NodeContext context, Runnable closeUser) {
+        context.close(closeUser);
+    }
+
+    private GraphNode node(String name) {
+        return Objects.requireNonNull(nodes.get(name), name);
+    }
+}
