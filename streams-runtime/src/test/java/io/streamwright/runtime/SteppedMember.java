@@ -76,7 +76,7 @@ final class SteppedMember implements AutoCloseable {
                 log.topics(),
                 topics -> LayoutResolver.resolve(app.blueprint(), id, topics, InternalTopicSettings.of(config)),
                 services.localTasks()::allTasks,
-                Strictness.STRICT);
+                Strictness.of(config.originals()));
         var topics = new TopicSetup(log, false, 1);
         topics.createMissing(layout.current().internalTopics());
         definitions = new TaskDefinitions(services, log, app.keyWatches(), app.fills());

@@ -46,6 +46,12 @@ public final class KafkaNames implements InvocationInterceptor {
     @ExtendWith(KafkaNames.class)
     public @interface BothLibraries {}
 
+    /** Runs a test as on the replacement jars if its first argument, a {@code long}, is odd. */
+    @Retention(RetentionPolicy.RUNTIME)
+    @Target(ElementType.METHOD)
+    @ExtendWith(KafkaNames.class)
+    public @interface OddSeeds {}
+
     private static ClassLoader replacement() {
         Objects.requireNonNull(Dialect.CURRENT); // the first copy must not see the property
         var loader = new Copies("io.streamwright.", name -> name);
@@ -75,6 +81,11 @@ public final class KafkaNames implements InvocationInterceptor {
             ReflectiveInvocationContext<Method> test,
             ExtensionContext context)
             throws Throwable {
+        if (test.getExecutable().isAnnotationPresent(OddSeeds.class)
+                && (long) test.getArguments().get(0) % 2 == 0) {
+            call.proceed();
+            return;
+        }
         call.skip();
         if (test.getTargetClass().isAnnotationPresent(BothLibraries.class)) {
             try {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Splitter;
 import io.streamwright.runtime.InMemoryTempDir;
+import io.streamwright.testing.KafkaNames;
 import io.streamwright.testing.QuickShare;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -21,7 +22,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Generated topologies keep the engine's promises under generated faults. docs/contributing.md has the options. */
+/**
+ * Generated topologies keep the engine's promises under generated faults. docs/contributing.md has the options. A seed that once
+ * found an error keeps the dialect in which it did.
+ */
 final class BatchOracleTest {
     private static final long SEED_WITH_MANY_FAULTS = 29;
     private static final long SEED_WITH_UNFINISHED_EMISSION = 391_971_165;
@@ -31,6 +35,7 @@ final class BatchOracleTest {
 
     @ParameterizedTest(name = "seed={0}{1}")
     @CsvSource({"0, ''", "1, ''", "3, ''", "0, ',RESCALE'"})
+    @KafkaNames.OddSeeds
     void fixedSeed_endsWithTheBatchResults(
             long seed, String moreFeatures, @TempDir(factory = InMemoryTempDir.class) Path directory)
             throws IOException {
@@ -44,6 +49,7 @@ final class BatchOracleTest {
     @ParameterizedTest(name = "seed={0}")
     @Tag("slow")
     @MethodSource("seeds")
+    @KafkaNames.OddSeeds
     void generatedTopology_endsWithTheBatchResults(long seed, @TempDir(factory = InMemoryTempDir.class) Path directory)
             throws IOException {
         check(seed, "", directory);
@@ -56,6 +62,7 @@ final class BatchOracleTest {
     @ParameterizedTest(name = "seed={0}")
     @Tag("slow")
     @MethodSource("seedsOfRescales")
+    @KafkaNames.OddSeeds
     void rescaledTopology_endsWithTheBatchResults(long seed, @TempDir(factory = InMemoryTempDir.class) Path directory)
             throws IOException {
         check(seed, ",RESCALE", directory);
@@ -75,6 +82,7 @@ final class BatchOracleTest {
     @ParameterizedTest(name = "seed={0}")
     @Tag("slow")
     @MethodSource("seedsOfHistories")
+    @KafkaNames.OddSeeds
     void historyOfCommands_endsWithTheBatchResults(long seed, @TempDir(factory = InMemoryTempDir.class) Path directory)
             throws IOException {
         check(seed, ",HISTORY", directory);

@@ -2,6 +2,7 @@ package io.streamwright.testing.oracle;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.streamwright.Dialect;
 import io.streamwright.StreamsConfig;
 import io.streamwright.errors.LogAndContinueExceptionHandler;
 import io.streamwright.errors.LogAndContinueProcessingExceptionHandler;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.function.BiPredicate;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 
@@ -122,6 +124,9 @@ final class FailingRecords {
 
     /** Keys have one letter, which a window may follow. A nonce may follow a value. */
     void checkDeadLetters(List<LogRecord> written) {
+        // The replacement jars may show the last input record of a derived result instead of the result.
+        UnaryOperator<String> promised = letter ->
+                Dialect.CURRENT.showsInputOfHeldUpdates() && letter.startsWith("derived") ? "derived" : letter;
         RandomTopology.assertSame(
                 "topic " + TOPIC,
                 written.stream()
@@ -131,8 +136,9 @@ final class FailingRecords {
                                                 .value(),
                                         UTF_8)
                                 + " " + (char) Registry.withoutId(record.key())[0] + "=" + longIn(record.value()))
+                        .map(promised)
                         .toList(),
-                deadLetters);
+                deadLetters.stream().map(promised).toList());
     }
 
     /** The id of a schema can precede the number. */

@@ -1,5 +1,6 @@
 package io.streamwright.testing.oracle;
 
+import io.streamwright.StreamsConfig;
 import io.streamwright.Topology;
 import io.streamwright.errors.IncompatibleDeploymentException;
 import io.streamwright.runtime.SimulatedApp;
@@ -38,7 +39,9 @@ final class Redeployment {
         Dice dice = choices.dice("deployment");
         Version first = build(0, 0);
         Version second = build(dice.between(0, OPERATORS - 1), dice.between(1, 2));
-        try (var app = new SimulatedApp(first.topology, new Properties(), directory, choices.seed())) {
+        var settings = new Properties();
+        settings.put(StreamsConfig.STRICT_CONFIG, "true"); // the replacement jars would only warn of unread records
+        try (var app = new SimulatedApp(first.topology, settings, directory, choices.seed())) {
             service.begin(dice, app.cluster().timeline(), app::steppingProcess);
             app.createTopic(SOURCE, workload.partitions());
             app.createTopic(Draft.OUTPUT, 1);
