@@ -181,7 +181,7 @@ final class StoreAssembly {
             public <K, V> OpenStore keyValue(KeyValueStoreSpec<K, V> spec) {
                 CommittedStorage storage = spec.custom().isPresent()
                         ? tiered(new SuppliedStorage(
-                                empty -> SuppliedKeyValues.open(spec.supplier(), context, empty),
+                                empty -> SuppliedKeyValues.open(spec.supplier(), directory, context, empty),
                                 definition.changelog()))
                         : builtInStorage(definition, spec);
                 return open(

@@ -3,6 +3,8 @@ package io.streamwright.store.committed;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import io.streamwright.errors.ProcessorStateException;
+import io.streamwright.errors.TaskCorruptedException;
+import io.streamwright.loop.LastSteps;
 import io.streamwright.processor.StateStore;
 import io.streamwright.processor.StateStoreContext;
 import io.streamwright.state.StoreSupplier;
@@ -12,6 +14,8 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Consumer;
 
 /** The files of one user-defined store, kept apart from the task's so that they can be deleted for a rebuild. */
 public record CustomDirectory(Path root) {
@@ -22,7 +26,10 @@ public record CustomDirectory(Path root) {
 
     /** Creates and returns the store's {@code stateDir()}, and deletes its content if {@code empty} is true. */
     public File prepare(boolean empty) {
-        Path files = root.resolve("files");
+        return prepare(root.resolve("files"), empty);
+    }
+
+    private static File prepare(Path files, boolean empty) {
         try {
             if (empty && Files.exists(files)) {
                 MoreFiles.deleteRecursively(files, RecursiveDeleteOption.ALLOW_INSECURE);
@@ -39,10 +46,36 @@ public record CustomDirectory(Path root) {
      * @param empty whether to delete the store's existing files first
      */
     public <S extends StateStore> S open(StoreSupplier<S> supplier, StateStoreContext task, boolean empty) {
-        var context = new SuppliedStoreContext(task, prepare(empty));
-        S store = supplier.get();
-        store.init(context, store);
-        return store;
+        return init(supplier.get(), new SuppliedStoreContext(task, prepare(empty)), store -> {});
+    }
+
+    /**
+     * Creates a user-supplied store that keeps its files in the task's directory. They cannot be told from those of other stores
+     * there. So if it reports corruption, it gets an empty directory of its own from its next opening on.
+     *
+     * @param firstUse called after {@code init}
+     */
+    <S extends StateStore> S openInTaskDirectory(
+            StoreSupplier<S> supplier, StateStoreContext task, Consumer<S> firstUse) {
+        Path rebuilt = root.resolve("rebuilt");
+        File files = Files.exists(rebuilt) ? rebuilt.toFile() : task.stateDir();
+        try {
+            return init(supplier.get(), new SuppliedStoreContext(task, files), firstUse);
+        } catch (TaskCorruptedException e) {
+            prepare(rebuilt, true);
+            throw e;
+        }
+    }
+
+    private static <S extends StateStore> S init(S store, StateStoreContext context, Consumer<S> firstUse) {
+        try {
+            store.init(context, store);
+            firstUse.accept(store);
+            return store;
+        } catch (RuntimeException e) {
+            LastSteps.take(List.of(store::close), e);
+            throw e;
+        }
     }
 
     /** Returns the directory of the built-in store that a custom store wraps. */

@@ -19,15 +19,18 @@ public record SuppliedKeyValues(KeyValueStore<Bytes, byte[]> store) implements S
      * Creates and initializes a user-supplied key-value store. If {@code empty} is true, deletes the entries that an
      * earlier instance persisted.
      */
-    public static SuppliedKeyValues open(KeyValueBytesStoreSupplier supplier, StateStoreContext task, boolean empty) {
-        KeyValueStore<Bytes, byte[]> store = supplier.get();
-        store.init(new SuppliedStoreContext(task, task.stateDir()), store);
-        var entries = new SuppliedKeyValues(store);
-        if (empty) {
-            OptionalCalls.leftovers(store, entries::keys)
-                    .forEach(key -> OptionalCalls.either(() -> entries.delete(key), () -> entries.putNull(key)));
-        }
-        return entries;
+    public static SuppliedKeyValues open(
+            KeyValueBytesStoreSupplier supplier, CustomDirectory directory, StateStoreContext task, boolean empty) {
+        return new SuppliedKeyValues(directory.openInTaskDirectory(supplier, task, store -> {
+            if (empty) {
+                new SuppliedKeyValues(store).clear();
+            }
+        }));
+    }
+
+    private void clear() {
+        OptionalCalls.leftovers(store, this::keys)
+                .forEach(key -> OptionalCalls.either(() -> delete(key), () -> putNull(key)));
     }
 
     private List<Bytes> keys() {

@@ -38,13 +38,17 @@ public final class SuppliedStorage implements CommittedStorage, CommittedStore {
     public SuppliedStorage(SuppliedEntries.Opener opener, Optional<TopicPartition> changelog) {
         this.opener = opener;
         this.changelog = changelog;
+        this.entries = open(opener, changelog.isPresent());
+        this.position = changelog.isPresent() ? OptionalLong.of(0) : OptionalLong.empty();
+    }
+
+    private static SuppliedEntries open(SuppliedEntries.Opener opener, boolean empty) {
         try {
-            this.entries = opener.open(changelog.isPresent());
+            return opener.open(empty);
         } catch (TaskCorruptedException e) {
             LOG.warn("a user-supplied store is corrupted, and is opened again without its entries", e);
-            this.entries = opener.open(true);
+            return opener.open(true);
         }
-        this.position = changelog.isPresent() ? OptionalLong.of(0) : OptionalLong.empty();
     }
 
     /** Returns whether the content of a store outlives the process. */
@@ -83,7 +87,7 @@ public final class SuppliedStorage implements CommittedStorage, CommittedStore {
     @Override
     public synchronized void reset(String name) {
         entries.store().close();
-        entries = opener.open(true);
+        entries = open(opener, true);
         position = OptionalLong.of(0);
     }
 
