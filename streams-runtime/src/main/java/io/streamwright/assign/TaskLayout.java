@@ -1,9 +1,13 @@
 package io.streamwright.assign;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.topology.ProcessorNode;
 import io.streamwright.topology.SubTopology;
+import java.util.Collection;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,8 +38,8 @@ public record TaskLayout(
     }
 
     /**
-     * Returns this layout without deleted topics, in the tasks that can do without them. A task with stores keeps an input for
-     * each source, since it may join them or restore a table from one. Any task keeps its last inputs.
+     * Returns this layout without deleted topics, in the tasks that can do without them. Each processor with stores keeps an input
+     * before it, since it may be one side of a join, or restore a table from it. Any task keeps its last inputs.
      */
     public TaskLayout withoutInputs(Set<String> deleted) {
         return new TaskLayout(
@@ -47,10 +51,24 @@ public record TaskLayout(
 
     private static TaskSpec without(TaskSpec task, Set<String> deleted) {
         Map<TopicPartition, String> rest = Maps.filterKeys(task.inputs(), input -> !deleted.contains(input.topic()));
-        boolean isEnough = task.subTopology().stores().isEmpty()
-                ? !rest.isEmpty()
-                : Set.copyOf(rest.values()).containsAll(task.inputs().values());
+        boolean isEnough = !rest.isEmpty()
+                && statefulNodesBehind(rest.values(), task)
+                        .equals(statefulNodesBehind(task.inputs().values(), task));
         return isEnough ? new TaskSpec(task.id(), task.subTopology(), rest) : task;
+    }
+
+    private static Set<String> statefulNodesBehind(Collection<String> sources, TaskSpec task) {
+        Set<String> reached = new HashSet<>(sources);
+        Set<String> stateful = new HashSet<>();
+        for (ProcessorNode node : Iterables.filter(task.subTopology().nodes(), ProcessorNode.class)) {
+            if (!Collections.disjoint(reached, node.parents())) {
+                reached.add(node.name());
+                if (!node.stores().isEmpty()) {
+                    stateful.add(node.name());
+                }
+            }
+        }
+        return stateful;
     }
 
     /** Returns the partition count of each topic that the selected sub-topologies read. */

@@ -77,6 +77,14 @@ final class DeletedTopicOnKafkaTest {
 
     @Test
     @LongRuns.Only
+    void mergedInputOfAStore_staysDeleted_andTheOtherGoesOn() {
+        count(builder.<String, String>stream(kept).merge(builder.stream(retired)));
+
+        assertThat(runAndRetire("instance")).containsExactly("1", "2", "3");
+    }
+
+    @Test
+    @LongRuns.Only
     void mergedInputBeforeARepartition_staysDeleted_andTheOtherGoesOn() {
         count(builder.<String, String>stream(kept)
                 .merge(builder.stream(retired))
