@@ -3,6 +3,7 @@ package io.streamwright.cli;
 import com.google.common.base.CharMatcher;
 import io.streamwright.StreamsConfig;
 import io.streamwright.cli.input.Times;
+import io.streamwright.cli.launch.Explanation;
 import io.streamwright.cli.launch.StandardStreams;
 import io.streamwright.cli.launch.UsageException;
 import io.streamwright.replay.DeadLetter;
@@ -77,7 +78,7 @@ final class DeadLettersCommand {
         try {
             return String.valueOf(serdes.read(topic, deadLetter.record().headers(), bytes, isKey, DataType.AUTO));
         } catch (IllegalArgumentException unreadable) {
-            return "bytes " + Bytes.wrap(bytes) + " (" + unreadable.getMessage() + ")";
+            return "bytes " + Bytes.wrap(bytes) + " (" + Explanation.brief(unreadable) + ")";
         }
     }
 

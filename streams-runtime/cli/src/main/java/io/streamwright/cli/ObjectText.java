@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.base.Throwables;
+import io.streamwright.cli.launch.Explanation;
 import io.streamwright.cli.launch.UsageException;
 import io.streamwright.rows.SchemaObjects;
 import java.io.IOException;
@@ -50,7 +51,7 @@ final class ObjectText {
                     : new ObjectMapper().findAndRegisterModules().readValue(text, example.getClass());
         } catch (ReflectiveOperationException | IOException e) {
             throw new UsageException("'" + text + "' is not of the stored type, as " + of(example) + " is: "
-                    + Throwables.getRootCause(e).getMessage());
+                    + Explanation.brief(Throwables.getRootCause(e)));
         }
     }
 }

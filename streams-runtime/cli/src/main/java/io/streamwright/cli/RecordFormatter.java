@@ -3,6 +3,7 @@ package io.streamwright.cli;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.streamwright.cli.launch.Explanation;
 import io.streamwright.cli.launch.UsageException;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +43,7 @@ final class RecordFormatter {
             };
         } catch (IllegalArgumentException mismatch) {
             throw new UsageException("offset " + record.offset() + " of " + record.topic() + "-" + record.partition()
-                    + ": " + mismatch.getMessage() + "; check --key-type and --value-type, or your serdes");
+                    + ": " + Explanation.brief(mismatch) + "; check --key-type and --value-type, or your serdes");
         }
     }
 

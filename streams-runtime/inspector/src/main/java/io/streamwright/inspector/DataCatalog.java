@@ -58,7 +58,7 @@ record DataCatalog(SortedMap<String, Formats> topics, List<String> stores) {
                     .toList()
                     .stream();
         } catch (KafkaException failure) {
-            throw new HttpError(503, "cannot list the topics that match " + pattern + ": " + failure.getMessage());
+            throw new HttpError(503, "cannot list the topics that match " + pattern + ": " + failure);
         }
     }
 

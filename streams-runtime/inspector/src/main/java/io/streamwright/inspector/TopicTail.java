@@ -86,7 +86,7 @@ final class TopicTail {
                     .readBack(
                             log.topics().startOffsets(partitions), log.topics().stableOffsets(partitions));
         } catch (KafkaException failure) {
-            throw new HttpError(503, "cannot read topic " + topic + ": " + failure.getMessage());
+            throw new HttpError(503, "cannot read topic " + topic + ": " + failure);
         }
     }
 

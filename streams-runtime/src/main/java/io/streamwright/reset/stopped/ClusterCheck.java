@@ -9,6 +9,7 @@ import com.google.common.collect.Iterables;
 import com.google.common.collect.Sets;
 import io.streamwright.StreamsConfig;
 import io.streamwright.log.client.TopicCreation;
+import io.streamwright.loop.Causes;
 import io.streamwright.runtime.deployment.DeploymentTopic;
 import io.streamwright.runtime.deployment.RecordedTopics;
 import io.streamwright.runtime.group.Failover;
@@ -168,7 +169,7 @@ public record ClusterCheck(
             }
         } catch (AuthorizationException refused) {
             if (check.missingAcls().isEmpty()) {
-                check.refuse(String.valueOf(refused.getMessage()));
+                check.refuse(Causes.message(refused));
             }
             unknown.add("further ACLs, until these are granted");
         }

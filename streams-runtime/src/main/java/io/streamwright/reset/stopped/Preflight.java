@@ -9,6 +9,7 @@ import com.google.common.base.Ascii;
 import com.google.common.collect.ImmutableSet;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.loop.Causes;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -136,7 +137,7 @@ public final class Preflight {
         } catch (RetriableException outage) {
             throw outage;
         } catch (ApiException refused) {
-            refuse("topic " + topic + " cannot get " + count + " partitions: " + refused.getMessage());
+            refuse("topic " + topic + " cannot get " + count + " partitions: " + Causes.message(refused));
         }
     }
 

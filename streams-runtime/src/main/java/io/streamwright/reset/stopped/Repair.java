@@ -13,6 +13,7 @@ import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.client.Refusals;
 import io.streamwright.log.client.TopicCreation;
+import io.streamwright.loop.Causes;
 import io.streamwright.reset.stopped.Preflight.Presence;
 import io.streamwright.runtime.deployment.Deployment;
 import io.streamwright.runtime.deployment.DeploymentTopic;
@@ -109,7 +110,7 @@ public final class Repair {
         } catch (ApiException refused) {
             check.ask(
                     book.name(),
-                    subject + ", cannot be created: " + refused.getMessage()
+                    subject + ", cannot be created: " + Causes.message(refused)
                             + ". To do without the checks that rest on it");
             return false;
         }
@@ -152,7 +153,7 @@ public final class Repair {
             }
         } catch (ApiException response) {
             if (response instanceof TopicDeletionDisabledException || response instanceof UnsupportedVersionException) {
-                check.refuse("the cluster does not delete topics (" + response.getMessage()
+                check.refuse("the cluster does not delete topics (" + Causes.message(response)
                         + "). It needs delete.topic.enable=true");
             } else if (!(response instanceof UnknownTopicOrPartitionException || Refusals.isRefusal(response))) {
                 throw response;
@@ -226,7 +227,7 @@ public final class Repair {
                     writer.begin();
                     record(writer, before.deployment());
                     finish(writer, membership, before.inputOffsets());
-                    check.refuse("the cluster refuses to delete topic " + topic + ": " + failure.getMessage());
+                    check.refuse("the cluster refuses to delete topic " + topic + ": " + Causes.message(failure));
                     check.conclude();
                 }
                 throw failure;

@@ -18,6 +18,7 @@ import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.client.CommittedScan;
 import io.streamwright.log.client.TopicCreation;
+import io.streamwright.loop.Causes;
 import io.streamwright.loop.Clock;
 import io.streamwright.runtime.deployment.DeploymentTopic;
 import io.streamwright.runtime.deployment.LedgerId;
@@ -382,7 +383,7 @@ public final class ReplayLedger {
             LOG.warn(
                     "topic {} cannot be created, so a replay will not know which dead letters a restore or reset has made void: {}",
                     topic.name(),
-                    refused.getMessage());
+                    Causes.message(refused));
             return false;
         }
     }

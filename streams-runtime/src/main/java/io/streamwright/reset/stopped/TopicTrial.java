@@ -9,6 +9,7 @@ import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.WriterOptions;
 import io.streamwright.log.client.TopicCreation;
+import io.streamwright.loop.Causes;
 import io.streamwright.loop.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -96,7 +97,7 @@ public final class TopicTrial {
             check.ask(
                     FAILED,
                     "topic " + wanted.name() + " cannot be created: "
-                            + String.valueOf(refused.getMessage()).replace(name, wanted.name()) + REMEDY);
+                            + Causes.message(refused).replace(name, wanted.name()) + REMEDY);
         }
         return wanted;
     }
@@ -116,7 +117,7 @@ public final class TopicTrial {
         } catch (RetriableException outage) {
             throw outage;
         } catch (ApiException refused) {
-            check.ask(FAILED, "a scratch topic cannot be created: " + refused.getMessage() + REMEDY);
+            check.ask(FAILED, "a scratch topic cannot be created: " + Causes.message(refused) + REMEDY);
             return OptionalInt.empty();
         }
         try {
@@ -155,8 +156,7 @@ public final class TopicTrial {
                             FAILED,
                             "topic " + sample.getKey() + " would refuse its record of "
                                     + Instant.ofEpochMilli(record.timestamp()) + ": "
-                                    + String.valueOf(Throwables.getRootCause(refused)
-                                                    .getMessage())
+                                    + Causes.message(Throwables.getRootCause(refused))
                                             .replace(scratch.topic(), sample.getKey())
                                     + ". " + remedy);
                     return;
@@ -177,7 +177,8 @@ public final class TopicTrial {
             throw outage;
         } catch (ApiException refused) {
             check.ask(
-                    FAILED, "the empty scratch topic " + name + " cannot be deleted: " + refused.getMessage() + REMEDY);
+                    FAILED,
+                    "the empty scratch topic " + name + " cannot be deleted: " + Causes.message(refused) + REMEDY);
         }
     }
 
@@ -185,7 +186,7 @@ public final class TopicTrial {
         check.ask(
                 Preflight.UNCHECKED,
                 "the changes cannot be tried on a scratch topic, which needs CREATE, WRITE and DELETE: "
-                        + refused.getMessage() + ". To go on without that");
+                        + Causes.message(refused) + ". To go on without that");
     }
 
     private String nextName() {

@@ -11,6 +11,7 @@ import io.streamwright.log.LogTopics;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.client.Refusals;
 import io.streamwright.log.client.TopicCreation;
+import io.streamwright.loop.Causes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -121,7 +122,7 @@ public final class Limitations {
         } catch (RetriableException outage) {
             throw outage;
         } catch (ApiException refused) {
-            off.add(Limitation.of(feature, String.valueOf(refused.getMessage())));
+            off.add(Limitation.of(feature, Causes.message(refused)));
         }
     }
 

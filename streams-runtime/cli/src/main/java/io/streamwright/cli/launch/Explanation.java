@@ -1,5 +1,6 @@
 package io.streamwright.cli.launch;
 
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Formats an exception as a one-line message. */
@@ -16,6 +17,12 @@ public final class Explanation {
             }
         }
         return text.toString();
+    }
+
+    /** Returns the message of a failure alone, or its class if it has none. */
+    public static String brief(Throwable failure) {
+        return Objects.requireNonNullElse(
+                failure.getMessage(), failure.getClass().getSimpleName());
     }
 
     private static @Nullable Throwable causeOf(Throwable failure) {
