@@ -6,12 +6,18 @@ import io.streamwright.StreamsBuilder;
 import io.streamwright.StreamsConfig;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.Materialized;
+import io.streamwright.log.LogRecord;
+import io.streamwright.log.Peers;
+import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.CommitterIds;
 import io.streamwright.log.simulated.Partition;
 import io.streamwright.log.simulated.SimulatedCluster;
 import io.streamwright.runtime.group.Failover;
 import io.streamwright.testing.TestRecord;
 import io.streamwright.testing.Warnings;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
@@ -111,6 +117,34 @@ final class FailoverTest {
 
         app.runFor(60_000);
         assertThat(movesTasksEarlyAfterACrash()).isTrue();
+    }
+
+    @Test
+    void onePartitionFallsSilent_topicIsLookedUpAgain() {
+        start(2);
+        app.cluster().heartbeats().add(new Peers.Message(1, ByteBuffer.allocate(0)));
+        app.cluster().allowHeartbeats(false); // only a look-up notices that
+
+        assertThat(Warnings.of(Failover.class, () -> app.runFor(65_000))).hasSize(2);
+    }
+
+    @Test
+    void instanceCrashesUnderAnAddedId_peerEndsItsTransaction() {
+        start(2);
+        String id = CommitterIds.prefix(
+                        "app", last.member().membership().instanceId().orElseThrow())
+                + 999;
+        var writer = last.client().openSharedWriter(new WriterOptions(id, Duration.ofMinutes(10), AppHarness.LONG));
+        writer.begin();
+        writer.append(new TopicPartition("out", 0), 0, null, null, LogRecord.NO_HEADERS);
+        app.runUntil("its record is written", writer.flush()::isDone);
+        work(1_000);
+        assertThat(app.read("out")).hasSizeLessThan(rounds * KEYS);
+
+        last.crash();
+        app.runFor(10_000);
+
+        assertThat(app.read("out")).hasSize(rounds * KEYS);
     }
 
     @Test

@@ -27,6 +27,8 @@ import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.UnknownMemberIdException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Reaches the other members of a consumer group. Removing one takes only the ACL that joining takes. Thread-safe. */
 record KafkaPeers(
@@ -37,6 +39,8 @@ record KafkaPeers(
         KafkaClientSupplier clients,
         Admin admin)
         implements Peers {
+    private static final Logger LOG = LoggerFactory.getLogger(KafkaPeers.class);
+
     /** Short, so that a removal is not sent long after its reason has passed. */
     private static final int TIMEOUT_MS = 2_000;
 
@@ -71,6 +75,13 @@ record KafkaPeers(
                 && !allowed.isEmpty()
                 && !allowed.containsAll(Set.of(AclOperation.READ, AclOperation.WRITE))) {
             throw new TopicAuthorizationException(Set.of(topic.name()));
+        }
+        if (found.partitions().size() < topic.partitions()) {
+            LOG.warn(
+                    "topic {} has fewer than {} partitions, as when brokers have created it after a deletion. Add partitions, and set {}",
+                    topic.name(),
+                    topic.partitions(),
+                    topic.config());
         }
         return new KafkaChannel(
                 settings,

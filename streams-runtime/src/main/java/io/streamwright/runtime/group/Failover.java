@@ -10,6 +10,8 @@ import io.streamwright.runtime.group.Heartbeat.Status;
 import io.streamwright.runtime.status.StatusBoard;
 import io.streamwright.transaction.committer.SteppedLoop;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Queue;
@@ -51,7 +53,7 @@ public final class Failover implements SteppedLoop {
     private static final Duration POLL = Duration.ofMillis(100);
     private static final long RETRY_MS = 1_000;
 
-    /** The pause after a refusal, and the time without any record after which the topic is looked up again. */
+    /** The pause after a refusal, and the silence of a partition after which the topic is looked up again. */
     private static final long RECONNECT_MS = 60_000;
 
     private static final int UNKNOWN = Integer.MIN_VALUE;
@@ -72,6 +74,9 @@ public final class Failover implements SteppedLoop {
     private final Queue<Runnable> responses = new ConcurrentLinkedQueue<>();
 
     private final Set<String> removing = new HashSet<>();
+
+    /** When each partition last had a record. A deleted topic can return with fewer partitions. */
+    private final Map<Integer, Long> heardMs = new HashMap<>();
 
     private Peers.@Nullable Channel channel;
     private int checkedGeneration = UNKNOWN;
@@ -181,7 +186,8 @@ public final class Failover implements SteppedLoop {
         }
         for (Peers.Message message : open.poll(POLL)) {
             long nowMs = clock.monotonicMs();
-            connectDueMs = nowMs + RECONNECT_MS;
+            heardMs.put(message.partition(), nowMs);
+            connectDueMs = Collections.min(heardMs.values()) + RECONNECT_MS;
             Heartbeat.parse(message.value())
                     .ifPresent(heartbeat -> detector.received(message.partition(), heartbeat, nowMs));
         }
@@ -279,6 +285,7 @@ public final class Failover implements SteppedLoop {
         Peers.Channel open = channel;
         channel = null;
         isSuspended = false;
+        heardMs.clear();
         if (open != null) {
             try (open) {
                 send(open, Status.SIGNED_OFF);

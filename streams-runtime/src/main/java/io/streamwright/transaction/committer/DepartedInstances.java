@@ -32,10 +32,12 @@ final class DepartedInstances implements SteppedLoop {
     /** The instances whose ids of an earlier release are yet to be looked for. */
     private final Set<String> maybeOlder = new HashSet<>();
 
+    /** The starts of the ids that are yet to be listed: at first all, and then those of each departed instance, which may have added some. */
+    private final Set<String> unlisted = new HashSet<>(Set.of(""));
+
     private final Signal change = new Signal();
     private Set<String> instances = Set.of();
     private int generation = UNKNOWN;
-    private boolean hasSearched;
 
     DepartedInstances(CommitterResources shared, String self, WriterLoad load) {
         this.shared = shared;
@@ -65,9 +67,11 @@ final class DepartedInstances implements SteppedLoop {
                     settle();
                 }
             }
-            if (!hasSearched) { // for instances that had left before this one came
-                unsettled.addAll(shared.support().abandonedIds(shared.settings().applicationId(), instances));
-                hasSearched = true;
+            if (!unlisted.isEmpty()) {
+                unsettled.addAll(Sets.filter(
+                        shared.support().abandonedIds(shared.settings().applicationId(), instances),
+                        id -> unlisted.stream().anyMatch(id::startsWith)));
+                unlisted.clear();
                 generation = UNKNOWN; // one of them may have returned meanwhile
                 return AT_ONCE;
             }
@@ -110,6 +114,7 @@ final class DepartedInstances implements SteppedLoop {
         Set<String> present = members();
         for (String departed : Sets.difference(instances, present)) {
             maybeOlder.add(departed);
+            unlisted.add(shared.settings().sharedIdPrefix(departed));
             for (int committer = 0; committer < SharedCommitters.COUNT; committer++) {
                 unsettled.addAll(shared.settings().sharedIds(departed, committer));
             }

@@ -16,7 +16,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -192,9 +191,7 @@ final class OwnCommitter implements CommitRoute, SteppedLoop {
                         throw ParkedIds.notSettled(unavailable);
                     }
                 });
-                Optional<String> usable = Stream.concat(Stream.of(current), ids.stream())
-                        .filter(id -> !unsettled.containsKey(id))
-                        .findFirst();
+                Optional<String> usable = ParkedIds.firstUsable(current, ids, unsettled.keySet());
                 if (usable.isPresent()) {
                     return usable.get();
                 }

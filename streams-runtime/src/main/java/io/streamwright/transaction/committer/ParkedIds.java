@@ -136,6 +136,13 @@ final class ParkedIds implements SteppedLoop {
         }
     }
 
+    /** Prefers the current id: opening it fences the last producer, whose requests may still be on their way. */
+    static Optional<String> firstUsable(String current, List<String> ids, Set<String> unusable) {
+        return Stream.concat(Stream.of(current), ids.stream())
+                .filter(id -> !unusable.contains(id))
+                .findFirst();
+    }
+
     static TimeoutException notSettled(Set<TopicPartition> unavailable) {
         return new TimeoutException(
                 unavailable.isEmpty()
@@ -205,10 +212,7 @@ final class ParkedIds implements SteppedLoop {
         private String usableId() {
             while (true) {
                 Map<String, Set<TopicPartition>> unusable = snapshot();
-                // Opening the same id fences the last producer, whose requests may still be on their way.
-                Optional<String> usable = Stream.concat(Stream.of(current), ids.stream())
-                        .filter(id -> !unusable.containsKey(id))
-                        .findFirst();
+                Optional<String> usable = firstUsable(current, ids, unusable.keySet());
                 if (usable.isPresent()) {
                     return usable.get();
                 }
