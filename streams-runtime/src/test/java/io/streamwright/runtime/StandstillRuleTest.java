@@ -125,6 +125,21 @@ final class StandstillRuleTest extends StandstillFixture {
         }
     }
 
+    @Test
+    void requestTimeoutIsShort_taskStillGetsItsTransactionTimeout() {
+        var builder = new StreamsBuilder();
+        builder.stream(input).foreach((key, value) -> gate.pass());
+        try (StreamsApp app =
+                        app(builder.build(), "disk", "transaction.timeout.ms", "60000", "request.timeout.ms", "500");
+                gate) {
+            app.start();
+            awaitWait(app, FIRST, Kind.PROCESSOR, ".*");
+
+            soon().during(Duration.ofSeconds(3))
+                    .until(() -> app.status().readiness().ok());
+        }
+    }
+
     private void assertReported(Topology topology, LogProvider provider, Kind kind, Runnable cure) {
         try (var app = new StreamsApp(topology, settings("disk", "transaction.timeout.ms", "450"), provider)) {
             Warnings.infoOf(LOGGER, lines -> {
