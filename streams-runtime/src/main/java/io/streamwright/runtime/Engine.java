@@ -183,6 +183,12 @@ final class Engine {
         return definitions.offsetHistory();
     }
 
+    /** Returns whether all stores of a task have changelogs. */
+    boolean canRestore(TaskSpec task) {
+        return definitions.stores(task).stream()
+                .allMatch(store -> store.changelog().isPresent());
+    }
+
     /**
      * Returns the assumed upper bound on the number of tasks, for sizing message queues: the initial count plus a
      * margin for partitions and pattern-matched topics that are added later.

@@ -1,10 +1,15 @@
 package io.streamwright.runtime;
 
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ListMultimap;
 import io.streamwright.loop.Owner;
+import io.streamwright.loop.Pause;
 import io.streamwright.processor.TaskId;
-import java.util.ArrayDeque;
+import io.streamwright.task.Task;
+import java.util.HashSet;
 import java.util.Optional;
-import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -12,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Lets another thread act for a worker whose own thread is occupied by one task.
  *
- * <p><b>Rule: the worker's thread holds the lock, except during a call to a task.</b> A stand-in that gets the lock may
- * therefore use the worker and all its other tasks. If the call returns meanwhile, the worker's thread waits for the
- * lock, and must then expect those tasks to be closed.
+ * <p><b>Rule: whichever thread acts for the worker holds the lock, except during a call to a task.</b> A stand-in that gets the
+ * lock may therefore use the worker and all tasks that are not being called, even if another stand-in hangs in one. If its own
+ * call returns meanwhile, the worker's thread waits for the stand-ins' calls, and must then expect those tasks to be closed.
  *
  * <p>Thread-safe. A worker without a thread of its own takes no lock, and has no stand-in.
  */
@@ -22,10 +27,16 @@ final class StandIn {
 
     private final ReentrantLock lock = new ReentrantLock();
 
-    /** The calls to the occupant that the stand-in has left to the worker's thread. */
-    private final Queue<Runnable> postponed = new ArrayDeque<>();
+    private final Condition callEnded = lock.newCondition();
+    private final Set<TaskId> calledByStandIns = new HashSet<>();
+
+    /** The calls that are left to the thread which is already calling the task. */
+    private final ListMultimap<TaskId, Runnable> postponed = ArrayListMultimap.create();
 
     private @Nullable Thread worker;
+
+    // Volatile: set by each new stand-in, which ends the one before.
+    private volatile @Nullable Thread latest;
 
     // Volatile: written under the lock, read by any thread.
     private volatile @Nullable TaskId occupant;
@@ -41,10 +52,10 @@ final class StandIn {
         }
     }
 
-    /** Makes a call to a task, after the one that the worker's thread may still be making. */
+    /** Makes a call to a task, after the one that another thread may still be making. */
     void run(TaskId task, Runnable call) {
-        if (isOccupant(task)) {
-            postponed.add(call);
+        if (isCalled(task)) {
+            postponed.put(task, call);
         } else {
             call(task, () -> {
                 call.run();
@@ -53,25 +64,45 @@ final class StandIn {
         }
     }
 
-    /** Makes a call to a task that is not the occupant, and returns its result. */
+    /** Makes a call to a task that is not being called, and returns its result. */
     @SuppressWarnings("LockNotBeforeTry") // the lock is released for the try block
     boolean call(TaskId task, BooleanSupplier call) {
-        if (Thread.currentThread() != worker) {
+        if (!lock.isHeldByCurrentThread()) {
             return call.getAsBoolean();
         }
         boolean result;
-        occupant = task;
+        callBegins(task);
         lock.unlock();
         try {
             result = call.getAsBoolean();
         } finally {
             lock.lock();
-            occupant = null;
+            callEnds(task);
         }
-        if (!postponed.isEmpty()) {
-            run(task, postponed.remove());
+        if (postponed.containsKey(task)) {
+            run(task, postponed.get(task).remove(0));
         }
         return result;
+    }
+
+    private void callBegins(TaskId task) {
+        if (Thread.currentThread() == worker) {
+            occupant = task;
+        } else {
+            calledByStandIns.add(task);
+        }
+    }
+
+    private void callEnds(TaskId task) {
+        if (Thread.currentThread() == worker) {
+            while (!calledByStandIns.isEmpty()) {
+                callEnded.awaitUninterruptibly();
+            }
+            occupant = null;
+        } else {
+            calledByStandIns.remove(task);
+            callEnded.signal();
+        }
     }
 
     /** Returns the task that the worker's thread is calling, if any. */
@@ -79,12 +110,20 @@ final class StandIn {
         return Optional.ofNullable(occupant);
     }
 
-    boolean isOccupant(TaskId task) {
-        return task.equals(occupant);
+    /** Returns whether a thread is calling the task. For the thread that acts for the worker. */
+    boolean isCalled(TaskId task) {
+        return task.equals(occupant) || calledByStandIns.contains(task);
     }
 
-    /** Takes a step as the stand-in, and returns its result; false if no task occupies the worker, or it has a stand-in. */
-    boolean tryStep(BooleanSupplier step) {
+    /** Takes steps as a stand-in until one returns false, no task occupies the worker, or another stand-in begins. */
+    void act(BooleanSupplier step) {
+        latest = Thread.currentThread();
+        while (latest == Thread.currentThread() && tryStep(step)) {
+            Pause.forMs(Task.TURN_MS);
+        }
+    }
+
+    private boolean tryStep(BooleanSupplier step) {
         if (!lock.tryLock()) {
             return false;
         }
@@ -95,8 +134,8 @@ final class StandIn {
         }
     }
 
-    /** Returns whether the calling thread is the stand-in. */
+    /** Returns whether the calling thread is a stand-in. */
     boolean isCurrent() {
-        return lock.isHeldByCurrentThread() && Thread.currentThread() != worker;
+        return Thread.currentThread() != worker && Owner.isCaller(worker);
     }
 }

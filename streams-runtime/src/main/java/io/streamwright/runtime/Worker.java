@@ -5,7 +5,6 @@ import com.google.common.math.LongMath;
 import io.streamwright.assign.TaskSpec;
 import io.streamwright.loop.LastSteps;
 import io.streamwright.loop.Mailbox;
-import io.streamwright.loop.Pause;
 import io.streamwright.metrics.MetricGroup;
 import io.streamwright.metrics.WorkerMeter;
 import io.streamwright.processor.TaskId;
@@ -238,9 +237,7 @@ final class Worker {
 
     /** Commits, closes and releases the revoked tasks on the calling thread, while one task occupies the worker's. Thread-safe. */
     void releaseAroundOccupant() {
-        while (standIn.tryStep(this::stepRevokedTasks)) {
-            Pause.forMs(Task.TURN_MS);
-        }
+        standIn.act(this::stepRevokedTasks);
     }
 
     /** Returns whether a task is still closing. */
@@ -249,7 +246,7 @@ final class Worker {
         boolean anyOpen = false;
         for (ScheduledTask scheduled : round) {
             Task task = scheduled.task();
-            if (leaving.containsKey(task.id()) && !standIn.isOccupant(task.id())) {
+            if (leaving.containsKey(task.id()) && !standIn.isCalled(task.id())) {
                 scheduled.ifOpen(open -> open.step(nowMs()));
                 report(scheduled, nowMs());
                 anyOpen |= !task.isClosed();
@@ -439,7 +436,7 @@ final class Worker {
     private void releaseClosedTasks() {
         for (TaskId id : List.copyOf(leaving.keySet())) {
             Task task = task(id);
-            if (task != null && !standIn.isOccupant(id) && task.isClosed() && !closing) {
+            if (task != null && !standIn.isCalled(id) && task.isClosed() && !closing) {
                 forget(id);
                 release(id);
             }

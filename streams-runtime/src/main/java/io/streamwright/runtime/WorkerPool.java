@@ -305,9 +305,10 @@ final class WorkerPool implements TaskHolder {
         }
     }
 
+    /** A move reopens the task, which could empty a store without a changelog. */
     private synchronized void returnRecoveredTasks() {
         for (TaskId task : extraWorkers.keySet()) {
-            if (!slow.isSlow(task) && !leaving.contains(task)) {
+            if (!slow.isSlow(task) && !leaving.contains(task) && engine.canRestore(spec(task))) {
                 move(Map.of(task, idlest(workers, Map.of())));
                 endExtraWorker(task);
             }

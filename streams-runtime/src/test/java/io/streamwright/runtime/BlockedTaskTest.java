@@ -4,12 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
+import io.streamwright.kstream.Materialized;
 import io.streamwright.processor.PunctuationType;
 import io.streamwright.processor.api.ContextualFixedKeyProcessor;
 import io.streamwright.processor.api.FixedKeyProcessorContext;
 import io.streamwright.processor.api.FixedKeyRecord;
+import io.streamwright.processor.api.Processor;
+import io.streamwright.processor.api.Record;
+import io.streamwright.state.KeyValueStore;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.kafka.common.utils.Bytes;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,6 +26,8 @@ final class BlockedTaskTest extends StandstillFixture {
 
     private final String other = id + "-other";
     private final String output = id + "-out";
+    private final StreamsBuilder builder = new StreamsBuilder();
+    private final Materialized<String, Long, KeyValueStore<Bytes, byte[]>> slowCounts = Materialized.as("slow");
     private final Gate gate = new Gate();
     private final AtomicBoolean isBlocked = new AtomicBoolean();
 
@@ -57,6 +64,42 @@ final class BlockedTaskTest extends StandstillFixture {
         }
     }
 
+    @Test
+    void secondTaskBlocksWhileItMoves_thirdGoesOn() throws Exception {
+        connect("memory:" + id);
+        harness.createTopic("second", 1);
+        builder.stream("second").process(() -> new Processor<Object, Object, Void, Void>() {
+            @Override
+            public void process(Record<Object, Object> record) {}
+
+            @Override
+            public void close() {
+                if (isBlocked.get()) {
+                    gate.pass();
+                }
+            }
+        });
+        try (StreamsApp app = app(blockingIn(Place.COMMIT), "disk", "max.poll.interval.ms", "500");
+                gate) {
+            checkIsolation(app);
+        }
+    }
+
+    @Test
+    void taskWithAnUnloggedStoreHasRecovered_keepsItsRows() throws Exception {
+        connect("memory:" + id);
+        slowCounts.withStoreType(Materialized.StoreType.IN_MEMORY).withLoggingDisabled();
+        try (StreamsApp app = app(blockingIn(Place.RECORD), "disk", "max.poll.interval.ms", "200");
+                gate) {
+            checkIsolation(app);
+
+            soon().during(Duration.ofSeconds(4))
+                    .until(() -> app.metadataForLocalThreads().size() > 1);
+            harness.write(input, "slow", "1");
+            awaitCount("slow=2@0");
+        }
+    }
+
     private void checkIsolation(StreamsApp app) throws InterruptedException {
         harness.write(other, "fast", "1");
         harness.write(input, "slow", "1");
@@ -81,11 +124,10 @@ final class BlockedTaskTest extends StandstillFixture {
     private Topology blockingIn(Place place) {
         harness.createTopic(other, 1);
         harness.createTopic(output, 1);
-        var builder = new StreamsBuilder();
         builder.<String, String>stream(input)
                 .processValues(() -> new Blocking(place))
                 .groupByKey()
-                .count()
+                .count(slowCounts)
                 .toStream()
                 .peek((key, count) -> blockIf(place == Place.COMMIT))
                 .mapValues(count -> count.toString())
