@@ -36,6 +36,14 @@ public interface LogClient extends AutoCloseable {
         return openReader(options);
     }
 
+    /** Hints that bounded readers with these options may read a topic later, so that a log can connect beforehand. Does not block. */
+    default void prepareReader(ReaderOptions options, String topic) {}
+
+    /** Returns whether brokers have recently held back records from this client's readers because of a quota. */
+    default boolean isThrottled() {
+        return false;
+    }
+
     /**
      * Opens a transactional producer. Like {@code initTransactions()}, it fences the previous producer with the same
      * transactional id and commits or aborts its last transaction. It then waits until the outcome is visible to

@@ -103,7 +103,7 @@ final class Engine {
                 () -> layout.get().tasks(),
                 settings.applicationId(),
                 time,
-                log.topics(),
+                log,
                 services.clock(),
                 membership::requestRound,
                 background);

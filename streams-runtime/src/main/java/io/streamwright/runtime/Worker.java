@@ -364,11 +364,13 @@ final class Worker {
         engine.purge().purgeIfDue(nowMs);
         releaseClosedTasks();
         reportReady();
-        if (ready && arriving.isEmpty()) {
-            restorer.closeIfIdle();
-        }
+        restorer.closeIfIdle(this::isOpening);
         meter.report(state());
         return busy;
+    }
+
+    private boolean isOpening(int subTopology) {
+        return tasks().stream().anyMatch(task -> task.id().subtopology() == subTopology && !task.isStarted());
     }
 
     private boolean checkOwnership() {

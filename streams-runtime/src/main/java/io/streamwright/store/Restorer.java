@@ -1,6 +1,7 @@
 package io.streamwright.store;
 
 import com.google.common.collect.Comparators;
+import com.google.common.collect.Maps;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.client.PartitionLookups;
 import io.streamwright.loop.LastSteps;
@@ -11,13 +12,13 @@ import io.streamwright.store.changelog.RestoreTracker;
 import io.streamwright.store.snapshot.Snapshots;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Future;
+import java.util.function.IntPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,7 +43,9 @@ public final class Restorer implements AutoCloseable {
     private final PartitionLookups lookups;
     private final Optional<Snapshots> snapshots;
     private final Map<Integer, ChangelogReader> readersBySubTopology = new TreeMap<>();
-    private final Set<RestoreProcess> running = new HashSet<>();
+
+    /** The sub-topology of each unfinished process. */
+    private final Map<RestoreProcess, Integer> running = new HashMap<>();
     /** Grows while polls return nothing, so that a flowing restore loses little time and a stalled one costs little. */
     private long waitMs;
 
@@ -78,7 +81,7 @@ public final class Restorer implements AutoCloseable {
                 options.clock());
         TaskReplica.allOf(stores).forEach(follower::add);
         var process = new RestoreProcess(stores, tracker, follower, prerequisite, running::remove, this);
-        running.add(process);
+        running.put(process, options.taskId().subtopology());
         waitMs = 0;
         return process;
     }
@@ -110,11 +113,16 @@ public final class Restorer implements AutoCloseable {
         return running.isEmpty() ? otherwiseMs : Math.min(waitMs, otherwiseMs);
     }
 
-    /** Closes the consumers unless a task is restoring. A failure is only logged, since it affects no task. */
-    public void closeIfIdle() {
-        if (running.isEmpty() && !readersBySubTopology.isEmpty()) {
+    /**
+     * Closes the consumers of the sub-topologies in which no task is restoring, since another may be waiting for their connections. A
+     * failure is only logged, since it affects no task.
+     *
+     * @param isOpening tells whether a sub-topology has a task that is yet to restore
+     */
+    public void closeIfIdle(IntPredicate isOpening) {
+        if (!readersBySubTopology.isEmpty()) {
             try {
-                close();
+                close(Maps.filterKeys(readersBySubTopology, id -> !running.containsValue(id) && !isOpening.test(id)));
             } catch (RuntimeException e) {
                 LOG.warn("closing an idle restore consumer failed", e);
             }
@@ -123,9 +131,13 @@ public final class Restorer implements AutoCloseable {
 
     @Override
     public void close() {
+        close(readersBySubTopology);
+    }
+
+    private static void close(Map<Integer, ChangelogReader> readers) {
         List<Runnable> steps = new ArrayList<>();
-        readersBySubTopology.values().forEach(reader -> steps.add(reader::close));
-        readersBySubTopology.clear();
+        readers.values().forEach(reader -> steps.add(reader::close));
+        readers.clear();
         LastSteps.take(steps);
     }
 }

@@ -65,6 +65,16 @@ final class FaultyLogClient implements LogClient {
     }
 
     @Override
+    public void prepareReader(ReaderOptions options, String topic) {
+        log.prepareReader(options, topic);
+    }
+
+    @Override
+    public boolean isThrottled() {
+        return log.isThrottled();
+    }
+
+    @Override
     public TransactionalWriter openWriter(WriterOptions options) {
         return openWriter(options, Set.of(), Optional.empty());
     }

@@ -72,11 +72,11 @@ final class RestorerTest {
         RestoreProcess first = start(0, 1);
         RestoreProcess second = start(1, 1);
         run(List.of(first));
-        restorer.closeIfIdle();
+        restorer.closeIfIdle(any -> false);
         assertThat(log.readersClosed).isZero();
 
         run(List.of(second));
-        restorer.closeIfIdle();
+        restorer.closeIfIdle(any -> false);
 
         assertThat(log.readersClosed).isOne();
         assertThat(run(List.of(start(2, 1)))).hasSize(1);

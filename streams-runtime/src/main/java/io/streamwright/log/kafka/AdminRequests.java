@@ -44,6 +44,7 @@ final class AdminRequests {
     private @Nullable KafkaFuture<Collection<Node>> listing;
     private Set<Node> brokers = Set.of();
     private int changes;
+    private long listedMs;
 
     /** The time of the slowest recent success. It halves with each faster one. */
     private long responseMs;
@@ -138,9 +139,10 @@ final class AdminRequests {
         return changes;
     }
 
-    /** Keeps one listing in flight for all waiting threads. */
+    /** Shares one listing among all waiting threads, so that a queue of late requests does not multiply them. */
     private synchronized void listBrokers() {
-        if (listing == null || listing.isDone()) {
+        if (listing == null || (listing.isDone() && clock.monotonicMs() - listedMs >= lateAfterMs())) {
+            listedMs = clock.monotonicMs();
             listing = admin.describeCluster(new DescribeClusterOptions().timeoutMs(timeoutMs()))
                     .nodes()
                     .thenApply(this::listed);

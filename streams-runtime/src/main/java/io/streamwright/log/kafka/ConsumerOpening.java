@@ -2,7 +2,6 @@ package io.streamwright.log.kafka;
 
 import com.google.common.primitives.Longs;
 import io.streamwright.loop.Clock;
-import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -25,7 +24,8 @@ final class ConsumerOpening implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ConsumerOpening.class);
     private static final long MAX_BACKOFF_MS = 4_000;
 
-    private final Supplier<Consumer<byte[], byte[]>> factory;
+    private final Supplier<ReaderConsumers.Kind> kind;
+    private final ReaderConsumers.Source source;
     private final Executor calls;
     private final Clock clock;
 
@@ -37,8 +37,9 @@ final class ConsumerOpening implements AutoCloseable {
     private long startedAtMs;
     private long backoffMs = FIRST_BACKOFF_MS;
 
-    ConsumerOpening(Supplier<Consumer<byte[], byte[]>> factory, Executor calls, Clock clock) {
-        this.factory = factory;
+    ConsumerOpening(Supplier<ReaderConsumers.Kind> kind, ReaderConsumers.Source source, Executor calls, Clock clock) {
+        this.kind = kind;
+        this.source = source;
         this.calls = calls;
         this.clock = clock;
     }
@@ -80,7 +81,7 @@ final class ConsumerOpening implements AutoCloseable {
 
     private void attempt(Set<TopicPartition> partitions) {
         try {
-            Consumer<byte[], byte[]> created = factory.get();
+            Consumer<byte[], byte[]> created = source.open(kind.get());
             if (keep(created) && !partitions.isEmpty()) {
                 var unused = created.endOffsets(partitions);
             }
@@ -108,7 +109,7 @@ final class ConsumerOpening implements AutoCloseable {
         Consumer<byte[], byte[]> unwanted = consumer;
         consumer = null;
         if (unwanted != null) {
-            VersionedCalls.close(unwanted, Duration.ZERO);
+            source.release(unwanted);
         }
     }
 

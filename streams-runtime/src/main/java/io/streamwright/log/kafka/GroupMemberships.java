@@ -17,14 +17,13 @@ import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.MemberDescription;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.GroupAuthorizationException;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.GroupMaxSizeReachedException;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.InvalidGroupIdException;
-import org.apache.kafka.common.errors.RetriableException;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,16 +43,14 @@ final class GroupMemberships implements AutoCloseable {
     private final Admin admin;
     private final Clock clock;
     private final Map<String, Membership> taken = new ConcurrentHashMap<>();
-
-    // Both guarded by this.
-    private @Nullable Admin confirmer;
-    private boolean isClosed;
+    private final FurtherAdmin confirmer;
 
     GroupMemberships(KafkaLogSettings settings, KafkaClients clients, Admin admin, Clock clock) {
         this.settings = settings;
         this.clients = clients;
         this.admin = admin;
         this.clock = clock;
+        this.confirmer = new FurtherAdmin(clients, "member", settings.admin());
     }
 
     /**
@@ -187,24 +184,15 @@ final class GroupMemberships implements AutoCloseable {
     @Override
     public void close() {
         taken.values().forEach(entry -> entry.membership.ifPresent(KafkaMembership::close));
-        closeConfirmer();
+        confirmer.close();
     }
 
-    private synchronized Admin confirmer() {
-        if (confirmer == null && !isClosed) {
-            try {
-                confirmer = clients.openAdmin("member");
-            } catch (RetriableException failure) {
-                LOG.debug("the membership is confirmed with the first admin client", failure);
-            }
-        }
-        return confirmer == null ? admin : confirmer;
-    }
-
-    private synchronized void closeConfirmer() {
-        isClosed = true;
-        if (confirmer != null) {
-            clients.release(confirmer);
+    private Admin confirmer() {
+        try {
+            return confirmer.get();
+        } catch (KafkaException failure) {
+            LOG.debug("the membership is confirmed with the first admin client", failure);
+            return admin;
         }
     }
 

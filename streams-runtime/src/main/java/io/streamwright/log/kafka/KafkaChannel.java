@@ -34,9 +34,7 @@ final class KafkaChannel implements Peers.Channel {
             throw failure;
         }
         consumer.assign(partitions);
-        this.throttleTime = consumer.metrics().values().stream()
-                .filter(metric -> metric.metricName().name().equals("fetch-throttle-time-max"))
-                .findAny();
+        this.throttleTime = KafkaReader.throttleTimeOf(consumer);
     }
 
     @Override

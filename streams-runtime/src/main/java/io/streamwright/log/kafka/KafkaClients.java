@@ -76,12 +76,12 @@ final class KafkaClients implements KafkaClientSupplier, AutoCloseable {
     }
 
     /** Creates a further admin client, whose client id ends in {@code -purpose}. Pass it to {@link #release} in the end. */
-    Admin openAdmin(String purpose) {
-        return getAdmin(adminSettings(purpose));
+    Admin openAdmin(String purpose, Map<String, Object> config) {
+        return getAdmin(named(purpose, config));
     }
 
-    private Map<String, Object> adminSettings(String purpose) {
-        Map<String, Object> config = settings.admin();
+    private static Map<String, Object> named(String purpose, Map<String, Object> adminSettings) {
+        Map<String, Object> config = new HashMap<>(adminSettings);
         config.put(CLIENT_ID_CONFIG, config.get(CLIENT_ID_CONFIG) + "-" + purpose);
         return config;
     }
@@ -180,7 +180,7 @@ final class KafkaClients implements KafkaClientSupplier, AutoCloseable {
     }
 
     private boolean firstSettingsWork() {
-        Map<String, Object> config = adminSettings("check");
+        Map<String, Object> config = named("check", settings.admin());
         config.remove(DEFERRED_RESOLUTION);
         try {
             release(ClassLoading.call(() -> supplier.getAdmin(config)));

@@ -62,7 +62,10 @@ final class KafkaLogClient implements LogClient {
     private final KafkaClients clients;
     private final Admin admin;
     private final AdminRequests requests;
-    private final PurgeAdmin purgeAdmin;
+
+    /** A leader holds {@code DeleteRecords}, and so its connection, until even the replicas that are out of sync have deleted. */
+    private final FurtherAdmin purgeAdmin;
+
     private final KafkaTopics topics;
     private final TopicLimits limits;
     private final OffsetLimits offsetLimits;
@@ -71,6 +74,7 @@ final class KafkaLogClient implements LogClient {
     private final TransactionLogCheck transactionLog;
     private final BlockingCalls blockingCalls;
     private final Set<KafkaReader> readers = ConcurrentHashMap.newKeySet();
+    private final Map<ReaderOptions, SpareConsumer> spares = new ConcurrentHashMap<>();
     private final Set<KafkaWriter> writers = ConcurrentHashMap.newKeySet();
     private final ProducerStarts producerStarts = new ProducerStarts();
     private final MetricsPush push = new MetricsPush();
@@ -85,7 +89,7 @@ final class KafkaLogClient implements LogClient {
         this.clock = clock;
         this.admin = clients.admin();
         this.requests = new AdminRequests(admin, settings.adminTimeoutMs(), clock);
-        this.purgeAdmin = new PurgeAdmin(clients);
+        this.purgeAdmin = new FurtherAdmin(clients, "purge", settings.backgroundAdmin());
         this.ends = new TransactionEnds(requests, clock);
         this.transactionLog = new TransactionLogCheck(admin, requests.timeoutMs());
         NewTopics newTopics = new NewTopics(clock);
@@ -150,14 +154,16 @@ final class KafkaLogClient implements LogClient {
         Map<String, Object> config = settings.reader(options, isBounded, number);
         Optional<Map<String, Object>> busy = KafkaLogSettings.busyReader(config);
         KafkaReader[] opened = new KafkaReader[1];
+        ReaderConsumers.Source source = kind -> consumer(
+                options.purpose(),
+                switch (kind) {
+                    case MAIN -> config;
+                    case BUSY -> busy.orElseThrow();
+                    case SLOW_LINK -> settings.slowLinkReader(options, isBounded, number);
+                });
+        SpareConsumer spare = isBounded ? spares.get(options) : null;
         var consumers = new ReaderConsumers(
-                kind -> consumer(
-                        options.purpose(),
-                        switch (kind) {
-                            case MAIN -> config;
-                            case BUSY -> busy.orElseThrow();
-                            case SLOW_LINK -> settings.slowLinkReader(options, isBounded, number);
-                        }),
+                spare == null ? source : spare.before(source),
                 busy.isPresent() && options.purpose() == ReaderOptions.Purpose.INPUT,
                 blockingCalls,
                 clock);
@@ -173,6 +179,22 @@ final class KafkaLogClient implements LogClient {
         opened[0] = reader;
         readers.add(reader);
         return reader;
+    }
+
+    @Override
+    public void prepareReader(ReaderOptions options, String topic) {
+        checkOpen();
+        spares.computeIfAbsent(options, this::newSpare).follow(topic);
+    }
+
+    private SpareConsumer newSpare(ReaderOptions options) {
+        Map<String, Object> config = settings.reader(options, /* isBounded= */ true, readersOpened.incrementAndGet());
+        return new SpareConsumer(() -> consumer(options.purpose(), config), requests, blockingCalls);
+    }
+
+    @Override
+    public boolean isThrottled() {
+        return readers.stream().anyMatch(KafkaReader::isThrottled);
     }
 
     private Consumer<byte[], byte[]> consumer(ReaderOptions.Purpose purpose, Map<String, Object> config) {
@@ -373,6 +395,7 @@ final class KafkaLogClient implements LogClient {
         List<Runnable> steps = new ArrayList<>();
         steps.add(memberships::close);
         readers.forEach(reader -> steps.add(reader::closeFromOutside));
+        spares.values().forEach(spare -> steps.add(spare::close));
         writers.forEach(writer -> steps.add(writer::close));
         steps.add(blockingCalls::close);
         steps.add(ends::close);

@@ -97,9 +97,15 @@ record KafkaLogSettings(String address, Map<String, ?> config) {
     }
 
     Map<String, Object> admin() {
+        Map<String, Object> settings = backgroundAdmin();
+        settings.putIfAbsent(AdminClientConfig.METADATA_MAX_AGE_CONFIG, BROKER_LIST_MAX_AGE_MS);
+        return settings;
+    }
+
+    /** Returns the settings of an admin client for which nothing waits, and which therefore need not poll the list of brokers. */
+    Map<String, Object> backgroundAdmin() {
         Map<String, Object> settings = clients().admin(clientName() + "-admin");
         settings.putIfAbsent(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, REQUEST_TIMEOUT_MS);
-        settings.putIfAbsent(AdminClientConfig.METADATA_MAX_AGE_CONFIG, BROKER_LIST_MAX_AGE_MS);
         return settings;
     }
 

@@ -137,6 +137,20 @@ final class KafkaReader implements LogReader {
         return Lists.transform(consumers.all(), Consumer::metrics);
     }
 
+    /** Returns whether a broker has throttled a fetch within the window of the consumer's metrics. Thread-safe. */
+    boolean isThrottled() {
+        return consumer()
+                .flatMap(KafkaReader::throttleTimeOf)
+                .filter(metric -> ((Number) metric.metricValue()).longValue() > 0)
+                .isPresent();
+    }
+
+    static Optional<? extends Metric> throttleTimeOf(Consumer<?, ?> consumer) {
+        return consumer.metrics().values().stream()
+                .filter(metric -> metric.metricName().name().equals("fetch-throttle-time-max"))
+                .findAny();
+    }
+
     @Override
     public void assign(Collection<TopicPartition> partitions) {
         checkOpen();

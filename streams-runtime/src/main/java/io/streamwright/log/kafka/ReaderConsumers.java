@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.common.KafkaException;
@@ -50,7 +49,7 @@ final class ReaderConsumers {
     private static final Logger LOG = LoggerFactory.getLogger(ReaderConsumers.class);
     private static final long NEVER = Long.MAX_VALUE;
 
-    private final Function<Kind, Consumer<byte[], byte[]>> factory;
+    private final Source source;
     private final ConsumerOpening mainOpening;
     private final ConsumerOpening busyOpening;
     private final CutOffFetches cutOffs;
@@ -83,20 +82,19 @@ final class ReaderConsumers {
      * @param usesBusy false if the main consumer is to do all fetches
      * @param calls creates the consumers
      */
-    ReaderConsumers(Function<Kind, Consumer<byte[], byte[]>> factory, boolean usesBusy, Executor calls, Clock clock) {
-        this.factory = factory;
+    ReaderConsumers(Source source, boolean usesBusy, Executor calls, Clock clock) {
+        this.source = source;
         this.usesBusy = usesBusy;
         this.clock = clock;
-        this.mainOpening =
-                new ConsumerOpening(() -> factory.apply(isLinkSlow ? Kind.SLOW_LINK : Kind.MAIN), calls, clock);
-        this.busyOpening = new ConsumerOpening(() -> factory.apply(Kind.BUSY), calls, clock);
+        this.mainOpening = new ConsumerOpening(() -> isLinkSlow ? Kind.SLOW_LINK : Kind.MAIN, source, calls, clock);
+        this.busyOpening = new ConsumerOpening(() -> Kind.BUSY, source, calls, clock);
         this.cutOffs = new CutOffFetches(clock);
     }
 
     /** Creates the main consumer on this thread, so that a wrong setting shows at once. {@link #tryOpen} retries other failures. */
     void openNow() {
         try {
-            main = factory.apply(Kind.MAIN);
+            main = source.open(Kind.MAIN);
             active = main;
         } catch (RetriableException failure) {
             LOG.warn("a consumer will be opened later: {}", failure.toString());
@@ -175,7 +173,7 @@ final class ReaderConsumers {
         main = null;
         busy = null;
         busyOpening.close();
-        old.forEach(consumer -> VersionedCalls.close(consumer, Duration.ZERO));
+        old.forEach(source::release);
         return true;
     }
 
@@ -236,7 +234,7 @@ final class ReaderConsumers {
         if (opened != null && opened != active && nowMs - changedAtMs >= CLOSE_AFTER_MS) {
             busy = null;
             restingPositions = Map.of();
-            VersionedCalls.close(opened, Duration.ZERO);
+            source.release(opened);
         }
     }
 
@@ -244,7 +242,16 @@ final class ReaderConsumers {
     void close() {
         mainOpening.close();
         busyOpening.close();
-        all().forEach(consumer -> VersionedCalls.close(consumer, Duration.ZERO));
+        all().forEach(source::release);
+    }
+
+    /** Provides a reader's consumers. Thread-safe. */
+    interface Source {
+        Consumer<byte[], byte[]> open(Kind kind);
+
+        default void release(Consumer<byte[], byte[]> consumer) {
+            VersionedCalls.close(consumer, Duration.ZERO);
+        }
     }
 
     /** The variants of a reader's consumer. */

@@ -95,6 +95,7 @@ public final class ChangelogFollower implements AutoCloseable {
     /** Adds a store, which is positioned from the next step on. */
     public void add(Replica replica) {
         stores.put(replica, new Followed(replica));
+        replica.partitions().forEach(reader::prepare);
     }
 
     /** Stops reading a store's changelog. */

@@ -53,15 +53,24 @@ public final class ChangelogReader implements AutoCloseable {
     LogReader open() {
         LogReader current = consumer;
         if (current == null) {
-            current = log.openReader(
-                    new ReaderOptions(
-                            role == Role.GLOBAL ? Purpose.GLOBAL : Purpose.RESTORE,
-                            POLL_RECORDS,
-                            ReaderOptions.DEFAULT.maxPollBytes()),
-                    /* isBounded= */ role == Role.RESTORE);
+            current = log.openReader(options(), /* isBounded= */ role == Role.RESTORE);
             consumer = current;
         }
         return current;
+    }
+
+    private ReaderOptions options() {
+        return new ReaderOptions(
+                role == Role.GLOBAL ? Purpose.GLOBAL : Purpose.RESTORE,
+                POLL_RECORDS,
+                ReaderOptions.DEFAULT.maxPollBytes());
+    }
+
+    /** Tells the log of a store's changelog, from which tasks that arrive later will restore too. */
+    void prepare(TopicPartition changelog) {
+        if (role != Role.GLOBAL) {
+            log.prepareReader(options(), changelog.topic());
+        }
     }
 
     /** Starts to fetch at the cursors' positions. After a failure, the caller must {@link #remove} them. */

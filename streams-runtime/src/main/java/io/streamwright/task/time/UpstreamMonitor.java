@@ -4,7 +4,7 @@ import com.google.common.collect.Sets;
 import com.google.common.primitives.Longs;
 import com.google.common.util.concurrent.Futures;
 import io.streamwright.assign.TaskSpec;
-import io.streamwright.log.LogTopics;
+import io.streamwright.log.LogClient;
 import io.streamwright.loop.Clock;
 import io.streamwright.task.input.SavedTimes;
 import io.streamwright.topology.Blueprint;
@@ -61,10 +61,14 @@ public final class UpstreamMonitor {
      */
     private static final long CATCH_UP_RECORDS = 200_000;
 
+    /** Brokers return no records while a quota is exceeded, but answer these queries, which would thus starve the tasks. */
+    private static final int THROTTLED_FACTOR = 10;
+
     private final Supplier<List<TaskSpec>> tasks;
     private final Map<Integer, TimedNodes> timedNodes;
     private final String applicationId;
     private final Clock clock;
+    private final LogClient log;
     private final OffsetReader reader;
     private final @Nullable Executor background;
     private final AtomicReference<Future<Long>> lastRefresh = new AtomicReference<>(Futures.immediateFuture(0L));
@@ -80,6 +84,7 @@ public final class UpstreamMonitor {
     private volatile Progress latest = Progress.NONE;
     private volatile long readAtMs = Long.MIN_VALUE;
     private volatile long changedAtMs;
+    private volatile boolean isThrottled;
     private volatile long shortestIntervalMs = INTERVAL_MS;
     private volatile long longestIntervalMs = SLOW_INTERVAL_MS;
 
@@ -95,14 +100,15 @@ public final class UpstreamMonitor {
             Supplier<List<TaskSpec>> tasks,
             String applicationId,
             TimeSettings settings,
-            LogTopics topics,
+            LogClient log,
             Clock clock,
             Runnable requestRebalance,
             @Nullable Executor background) {
         this.tasks = tasks;
         this.applicationId = applicationId;
         this.clock = clock;
-        this.reader = new OffsetReader(topics, applicationId, clock, requestRebalance);
+        this.log = log;
+        this.reader = new OffsetReader(log.topics(), applicationId, clock, requestRebalance);
         this.background = background;
         this.timedNodes = topology.subTopologies().stream()
                 .collect(Collectors.toMap(SubTopology::id, part -> TimedNodes.of(part, topology, applicationId)));
@@ -140,7 +146,8 @@ public final class UpstreamMonitor {
     Progress latest(long nowMs, boolean isUrgent) {
         long shortestMs = isUrgent ? shortestIntervalMs : SLOW_INTERVAL_MS;
         long grownMs = (nowMs - changedAtMs - GROWS_AFTER_MS) / 4;
-        long dueMs = readAtMs + Longs.constrainToRange(grownMs, shortestMs, longestIntervalMs);
+        long intervalMs = Longs.constrainToRange(grownMs, shortestMs, longestIntervalMs);
+        long dueMs = readAtMs + Math.max(intervalMs, isThrottled ? THROTTLED_FACTOR * shortestMs : 0);
         Future<Long> last = lastRefresh.get();
         if (background != null && nowMs >= dueMs && last.isDone()) {
             var next = new FutureTask<>(this::refresh);
@@ -183,6 +190,7 @@ public final class UpstreamMonitor {
             longestIntervalMs = SLOW_INTERVAL_MS;
             return latest.version() + 1;
         } finally {
+            isThrottled = log.isThrottled();
             readAtMs = clock.monotonicMs();
         }
     }

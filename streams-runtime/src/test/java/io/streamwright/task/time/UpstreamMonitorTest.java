@@ -13,6 +13,7 @@ import io.streamwright.kstream.Grouped;
 import io.streamwright.kstream.Suppressed;
 import io.streamwright.kstream.TimeWindows;
 import io.streamwright.log.FetchedRecords;
+import io.streamwright.log.LogClient;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.OffsetQuery;
@@ -76,6 +77,7 @@ class UpstreamMonitorTest {
     private int startOffsetRequests;
     private Object requestedPartitions;
     private boolean holdsResults;
+    private boolean isThrottled;
 
     private LongUnaryOperator dueMs = newestMs -> newestMs + 1;
     private OperatorClock operatorClock;
@@ -109,7 +111,9 @@ class UpstreamMonitorTest {
                 () -> tasks,
                 "app",
                 new TimeSettings(true, IDLE_MS, -1, -1, null, commitIntervalMs, true),
-                topics(),
+                Reflection.newProxy(
+                        LogClient.class,
+                        (proxy, method, arguments) -> method.getName().equals("topics") ? topics() : isThrottled),
                 clock,
                 () -> rebalances++,
                 Runnable::run);
@@ -212,6 +216,13 @@ class UpstreamMonitorTest {
         layOutSources(partitions);
 
         assertThat(samplesDuring(1_000)).isEqualTo(perSecond);
+    }
+
+    @Test
+    void throttledInstance_samplesOnceASecond() {
+        isThrottled = true;
+
+        assertThat(samplesDuring(1_000)).isOne();
     }
 
     @Test

@@ -1,35 +1,37 @@
 package io.streamwright.log.kafka;
 
+import java.util.Map;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The admin client that deletes records, which is opened when it is first needed.
- *
- * <p>A leader holds {@code DeleteRecords} until every replica on a live broker has deleted, even one that is out of sync, and
- * meanwhile answers nothing else on that connection. So no other request may share this client.
+ * An admin client for requests that must not share connections with others. It is opened when it is first needed.
  *
  * <p>Thread-safe: one lock.
  */
-final class PurgeAdmin implements Supplier<Admin>, AutoCloseable {
+final class FurtherAdmin implements Supplier<Admin>, AutoCloseable {
     private final KafkaClients clients;
+    private final String purpose;
+    private final Map<String, Object> config;
 
     private @Nullable Admin admin;
     private boolean isClosed;
 
-    PurgeAdmin(KafkaClients clients) {
+    FurtherAdmin(KafkaClients clients, String purpose, Map<String, Object> config) {
         this.clients = clients;
+        this.purpose = purpose;
+        this.config = config;
     }
 
     @Override
     public synchronized Admin get() {
         if (isClosed) {
-            throw new KafkaException("records cannot be deleted, because the client is closed");
+            throw new KafkaException("the " + purpose + " admin client is closed");
         }
         if (admin == null) {
-            admin = clients.openAdmin("purge");
+            admin = clients.openAdmin(purpose, config);
         }
         return admin;
     }
