@@ -127,7 +127,8 @@ final class RunningApp {
         cleanup.add(partitioner::close);
         services.localTasks().partitioner(partitioner);
 
-        var definitions = new TaskDefinitions(services, log, deployment.keyWatches(), deployment.fills());
+        var definitions = new TaskDefinitions(
+                services, log, deployment.keyWatches(), deployment.fills(), deployment.editedStores());
         var member = new LocalMember(
                 services,
                 config,

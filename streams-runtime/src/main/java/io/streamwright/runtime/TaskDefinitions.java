@@ -14,6 +14,7 @@ import io.streamwright.processor.TaskId;
 import io.streamwright.runtime.offsets.OffsetHistory;
 import io.streamwright.state.StoreBuilder;
 import io.streamwright.store.KeyWatch;
+import io.streamwright.store.RowEdits;
 import io.streamwright.store.TaskStore;
 import io.streamwright.task.GlobalTask;
 import io.streamwright.task.StandbyTask;
@@ -30,6 +31,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -45,12 +47,19 @@ final class TaskDefinitions {
     private final OffsetHistory offsetHistory;
     private final Optional<Tracing> tracing;
     private final Map<String, KeyWatch> keyWatches;
+    private final Set<String> editedStores;
 
     TaskDefinitions(AppServices services, LogClient log) {
-        this(services, log, Map.of(), new Fills(services.topology()));
+        this(services, log, Map.of(), new Fills(services.topology()), Set.of());
     }
 
-    TaskDefinitions(AppServices services, LogClient log, Map<String, KeyWatch> keyWatches, Fills fills) {
+    TaskDefinitions(
+            AppServices services,
+            LogClient log,
+            Map<String, KeyWatch> keyWatches,
+            Fills fills,
+            Set<String> editedStores) {
+        this.editedStores = editedStores;
         this.fills = fills;
         this.keyWatches = keyWatches;
         this.services = services;
@@ -128,6 +137,10 @@ final class TaskDefinitions {
             boolean writesChangelog =
                     changelog.isPresent() && node.sourceAsChangelog().isEmpty();
             stores.add(new TaskStore(node.builder(), changelog, writesChangelog, settings.extraRetentionMs()));
+            if (editedStores.contains(name)) {
+                stores.add(RowEdits.definitionFor(
+                        node.builder(), settings.applicationId(), spec.id().partition()));
+            }
         }
         return stores;
     }

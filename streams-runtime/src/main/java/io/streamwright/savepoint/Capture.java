@@ -75,7 +75,7 @@ record Capture(Inventory inventory, DraftDirectory draft, Consumer<String> progr
         // The older records of a key are a versioned store's history, and a store that is not described may be one.
         Set<String> compacted = Maps.filterEntries(
                         deployment,
-                        store -> store.getValue().isStore()
+                        store -> (store.getValue().isStore() || store.getValue().holdsEdits())
                                 && RecordedKinds.of(store.getKey(), store.getValue(), List.of()) != RowKind.VERSIONS)
                 .values()
                 .stream()
@@ -89,8 +89,15 @@ record Capture(Inventory inventory, DraftDirectory draft, Consumer<String> progr
                 offsets,
                 role == Role.REPARTITION || (withRows && role == Role.CHANGELOG),
                 compacted.contains(topic))));
-        return new Manifest(
-                id, Clock.system().nowMs(), deployment, topics, omissions(own, deployment), inventory.recorded());
+        return SavedEdits.withoutFinished(
+                new Manifest(
+                        id,
+                        Clock.system().nowMs(),
+                        deployment,
+                        topics,
+                        omissions(own, deployment),
+                        inventory.recorded()),
+                draft);
     }
 
     private SavedTopic save(

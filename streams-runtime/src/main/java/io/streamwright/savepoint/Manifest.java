@@ -15,6 +15,7 @@ import io.streamwright.bytes.FieldBytes;
 import io.streamwright.runtime.deployment.Deployment;
 import io.streamwright.runtime.deployment.RecordedTopics;
 import io.streamwright.runtime.deployment.StoreRecord;
+import io.streamwright.store.RowEdits;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -26,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.Uuid;
@@ -53,7 +55,10 @@ record Manifest(
     static final String DOUBT = "WARNING: the savepoint may be incomplete, because ";
 
     private static final byte[] MAGIC = "streamwright-savepoint\n".getBytes(UTF_8);
-    private static final int FORMAT = 1;
+    private static final int FIRST_FORMAT = 1;
+
+    /** The same layout, with {@link SavedEdits}. Other savepoints keep the first format, which earlier releases read. */
+    private static final int FORMAT = 2;
 
     Manifest {
         deployment = ImmutableSortedMap.copyOf(deployment);
@@ -73,11 +78,23 @@ record Manifest(
 
     /** Returns the changelogs of the described stores, by the names of those. */
     SortedMap<String, SavedTopic> changelogs() {
+        return changelogsOf(StoreRecord::isStore);
+    }
+
+    /** Returns the changelogs with forwarded edits, by the names of the edited stores. */
+    SortedMap<String, SavedTopic> edits() {
+        SortedMap<String, SavedTopic> edits = new TreeMap<>();
+        changelogsOf(StoreRecord::holdsEdits)
+                .forEach((name, topic) -> edits.put(RowEdits.editedBy(name).orElseThrow(), topic));
+        return edits;
+    }
+
+    private SortedMap<String, SavedTopic> changelogsOf(Predicate<StoreRecord> isWanted) {
         Map<String, SavedTopic> byName = Maps.uniqueIndex(topics(SavedTopic.Role.CHANGELOG), SavedTopic::name);
         SortedMap<String, SavedTopic> changelogs = new TreeMap<>();
         deployment.forEach((name, store) -> {
             SavedTopic topic = byName.get(store.topic());
-            if (store.isStore() && topic != null) {
+            if (isWanted.test(store) && topic != null) {
                 changelogs.put(name, topic);
             }
         });
@@ -104,7 +121,7 @@ record Manifest(
     byte[] toBytes() {
         ByteArrayDataOutput out = ByteStreams.newDataOutput();
         out.write(MAGIC);
-        out.writeInt(FORMAT);
+        out.writeInt(edits().isEmpty() ? FIRST_FORMAT : FORMAT);
         writeText(out, applicationId);
         out.writeLong(createdMs);
         writeMap(out, Maps.transformValues(deployment, store -> new String(store.toBytes(), UTF_8)));

@@ -77,6 +77,7 @@ final class Redistribution {
             deployment.put(
                     name, store.rescaled(changelog, input -> growth.of(input).after(), hashedInputs(name)));
         });
+        manifest.edits().forEach((name, edits) -> moved.put(edits.name(), moveEdits(name, edits)));
         int maxLength = log.topics().maxOffsetMetadataLength().orElse(SAFE_METADATA_LENGTH);
         topics.forEach((name, topic) -> moved.computeIfAbsent(name, any -> withNewPartitions(topic, maxLength)));
         return new Manifest(
@@ -120,6 +121,16 @@ final class Redistribution {
         };
         move.run();
         return changelog.withPartitions(targets.stream()
+                .map(file -> SavedTopic.Partition.of(file.finish()))
+                .toList());
+    }
+
+    private SavedTopic moveEdits(String store, SavedTopic edits) {
+        List<RecordFile.Writer> targets = Stream.generate(draft::newFile)
+                .limit(growth.ofTasks(requireNonNull(growth.used.get(store))).after())
+                .toList();
+        new RowMove(placementOf(store), directory, edits.files(), targets).edits();
+        return edits.withPartitions(targets.stream()
                 .map(file -> SavedTopic.Partition.of(file.finish()))
                 .toList());
     }

@@ -34,6 +34,11 @@ record RowMove(RowPlacement placement, Path directory, List<RecordFile> files, L
         forEach((row, former) -> add(row, row.key(), former));
     }
 
+    /** An edit has the changelog key of its row. */
+    void edits() {
+        forEach((edit, former) -> add(edit, keyOf(edit), former));
+    }
+
     void versions() {
         RecordFile.interleave(
                 files, directory, VersionedKeys::storeTimeOf, (row, former) -> add(row, row.key(), former));

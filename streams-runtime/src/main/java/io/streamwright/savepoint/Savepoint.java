@@ -77,8 +77,10 @@ public final class Savepoint {
         Map<String, SavedTopic> changelogs = manifest.changelogs();
         changelogs.forEach((name, topic) -> lines.add("store " + name + ": "
                 + requireNonNull(manifest.deployment().get(name)).shape() + ", " + sizeOf(topic)));
+        Map<String, SavedTopic> edits = manifest.edits();
+        edits.forEach((name, topic) -> lines.add("edits to forward from store " + name + ": " + sizeOf(topic)));
         manifest.topics(Role.CHANGELOG).stream()
-                .filter(topic -> !changelogs.containsValue(topic))
+                .filter(topic -> !changelogs.containsValue(topic) && !edits.containsValue(topic))
                 .forEach(topic -> lines.add("changelog " + topic.name() + ": " + sizeOf(topic)));
         manifest.topics(Role.REPARTITION)
                 .forEach(topic -> lines.add("unread in " + topic.name() + ": " + sizeOf(topic)));

@@ -12,6 +12,7 @@ import io.streamwright.rows.RowFormat;
 import io.streamwright.rows.StoredSerde;
 import io.streamwright.runtime.deployment.StoreRecord;
 import io.streamwright.savepoint.SavedTopic.Role;
+import io.streamwright.store.RowEdits;
 import io.streamwright.task.input.CommittedTime;
 import io.streamwright.topology.HeldData;
 import io.streamwright.topology.RowKind;
@@ -22,7 +23,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
@@ -41,23 +44,30 @@ import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.serialization.Deserializer;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serializer;
+import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A changed copy of a savepoint. It appears in its directory with {@link #commit}; closing it before is a dry run.
  *
- * <p>Each call rewrites the whole store, so put many rows with {@link #putAll}. A change emits no record: operators downstream
- * keep what they have derived. After an exception, the edit can only be closed.
+ * <p>Each call rewrites the whole store, so put many rows with {@link #putAll}. By default a change emits no record, and
+ * operators downstream keep what they have derived; see {@link #forwarding}. After an exception, the edit can only be closed.
  *
  * <p>Confined to one thread.
  */
 public final class SavepointEdit implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(SavepointEdit.class);
     private static final Pattern TOPIC_NAME = Pattern.compile("[\\w.-]{1,249}");
 
     private final DraftDirectory draft;
     private final Map<String, UnaryOperator<byte[]>> recordKeys = new HashMap<>();
     private final FormerKeys formerKeys = new FormerKeys();
+    private final Set<String> changedStores = new TreeSet<>();
+    private final Set<String> unforwarded = new TreeSet<>();
     private Manifest manifest;
+    private boolean forwards;
     private boolean isUsable = true;
 
     SavepointEdit(Path source, Manifest manifest, Path target) {
@@ -69,6 +79,17 @@ public final class SavepointEdit implements AutoCloseable {
             draft.close();
             throw e;
         }
+    }
+
+    /**
+     * Sets whether the following calls that put, transform, delete or erase rows are forwarded, and returns this edit. After the restore,
+     * a table then emits each changed row as one update, before it takes input. Of a versioned table, that is the latest version.
+     *
+     * <p>A row whose update has yet to be emitted keeps it, whatever is set here: a later put or deletion replaces its new value.
+     */
+    public SavepointEdit forwarding(boolean isForwarded) {
+        forwards = isForwarded;
+        return this;
     }
 
     /**
@@ -141,28 +162,41 @@ public final class SavepointEdit implements AutoCloseable {
                     .toArray();
             StoredSerde<V> values =
                     image.values(store.valueSerde(), new LogRecord(0, 0, null, null, LogRecord.NO_HEADERS));
+            var waiting = new SavedEdits(image);
+            boolean forwardsAll = forwards && waiting.canForward();
+            List<RecordFile.Writer> edits = newFiles(image);
+            List<Set<Bytes>> edited = new ArrayList<>();
+            IntStream.range(0, files.size()).forEach(partition -> {
+                waiting.forEach(partition, edit -> edits.get(partition).add(RowEdits.encode(edit)));
+                edited.add(forwardsAll ? Set.of() : waiting.keysIn(partition));
+            });
             var count = new AtomicLong();
             source.accept((key, value) -> {
                 Headers headers = new RecordHeaders();
                 byte[] keyBytes = keys.serialize(key, headers);
                 int partition = keys.partitionOf(keyBytes);
-                files.get(partition)
-                        .add(new LogRecord(
-                                -1,
-                                timestamps[partition],
-                                keyBytes,
-                                values.write(requireNonNull(value, "value cannot be null"), headers),
-                                headers.toArray()));
+                var row = new LogRecord(
+                        -1,
+                        timestamps[partition],
+                        keyBytes,
+                        values.write(requireNonNull(value, "value cannot be null"), headers),
+                        headers.toArray());
+                if (forwardsAll || edited.get(partition).contains(Bytes.wrap(keyBytes))) {
+                    edits.get(partition).add(RowEdits.encode(row));
+                } else {
+                    files.get(partition).add(row);
+                }
                 count.incrementAndGet();
             });
             keys.requireKnownPartitions();
-            replace(
-                    image.topic(),
-                    files.stream()
-                            .map(file -> Compaction.of(file.finish(), draft))
-                            .toList());
-            return count.get();
+            replace(image.topic(), compacted(files));
+            manifest = waiting.replace(compacted(edits), manifest, draft);
+            return noteChanges(image, count.get());
         });
+    }
+
+    private List<RecordFile> compacted(List<RecordFile.Writer> files) {
+        return files.stream().map(file -> Compaction.of(file.finish(), draft)).toList();
     }
 
     /** Returns the timestamp for new rows. A later one would advance the store's time, and could make rows expire. */
@@ -194,6 +228,7 @@ public final class SavepointEdit implements AutoCloseable {
      * the idempotency keys of pending calls. For an update that waits, its old value is replaced too.
      *
      * @param change returns the new value. Null deletes a row of a table, or an unread record of a stream
+     * @throws SavepointException if it is forwarded and has another type of serde, or is not forwarded and changes a row with a forwarded edit
      */
     public <K, V, R> long transform(
             SavedStore<K, V> store, Serde<R> newValueSerde, Function<SavedRow<K, V>, @Nullable R> change) {
@@ -201,11 +236,17 @@ public final class SavepointEdit implements AutoCloseable {
             StoreImage image = image(store.name());
             image.requireKnownValues();
             image.requireOneType(store.valueSerde());
+            var waiting = new SavedEdits(image);
             if (newValueSerde.serializer().getClass()
                     != store.valueSerde().serializer().getClass()) {
+                if (forwards && waiting.canForward()) {
+                    throw new SavepointException(
+                            "the application must read both values of an update, so a forwarded edit cannot change the serde of store "
+                                    + image.name() + ". Convert it first, without forwarding");
+                }
                 manifest = image.converted(false);
             }
-            return rewrite(image, (partition, row) -> {
+            BiFunction<Integer, LogRecord, Optional<LogRecord>> ofRow = (partition, row) -> {
                 LogRecord changed = image.format()
                         .withValues(
                                 row,
@@ -220,7 +261,11 @@ public final class SavepointEdit implements AutoCloseable {
                 return Optional.of(changed)
                         .filter(any ->
                                 changed.value() != null || row.value() == null || image.kind() == RowKind.VERSIONS);
-            });
+            };
+            if (!forwards) {
+                waiting.requireUnchangedBy(ofRow);
+            }
+            return noteChanges(image, rewrite(image, ofRow));
         });
     }
 
@@ -236,7 +281,10 @@ public final class SavepointEdit implements AutoCloseable {
 
     /** Deletes a key from a store of any kind, with all its windows, versions or timers. Returns the number of records. */
     public <K> long delete(SavedStore<K, ?> store, K key) {
-        return step(() -> delete(image(store.name()), KeyMatch.of(key, store.keySerde())));
+        return step(() -> {
+            StoreImage image = image(store.name());
+            return noteChanges(image, delete(image, KeyMatch.of(key, store.keySerde())));
+        });
     }
 
     private long delete(StoreImage image, KeyMatch key) {
@@ -276,7 +324,7 @@ public final class SavepointEdit implements AutoCloseable {
                 throw new SavepointException(
                         "the kinds of the stores are not recorded. Run the application with this library once, and create another savepoint");
             }
-            if (!described.containsValue(topic)) {
+            if (!described.containsValue(topic) && !manifest.edits().containsValue(topic)) {
                 images.add(new StoreImage(
                         draft.path(),
                         manifest,
@@ -288,6 +336,9 @@ public final class SavepointEdit implements AutoCloseable {
                         false));
             }
         }
+        // A suppressed update has the old value that the operators behind it last saw. The forwarded deletion replaces
+        // its new one.
+        images.removeIf(image -> forwards && image.kind() == RowKind.SUPPRESSED);
         Map<String, Long> counts = new TreeMap<>();
         images.forEach(image -> counts.put(image.name(), delete(image, key)));
         return ImmutableMap.copyOf(Maps.filterValues(counts, count -> count > 0));
@@ -325,6 +376,11 @@ public final class SavepointEdit implements AutoCloseable {
             Function<K, R> change,
             Optional<ToIntBiFunction<R, Integer>> partitioner) {
         StoreImage image = image(store.name());
+        if (manifest.edits().containsKey(image.name())) {
+            throw new SavepointException(
+                    "store " + image.name()
+                            + " has edits that wait to be forwarded. Rewrite its keys before those edits, or after the application has run");
+        }
         formerKeys.add(image);
         List<RecordFile.Writer> files = newFiles(image);
         long count = new KeyMove<>(image, store.keySerde(), newKeySerde, change, partitioner).copyTo(files);
@@ -333,12 +389,33 @@ public final class SavepointEdit implements AutoCloseable {
         return count;
     }
 
+    private long noteChanges(StoreImage image, long count) {
+        if (count > 0) {
+            changedStores.add(image.name());
+            if (forwards && !new SavedEdits(image).canForward()) {
+                unforwarded.add(image.name());
+            }
+        }
+        return count;
+    }
+
+    /** Returns why the changes so far may not have the intended result, such as unread records that will be added to an edited total. */
+    public List<String> warnings() {
+        return step(() -> Stream.concat(
+                        changedStores.stream().flatMap(name -> new RecordsUnderway(image(name)).warning().stream()),
+                        unforwarded.stream()
+                                .map(name ->
+                                        name + " is not a table of the application, so its changes emit no update"))
+                .toList());
+    }
+
     /**
-     * Makes the copy a savepoint.
+     * Makes the copy a savepoint, and logs its {@link #warnings}.
      *
      * @throws SavepointException if a store or repartition topic still has keys that {@link #rekey} has rewritten in another
      */
     public Savepoint commit() {
+        warnings().forEach(LOG::warn);
         Path directory = step(() -> {
             formerKeys.requireNoneLeft(draft.path(), manifest);
             return draft.commit(manifest);
@@ -363,14 +440,28 @@ public final class SavepointEdit implements AutoCloseable {
     private long rewrite(StoreImage image, BiFunction<Integer, LogRecord, Optional<LogRecord>> change) {
         var count = new AtomicLong();
         List<RecordFile.Writer> files = newFiles(image);
-        RowMove.Route route = (row, partition, out) -> {
+        BiFunction<Integer, LogRecord, Optional<LogRecord>> counted = (partition, row) -> {
             Optional<LogRecord> changed = image.isSelected(row) ? change.apply(partition, row) : Optional.of(row);
-            changed.ifPresent(kept -> out.accept(kept, partition));
             if (changed.isEmpty() || !Arrays.equals(changed.get().value(), row.value())) {
                 count.incrementAndGet();
             }
+            return changed;
         };
-        if (image.kind() == RowKind.CALLS) {
+        RowMove.Route route =
+                (row, partition, out) -> counted.apply(partition, row).ifPresent(kept -> out.accept(kept, partition));
+        var waiting = new SavedEdits(image);
+        if ((forwards && waiting.canForward()) || waiting.topic().isPresent()) {
+            List<RecordFile.Writer> edits = newFiles(image);
+            IntStream.range(0, files.size())
+                    .forEach(partition -> waiting.rewrite(
+                            partition,
+                            forwards,
+                            row -> counted.apply(partition, row),
+                            files.get(partition),
+                            edits.get(partition)));
+            manifest = waiting.replace(
+                    edits.stream().map(RecordFile.Writer::finish).toList(), manifest, draft);
+        } else if (image.kind() == RowKind.CALLS) {
             RowMove.copyCalls(draft.path(), image.topic().files(), files, manifest.createdMs(), route);
         } else {
             image.forEachRow((row, partition) ->

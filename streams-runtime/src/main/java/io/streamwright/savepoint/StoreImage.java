@@ -184,7 +184,7 @@ record StoreImage(
 
     <K, V> void forEach(SavedStore<K, V> store, Predicate<LogRecord> isWanted, Consumer<SavedRow<K, V>> visitor) {
         requireKnownValues();
-        forEachRow((row, partition) -> {
+        new SavedEdits(this).forEachEditedRow((row, partition) -> {
             if (isSelected(row) && isWanted.test(row)) {
                 format.valuesOf(row).stream()
                         .filter(value -> !value.isFormer())

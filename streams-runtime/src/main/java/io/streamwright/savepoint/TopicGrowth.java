@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 
 /** Derives how each topic of an application grows, as its topology will at the next start. Immutable. */
 final class TopicGrowth {
-    /** The stores and internal topics in use, by their names in the deployment record. */
+    /** The stores and internal topics in use, by their names in the deployment record. Forwarded edits follow their stores. */
     final Map<String, StoreRecord> used;
 
     /** The counts that the state is partitioned by. An input may have grown since. */
@@ -27,7 +27,8 @@ final class TopicGrowth {
     private final Map<String, Integer> after = new HashMap<>();
 
     TopicGrowth(Manifest manifest, Rescaling rescaling) {
-        this.used = ImmutableMap.copyOf(Maps.filterValues(manifest.deployment(), store -> !store.isOrphaned()));
+        this.used = ImmutableMap.copyOf(
+                Maps.filterValues(manifest.deployment(), store -> !store.isOrphaned() && !store.holdsEdits()));
         if (used.values().stream().anyMatch(store -> store.partitioning().isEmpty())
                 || (used.isEmpty()
                         && !manifest.topics(Role.CHANGELOG, Role.REPARTITION).isEmpty())) {

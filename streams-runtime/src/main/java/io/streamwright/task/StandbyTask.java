@@ -3,6 +3,7 @@ package io.streamwright.task;
 import io.streamwright.loop.LastSteps;
 import io.streamwright.metrics.MetricGroup;
 import io.streamwright.processor.TaskId;
+import io.streamwright.store.RowEdits;
 import io.streamwright.store.TaskReplica;
 import io.streamwright.store.changelog.Replica;
 import io.streamwright.store.snapshot.Snapshots;
@@ -70,9 +71,10 @@ public final class StandbyTask implements AutoCloseable {
         return replicas;
     }
 
-    /** Returns the sum of the changelog positions of the task's stores. */
+    /** Returns the sum of the changelog positions of the topology's stores, which the assignor compares with their ends. */
     public long positions() {
         return replicas.stream()
+                .filter(store -> RowEdits.editedBy(store.name()).isEmpty())
                 .mapToLong(store -> context.stores().position(store.name()))
                 .sum();
     }

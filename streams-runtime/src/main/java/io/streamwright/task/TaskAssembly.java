@@ -4,12 +4,15 @@ import com.google.common.base.Suppliers;
 import com.google.common.collect.Maps;
 import io.streamwright.log.LogRecord;
 import io.streamwright.processor.api.Record;
+import io.streamwright.store.RowEdits;
+import io.streamwright.store.TaskStore;
 import io.streamwright.task.fault.DeadLetterOutput;
 import io.streamwright.task.fault.RecordFaults;
 import io.streamwright.task.fault.RecordHandlers;
 import io.streamwright.task.fill.FillPlan;
 import io.streamwright.task.fill.FillRouter;
 import io.streamwright.task.fill.TaskFill;
+import io.streamwright.task.graph.ForwardedEdits;
 import io.streamwright.task.graph.ProcessorGraph;
 import io.streamwright.task.graph.SkipRecorder;
 import io.streamwright.task.graph.TaskContext;
@@ -30,11 +33,13 @@ import io.streamwright.transaction.TransactionEvent;
 import io.streamwright.transaction.TransactionResources;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -91,6 +96,7 @@ public record TaskAssembly(
             if (instance.fills().concern(definition.subTopology())) {
                 connectFill(pipeline, instance.fills().plan(), definition);
             }
+            connectEdits(pipeline, definition);
             definition.restoredThrough().forEach((store, keeper) -> recordSkips(pipeline, store, keeper));
             context.work()
                     .connect(
@@ -172,6 +178,19 @@ public record TaskAssembly(
             pipeline.wrapDelivery(
                     plain -> (InputQueue queue, LogRecord raw, Record<@Nullable Object, @Nullable Object> record) ->
                             router.takeInput(queue.partition(), raw, record, () -> plain.deliver(queue, raw, record)));
+        }
+    }
+
+    private static void connectEdits(RecordPipeline pipeline, TaskDefinition definition) {
+        Set<String> edited = definition.stores().stream()
+                .map(TaskStore::name)
+                .filter(name -> !definition.subTopology().stores().contains(name))
+                .flatMap(name -> RowEdits.editedBy(name).stream())
+                .collect(Collectors.toSet());
+        if (!edited.isEmpty()) {
+            pipeline.runBeforeInput(pipeline.context
+                    .rollback()
+                    .register(new ForwardedEdits(edited, definition.subTopology(), pipeline.context, pipeline.graph)));
         }
     }
 

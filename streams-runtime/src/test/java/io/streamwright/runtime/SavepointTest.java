@@ -246,8 +246,8 @@ final class SavepointTest {
             Files.write(file, whole);
         }
 
-        Files.writeString(saved.resolve("manifest"), "streamwright-savepoint\n\0\0\0\2 and more");
-        assertThatThrownBy(() -> Savepoint.open(saved)).hasMessageContaining("savepoint format 2");
+        Files.writeString(saved.resolve("manifest"), "streamwright-savepoint\n\0\0\0\3 and more");
+        assertThatThrownBy(() -> Savepoint.open(saved)).hasMessageContaining("savepoint format 3");
     }
 
     /** The sink commits the second batch, but its task never learns that, and the third stays unwritten. */

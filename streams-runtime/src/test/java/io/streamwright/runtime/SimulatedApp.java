@@ -207,7 +207,13 @@ public final class SimulatedApp implements AutoCloseable {
                     .assignAround(() -> topics.createMissing(layout.internalTopics()), layout, next.config(), timeline);
             check.record();
             application = new SteppedMember.Application(
-                    next.blueprint(), next.config(), timeline, check.keyWatches(), check.topicId(), check.fills());
+                    next.blueprint(),
+                    next.config(),
+                    timeline,
+                    check.keyWatches(),
+                    check.topicId(),
+                    check.fills(),
+                    check.editedStores());
         } finally {
             isDeploying = false;
         }

@@ -79,7 +79,7 @@ final class SteppedMember implements AutoCloseable {
                 Strictness.of(config.originals()));
         var topics = new TopicSetup(log, false, 1);
         topics.createMissing(layout.current().internalTopics());
-        definitions = new TaskDefinitions(services, log, app.keyWatches(), app.fills());
+        definitions = new TaskDefinitions(services, log, app.keyWatches(), app.fills(), app.editedStores());
         var member = new LocalMember(services, config, log, layout, definitions, () -> {});
         RebalanceParticipant participant = member.createParticipant();
         membership = log.join(member.options(), participant);
@@ -183,10 +183,11 @@ final class SteppedMember implements AutoCloseable {
             Clock clock,
             Map<String, KeyWatch> keyWatches,
             String deploymentId,
-            Fills fills) {
+            Fills fills,
+            Set<String> editedStores) {
 
         Application(Blueprint blueprint, StreamsConfig config, Clock clock) {
-            this(blueprint, config, clock, Map.of(), "", new Fills(blueprint));
+            this(blueprint, config, clock, Map.of(), "", new Fills(blueprint), Set.of());
         }
 
         static Application of(Topology topology, StreamsConfig config, Clock clock) {

@@ -284,13 +284,15 @@ final class SavepointCommand {
         explaining(() -> {
             Savepoint savepoint = Savepoint.open(directory);
             try (SavepointEdit edit = savepoint.edit(output.directory)) {
-                Map<String, Long> counts = change.apply(savepoint, edit);
+                Map<String, Long> counts = change.apply(savepoint, edit.forwarding(output.forwards));
                 if (counts.values().stream().allMatch(count -> count == 0)) {
                     throw new UsageException("that changes no row, so " + output.directory
                             + " was not written; check the key, its type and the fields");
                 }
-                if (!output.isDryRun) {
-                    edit.commit();
+                if (output.isDryRun) {
+                    edit.warnings().forEach(this::warn);
+                } else {
+                    edit.commit(); // logs the warnings
                 }
                 print(
                         output.isDryRun
@@ -303,7 +305,7 @@ final class SavepointCommand {
         });
     }
 
-    /** Where a changed savepoint goes. */
+    /** The options that all edits share. */
     static final class Output {
         @Option(
                 names = {"-o", "--output"},
@@ -311,6 +313,11 @@ final class SavepointCommand {
                 paramLabel = "DIR",
                 description = "The directory for the changed savepoint.")
         Path directory = Path.of("");
+
+        @Option(
+                names = "--forward",
+                description = "Make the table emit each changed row as an update after the restore.")
+        boolean forwards;
 
         @Option(names = "--dry-run", description = DRY_RUN)
         boolean isDryRun;

@@ -195,6 +195,21 @@ final class StateCommandsTest {
     }
 
     @Test
+    void editsAreForwarded_waitInTheSavepointUntilTheApplicationRuns() throws InterruptedException {
+        succeed("savepoint transform ./a totals --key ann --set cents=450 --forward -o ./b");
+        succeed("savepoint erase ./b bob --forward -o ./c");
+        assertThat(succeed("savepoint inspect ./c"))
+                .contains("edits to forward from store totals: partitions=2 records=2");
+        assertThat(succeed("savepoint list ./c totals").lines()).containsExactly("ann\t{\"cents\":450}");
+
+        succeed("savepoint restore ./c --overwrite SHOP");
+        run(Total.class, Total::new, Total::cents, Long::parseLong);
+
+        assertThat(succeed("savepoint create ./d SHOP")).doesNotContain("to forward");
+        assertThat(succeed("savepoint list ./d totals").lines()).containsExactly("ann\t{\"cents\":450}");
+    }
+
+    @Test
     void configFileNamesClassesOfTheApplication_resetIgnoresThem() {
         assertThat(succeed("reset --to-earliest --dry-run SHOP")).contains("shop-totals-changelog");
     }

@@ -4,10 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.Maps;
+import io.streamwright.store.RowEdits;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * The content of a {@link DeploymentTopic}.
@@ -33,6 +36,13 @@ public record Deployment(Map<String, StoreRecord> stores, Map<String, String> ot
 
     static boolean isAboutApplication(String key) {
         return key.equals(TOPICS) || key.equals(MARK) || key.equals(LEDGER);
+    }
+
+    /** Returns the stores whose forwarded edits have not been orphaned. */
+    Set<String> editedStores() {
+        return Maps.filterValues(stores, store -> store.holdsEdits() && !store.isOrphaned()).keySet().stream()
+                .flatMap(name -> RowEdits.editedBy(name).stream())
+                .collect(Collectors.toUnmodifiableSet());
     }
 
     public Optional<RecordedTopics> topics() {

@@ -1,6 +1,7 @@
 package io.streamwright.runtime.deployment;
 
 import com.google.common.base.Suppliers;
+import com.google.common.collect.Collections2;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.streamwright.StreamsConfig;
@@ -15,6 +16,7 @@ import io.streamwright.log.OutputPartitioner;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.loop.Clock;
 import io.streamwright.store.KeyWatch;
+import io.streamwright.store.RowEdits;
 import io.streamwright.task.fill.Fill;
 import io.streamwright.task.fill.Fills;
 import io.streamwright.topology.Blueprint;
@@ -72,6 +74,7 @@ public final class DeploymentCheck {
     private final SerdeCheck serdes;
     private final Clock clock;
     private final Fills fills;
+    private Set<String> editedStores = Set.of();
     private boolean needsRecording;
     private boolean hasJoined;
     private boolean ignoresPartitioner;
@@ -109,6 +112,7 @@ public final class DeploymentCheck {
         mergedInputs.verify(comparison.report(), Strictness.of(config.originals()));
         needsRecording = mayBeOutdated || comparison.hasChanges();
         follow(RecordedFill.in(comparison.after().stores()));
+        editedStores = comparison.after().editedStores();
         ignoresPartitioner = OutputPartitioner.isCustom(config) && mustKeepHash(comparison.before());
         if (ignoresPartitioner) {
             comparison
@@ -302,6 +306,9 @@ public final class DeploymentCheck {
         });
         checkPendingWork(Maps.filterValues(before, old -> old.isStore() && !old.isOrphaned()), after, existing, report);
         after.putAll(describeOtherTopics(before, existing, report));
+        Map<String, StoreRecord> edits =
+                new WaitingEdits(pending, acceptedChanges).verify(before, stores.keySet(), existing, report);
+        edits.forEach((store, record) -> after.put(RowEdits.storeOf(store), record));
         Maps.difference(before, after).entriesOnlyOnLeft().forEach((name, old) -> {
             if (old.isStore()) {
                 report.orphaned("store " + name);
@@ -311,7 +318,11 @@ public final class DeploymentCheck {
                 after.put(name, missed.orphan(old));
             }
         });
-        reportTopics(existing, before, topic -> fillCheck.mayAbandon(topic, fill), report);
+        reportTopics(
+                Sets.difference(existing, Set.copyOf(Collections2.transform(edits.values(), StoreRecord::topic))),
+                before,
+                topic -> fillCheck.mayAbandon(topic, fill),
+                report);
         planned.ifPresent(entry -> after.put(RecordedFill.NAME, entry.toRecord()));
         var next = new Deployment(after, recorded.others());
         if (existing.contains(LedgerTopic.of(applicationId).topic())) {
@@ -377,6 +388,11 @@ public final class DeploymentCheck {
             }
         }
         return records;
+    }
+
+    /** Returns the verified stores for which forwarded edits of a savepoint wait. */
+    public synchronized Set<String> editedStores() {
+        return editedStores;
     }
 
     /** Returns the watches that continue the check while keys are processed. */

@@ -67,6 +67,13 @@ public final class DeploymentReport {
                         + reason + ", or run the previous version until nothing is pending");
     }
 
+    void unforwarded(String store) {
+        concernsAddition = true;
+        incompatible(
+                store,
+                "it is no longer in the topology, but the edits of a savepoint wait to be forwarded from it. Run the previous version first");
+    }
+
     void unwritten(String sink, long offsets) {
         concernsAddition = true;
         incompatible.add("sink " + sink + ": it is no longer in the topology, but has not written the last " + offsets

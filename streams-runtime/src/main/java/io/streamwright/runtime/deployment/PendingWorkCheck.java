@@ -99,7 +99,7 @@ record PendingWorkCheck(LogClient log, String applicationId) {
                 .findFirst();
     }
 
-    private boolean hasLiveRows(String changelog, RowKind kind) {
+    boolean hasLiveRows(String changelog, RowKind kind) {
         return log.topics().stableOffsets(RowSample.partitionsOf(log, changelog)).entrySet().stream()
                 .anyMatch(end -> LiveRows.existIn(
                         visitor -> CommittedScan.scan(log, end.getKey(), end.getValue(), visitor),

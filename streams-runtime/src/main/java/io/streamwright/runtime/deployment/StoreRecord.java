@@ -2,10 +2,12 @@ package io.streamwright.runtime.deployment;
 
 import com.google.common.base.Joiner;
 import com.google.common.base.Splitter;
+import com.google.common.collect.ImmutableSetMultimap;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Maps;
 import io.streamwright.log.TopicSpec;
+import io.streamwright.topology.RowKind;
 import io.streamwright.topology.StoreRole;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -57,6 +59,7 @@ public record StoreRecord(
     private static final String REPARTITION = "repartition topic";
     private static final String CHANGELOG = "changelog topic";
     private static final String ORIGINAL = "original";
+    private static final String EDITS = "forwarded edits";
     private static final Splitter LIST = Splitter.on(',').omitEmptyStrings();
 
     public StoreRecord {
@@ -112,6 +115,27 @@ public record StoreRecord(
     /** Describes a key-value store that no topology has used yet. */
     public static StoreRecord ofNewStore(String changelog) {
         return withoutOperator(StoreRole.KEY_VALUE_STORE, changelog, Map.of(), Optional.empty());
+    }
+
+    /**
+     * Describes a store of {@link io.streamwright.store.RowEdits}. Earlier releases take it for the buffer of a removed {@code suppress}, and
+     * refuse to start while it has rows.
+     */
+    public static StoreRecord ofEdits(String changelog) {
+        return withoutOperator(
+                EDITS,
+                changelog,
+                Map.of(),
+                Optional.of(new Partitioning(
+                        RowKind.SUPPRESSED,
+                        Partitioning.Owner.UNKNOWN,
+                        ImmutableSetMultimap.of(),
+                        Set.of(),
+                        0,
+                        "",
+                        Set.of(),
+                        0,
+                        true)));
     }
 
     private static StoreRecord withoutOperator(
@@ -192,7 +216,11 @@ public record StoreRecord(
     }
 
     public boolean isStore() {
-        return !shape.equals(REPARTITION) && !shape.equals(CHANGELOG);
+        return !shape.equals(REPARTITION) && !shape.equals(CHANGELOG) && !holdsEdits();
+    }
+
+    public boolean holdsEdits() {
+        return shape.equals(EDITS);
     }
 
     /** Returns whether an operator may keep its time in this window or session store. Stream joins do not. */

@@ -1,0 +1,42 @@
+package io.streamwright.runtime.deployment;
+
+import com.google.common.collect.Sets;
+import io.streamwright.store.RowEdits;
+import io.streamwright.topology.RowKind;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** Decides for which stores the tasks open a store of {@link RowEdits}. Once that is empty, the next start orphans it. */
+record WaitingEdits(PendingWorkCheck pending, Set<String> acceptedChanges) {
+    /**
+     * Returns the descriptions of the stores of edits that are still needed, by the names of the edited stores. An application that may
+     * not read its deployment record finds them by their topics.
+     *
+     * @param declared the stores of the topology that is starting
+     */
+    Map<String, StoreRecord> verify(
+            Map<String, StoreRecord> before,
+            Set<String> declared,
+            Set<String> existingTopics,
+            DeploymentReport report) {
+        Map<String, StoreRecord> waiting = new TreeMap<>();
+        for (String store : Sets.union(declared, before.keySet())) {
+            String changelog = RowEdits.changelogOf(pending.applicationId(), store);
+            if (!existingTopics.contains(changelog)) {
+                continue;
+            }
+            StoreRecord edits = before.getOrDefault(RowEdits.storeOf(store), StoreRecord.ofEdits(changelog));
+            if (edits.isOrphaned() || !pending.hasLiveRows(changelog, RowKind.TABLE)) {
+                continue;
+            }
+            if (declared.contains(store)) {
+                waiting.put(store, edits);
+                report.used("topic " + changelog, true);
+            } else if (!acceptedChanges.contains(store)) {
+                report.unforwarded(store);
+            }
+        }
+        return waiting;
+    }
+}

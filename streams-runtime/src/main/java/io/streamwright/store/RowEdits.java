@@ -1,0 +1,121 @@
+package io.streamwright.store;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.io.ByteArrayDataOutput;
+import com.google.common.io.ByteStreams;
+import io.streamwright.bytes.FieldBytes;
+import io.streamwright.kstream.SessionWindow;
+import io.streamwright.kstream.TimeWindow;
+import io.streamwright.kstream.Windowed;
+import io.streamwright.log.LogRecord;
+import io.streamwright.processor.StateStore;
+import io.streamwright.processor.api.Record;
+import io.streamwright.state.SessionStoreSpec;
+import io.streamwright.state.SpecifiedStoreBuilder;
+import io.streamwright.state.StoreBuilder;
+import io.streamwright.state.StoreLocation;
+import io.streamwright.state.Stores;
+import io.streamwright.state.WindowStoreSpec;
+import io.streamwright.store.versioned.VersionedStore;
+import io.streamwright.store.window.KeyForm;
+import io.streamwright.store.window.SessionKey;
+import io.streamwright.store.window.WindowKey;
+import io.streamwright.topology.TableStore;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.function.Function;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.Serdes;
+import org.apache.kafka.common.utils.Bytes;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The format of the store in which the forwarded edits of another store wait for its task.
+ *
+ * <p>An edit is the changelog record that its row is to have. It is stored under that record's key, as the timestamp (8), the value and
+ * the headers, the last two as {@link FieldBytes}.
+ */
+public final class RowEdits {
+    private static final String SUFFIX = "-streamwright-edits";
+
+    private RowEdits() {}
+
+    /** Returns the name of the store that has the edits of another. */
+    public static String storeOf(String edited) {
+        return edited + SUFFIX;
+    }
+
+    /** Returns the store whose edits a store has; empty for any other store. */
+    public static Optional<String> editedBy(String store) {
+        return store.endsWith(SUFFIX)
+                ? Optional.of(store.substring(0, store.length() - SUFFIX.length()))
+                : Optional.empty();
+    }
+
+    public static String changelogOf(String applicationId, String edited) {
+        return applicationId + "-" + storeOf(edited) + "-changelog";
+    }
+
+    /** Defines the store for a task. It needs a disk only if the edited store does. */
+    public static TaskStore definitionFor(StoreBuilder<?> edited, String applicationId, int partition) {
+        String name = storeOf(edited.name());
+        boolean isInMemory = edited instanceof SpecifiedStoreBuilder<?> builder
+                && builder.spec().location().equals(Optional.of(StoreLocation.IN_MEMORY));
+        return new TaskStore(
+                Stores.keyValueStoreBuilder(
+                        isInMemory ? Stores.inMemoryKeyValueStore(name) : Stores.persistentKeyValueStore(name),
+                        Serdes.Bytes(),
+                        Serdes.ByteArray()),
+                Optional.of(new TopicPartition(changelogOf(applicationId, edited.name()), partition)),
+                true);
+    }
+
+    /** Returns the changelog record that stores an edit. */
+    public static LogRecord encode(LogRecord edit) {
+        ByteArrayDataOutput out = ByteStreams.newDataOutput();
+        out.writeLong(edit.timestamp());
+        FieldBytes.write(out, edit.value());
+        FieldBytes.write(out, edit.headers());
+        return new LogRecord(-1, edit.timestamp(), edit.key(), out.toByteArray(), LogRecord.NO_HEADERS);
+    }
+
+    public static LogRecord decode(byte[] key, byte[] stored) {
+        ByteBuffer in = ByteBuffer.wrap(stored);
+        return new LogRecord(-1, in.getLong(), key, FieldBytes.readBytes(in), FieldBytes.readHeaders(in));
+    }
+
+    /** Deserializes an edit for its store. Returns nothing if it deletes a row that is gone already, or its window has expired. */
+    @SuppressWarnings("unchecked") // the keys and values come from the store's own serdes
+    public static Optional<Record<Object, @Nullable Object>> updateOf(StateStore edited, LogRecord edit) {
+        var store = (TypedStore<Object, Object>) edited;
+        StoreSerdes<Object, Object> serdes = store.binding().serdes();
+        byte[] id = requireNonNull(edit.key());
+        Function<Integer, Object> keyBefore = suffixBytes ->
+                serdes.readKey(Bytes.wrap(Arrays.copyOf(id, id.length - suffixBytes)), null, edit.headers());
+        Object key;
+        if (store.spec() instanceof WindowStoreSpec<?, ?> windows) {
+            key = new Windowed<>(
+                    keyBefore.apply(KeyForm.WINDOW.suffixBytes()),
+                    TimeWindow.ofSize(WindowKey.startOf(id), windows.supplier().windowSize()));
+        } else if (store.spec() instanceof SessionStoreSpec<?, ?>) {
+            key = new Windowed<>(
+                    keyBefore.apply(KeyForm.SESSION.suffixBytes()),
+                    new SessionWindow(SessionKey.startOf(id), SessionKey.endOf(id)));
+        } else {
+            key = keyBefore.apply(0);
+        }
+        byte[] value = edit.value();
+        if ((value == null || store instanceof TypedWindows<?, ?>)
+                && !((TableStore<Object, Object>) store).row(key).exists()) {
+            return Optional.empty();
+        }
+        return Optional.of(new Record<Object, @Nullable Object>(
+                key,
+                value == null ? null : serdes.valueIn(serdes.layout().encode(value, edit.timestamp(), edit.headers())),
+                Math.max(
+                        edit.timestamp(),
+                        store instanceof VersionedStore<Object, Object> versions ? versions.latestFromMs(key) : 0)));
+    }
+}

@@ -1,0 +1,147 @@
+package io.streamwright.task.graph;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.collect.Iterators;
+import io.streamwright.KeyValue;
+import io.streamwright.log.LogRecord;
+import io.streamwright.state.KeyValueIterator;
+import io.streamwright.state.KeyValueStore;
+import io.streamwright.store.RowEdits;
+import io.streamwright.task.rollback.TransactionalState;
+import io.streamwright.topology.HeldResult;
+import io.streamwright.topology.OperatorWork;
+import io.streamwright.topology.ProcessorNode;
+import io.streamwright.topology.SubTopology;
+import io.streamwright.topology.TopologyNode;
+import java.util.ArrayDeque;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import org.apache.kafka.common.utils.Bytes;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Applies the forwarded edits of a savepoint to a task's tables, as updates.
+ *
+ * <p><b>Invariant:</b> an edit leaves its store of {@link RowEdits} in the transaction that writes its row and emits its update.
+ *
+ * <p>Upstream tables come first, and each ends its transaction. So the edit of a derived row finds the results of the edits before it.
+ *
+ * <p>Confined to the task's thread.
+ */
+public final class ForwardedEdits implements BeforeInput, TransactionalState {
+    private static final Logger LOG = LoggerFactory.getLogger(ForwardedEdits.class);
+    private static final int BATCH_EDITS = 64;
+
+    private final TaskContext task;
+    private final TableWrites tables;
+    private final NodeCalls calls;
+
+    /** The edited stores, each with the first node that uses it. */
+    private final Map<String, String> nodes = new LinkedHashMap<>();
+
+    private final Queue<String> unfinished = new ArrayDeque<>();
+    private final Queue<KeyValue<Bytes, byte[]>> batch = new ArrayDeque<>();
+    private final Set<String> reported = new HashSet<>();
+
+    /** The last applied key of the first unfinished store. A scan from its start would pass over all deleted edits again. */
+    private @Nullable Bytes lastKey;
+
+    public ForwardedEdits(Set<String> stores, SubTopology part, TaskContext task, ProcessorGraph graph) {
+        this.task = task;
+        this.tables = graph.tables();
+        this.calls = graph.calls();
+        for (TopologyNode node : part.nodes()) {
+            if (node instanceof ProcessorNode processor) {
+                processor.stores().stream()
+                        .filter(stores::contains)
+                        .sorted()
+                        .forEach(store -> nodes.putIfAbsent(store, node.name()));
+            }
+        }
+    }
+
+    @Override
+    public boolean isPending() {
+        while (!unfinished.isEmpty() && !hasNextIn(unfinished.element())) {
+            unfinished.remove();
+            lastKey = null;
+        }
+        return !unfinished.isEmpty();
+    }
+
+    private boolean hasNextIn(String store) {
+        if (batch.isEmpty()) {
+            try (KeyValueIterator<Bytes, byte[]> rest = editsOf(store).range(lastKey, null)) {
+                Iterators.addAll(batch, Iterators.limit(rest, BATCH_EDITS));
+            }
+        }
+        return !batch.isEmpty();
+    }
+
+    @SuppressWarnings("unchecked") // as RowEdits defines it
+    private KeyValueStore<Bytes, byte[]> editsOf(String store) {
+        return (KeyValueStore<Bytes, byte[]>) task.stores().store(RowEdits.storeOf(store));
+    }
+
+    @Override
+    public void runNext() {
+        String store = unfinished.element();
+
+        KeyValue<Bytes, byte[]> next = batch.remove();
+        LogRecord edit = RowEdits.decode(next.key.get(), next.value);
+
+        lastKey = next.key;
+        task.cursor().enterWithoutRecord(Math.max(0, edit.timestamp()));
+        editsOf(store).delete(next.key); // outside of the unit, so that a skipped edit is gone too
+        calls.runUnit(
+                requireNonNull(nodes.get(store)),
+                List.of(RowEdits.storeOf(store), next.key),
+                new HeldResult(
+                        next.key.get(), edit.key(), edit.value(), edit.timestamp(), edit.headers(), Optional.empty()),
+                () -> apply(store, edit));
+        if (!hasNextIn(store)) {
+            LOG.info(
+                    "task {} has applied the forwarded edits of store {}",
+                    task.environment().taskId(),
+                    store);
+            task.requestCommit();
+        }
+    }
+
+    private void apply(String store, LogRecord edit) {
+        RowEdits.updateOf(task.stores().store(store), edit).ifPresent(update -> {
+            if (!tables.update(store, update.key(), update.value(), update.timestamp()) && reported.add(store)) {
+                LOG.warn(
+                        "task {}: store {} is not a table's, so its edits change rows and emit no update",
+                        task.environment().taskId(),
+                        store);
+            }
+        });
+    }
+
+    @Override
+    public OperatorWait describe(UnaryOperator<String> labels) {
+        String store = unfinished.element();
+        return new OperatorWait(
+                OperatorWork.Kind.FILL,
+                labels.apply(requireNonNull(nodes.get(store))),
+                "forwards the edits of store " + store + " from a savepoint");
+    }
+
+    @Override
+    public void rewound() {
+        unfinished.clear();
+        unfinished.addAll(nodes.keySet());
+        batch.clear();
+        lastKey = null;
+    }
+}
