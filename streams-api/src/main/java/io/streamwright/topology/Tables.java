@@ -53,9 +53,9 @@ public final class Tables {
         return reached(table, this::parentsOf, any -> true);
     }
 
-    /** Returns those of {@link #before} up to the nearest ones with a store, which are included. */
-    public List<TableOperator> beforeUpToStores(TableOperator table) {
-        return reached(table, this::parentsOf, other -> other.store().isEmpty());
+    /** Returns the tables whose updates reach one through certain others alone. */
+    public List<TableOperator> before(TableOperator table, Predicate<TableOperator> through) {
+        return reached(table, this::parentsOf, through);
     }
 
     /** Returns the operators that derive from a table. */

@@ -16,6 +16,9 @@ public interface ListedKeys<K> {
     /** Returns whether a key is listed. */
     boolean lists(K key);
 
+    /** Returns false for a supplied store. That may be a hash table without ranges, so each batch takes a scan of all keys. */
+    boolean isBuiltIn();
+
     /** A key that is not deserialized yet. */
     record Listed<K>(Bytes position, Unread<K> key) {}
 }

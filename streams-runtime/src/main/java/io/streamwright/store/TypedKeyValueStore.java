@@ -24,10 +24,11 @@ import io.streamwright.topology.RowsByTime;
 import io.streamwright.topology.StoredRow;
 import io.streamwright.topology.TableStore;
 import io.streamwright.topology.Unread;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.NoSuchElementException;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.kafka.common.serialization.Serializer;
@@ -206,19 +207,31 @@ abstract class TypedKeyValueStore<K, V, S> extends TypedStore<K, V>
     @Override
     public List<Listed<K>> keysFrom(Bytes position, int maxKeys) {
         Binding<K, V> binding = binding();
-        List<Listed<K>> keys = new ArrayList<>();
-        try (StoreIterator entries = binding.bytes().iterate(new KeyRange(position, null), true)) {
-            for (; entries.isValid() && keys.size() < maxKeys; entries.advance()) {
-                var row = new Row<>(binding.serdes(), entries.key(), entries.value(), LogRecord.NO_HEADERS);
-                keys.add(new Listed<>(
-                        row.keyBytes(),
-                        new Unread<>(
-                                () -> new HeldResult(
-                                        row.id(), row.id(), row.serializedValue(), Math.max(0, row.timestamp())),
-                                row::key)));
+        boolean isSorted = isBuiltIn();
+        NavigableMap<Bytes, byte[]> first = new TreeMap<>();
+        try (StoreIterator entries =
+                binding.bytes().iterate(isSorted ? new KeyRange(position, null) : KeyRange.ALL, true)) {
+            for (; entries.isValid() && !(isSorted && first.size() == maxKeys); entries.advance()) {
+                if (entries.key().compareTo(position) >= 0) {
+                    first.put(entries.key(), entries.value());
+                }
+                if (first.size() > maxKeys) {
+                    first.pollLastEntry();
+                }
             }
         }
-        return keys;
+        return first.entrySet().stream()
+                .map(entry ->
+                        listed(new Row<>(binding.serdes(), entry.getKey(), entry.getValue(), LogRecord.NO_HEADERS)))
+                .toList();
+    }
+
+    private Listed<K> listed(Row<K, V> row) {
+        return new Listed<>(
+                row.keyBytes(),
+                new Unread<>(
+                        () -> new HeldResult(row.id(), row.id(), row.serializedValue(), Math.max(0, row.timestamp())),
+                        row::key));
     }
 
     @Override

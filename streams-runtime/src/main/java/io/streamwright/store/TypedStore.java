@@ -64,6 +64,11 @@ public abstract class TypedStore<K, V> implements StateStore {
         standalone = lifecycle;
     }
 
+    /** Returns false if the user has supplied the storage. */
+    public final boolean isBuiltIn() {
+        return spec.location().isPresent();
+    }
+
     final StoreSpec<?> spec() {
         return spec;
     }

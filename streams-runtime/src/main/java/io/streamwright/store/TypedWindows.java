@@ -214,8 +214,7 @@ abstract class TypedWindows<K, V> extends TypedStore<K, V>
                 continue;
             }
             // A supplied store is searched by times, and not from any entry on.
-            try (StoreIterator entries =
-                    binding.bytes().iterate(spec().location().isPresent() ? rest : range, true)) {
+            try (StoreIterator entries = binding.bytes().iterate(isBuiltIn() ? rest : range, true)) {
                 for (; entries.isValid() && keys.size() < maxKeys; entries.advance()) {
                     Bytes key = entries.key();
                     byte[] value = entries.value();

@@ -24,6 +24,8 @@ import io.streamwright.kstream.ValueJoiner;
 import io.streamwright.kstream.Windowed;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogClient;
+import io.streamwright.log.LogTopics;
+import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.WriterOptions;
 import io.streamwright.runtime.deployment.DeploymentTopic;
@@ -38,6 +40,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -47,6 +50,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.utils.Bytes;
@@ -261,6 +265,78 @@ final class FillTest {
         run(second);
 
         assertThat(table("new")).isEqualTo("{ann=2}");
+    }
+
+    @Test
+    void joinWithAFurtherTableReturnsAfterARollback_isRebuilt() throws InterruptedException {
+        harness.write("events", "tea", "3");
+        Views second = app -> to(
+                "new",
+                app.orders.join(
+                        app.builder.<String, String>table("events", Materialized.as("prices")),
+                        product -> product,
+                        (product, price) -> price,
+                        Materialized.as("priced")));
+        run(second);
+        harness.write("orders", "o1", null, "o4", "tea");
+        run(app -> {});
+
+        run(second);
+
+        assertThat(table("new")).isEqualTo("{o2=3, o4=3}");
+    }
+
+    @Test
+    void unnamedCountInheritsTheStoreOfAnother_isRebuilt() throws InterruptedException {
+        Views byProduct = app -> to(
+                "old",
+                app.orders
+                        .groupBy((order, product) -> KeyValue.pair(product, order))
+                        .count());
+        Views all = app -> to(
+                "new",
+                app.orders
+                        .groupBy((order, product) -> KeyValue.pair("all", order))
+                        .count());
+        run(byProduct);
+
+        run(all.and(byProduct));
+
+        assertThat(List.of(table("old"), table("new"))).containsExactly("{jam=1, tea=2}", "{all=3}");
+    }
+
+    @Test
+    void joinWouldBeRebuiltFromAStoreThatStartsEmpty_keepsItsRows() throws InterruptedException {
+        harness.write("events", "e1", "o1");
+        Views join = app -> to(
+                "old",
+                app.events()
+                        .toTable()
+                        .join(app.orders, order -> order, (order, product) -> product, Materialized.as("joined")));
+        Views before = app -> to("new", app.others);
+        run(join);
+
+        assertRefused(before.and(join), "store joined", "which starts empty");
+        run(before.and(join), "streamwright.strict", "false");
+
+        assertThat(harness.read("old")).containsExactly("e1=tea@0");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void filterIsMaterializedInAnApplicationWithoutARecord_isFilled(boolean changelogExists)
+            throws InterruptedException {
+        run(app -> to("old", count(app.orders.filter((order, product) -> true), "counts")));
+        LogTopics topics = harness.log().topics();
+        topics.deleteRecordsBefore(topics.stableOffsets(Set.of(new TopicPartition(DeploymentTopic.nameFor("app"), 0))));
+        if (changelogExists) {
+            topics.create(new TopicSpec("app-all-changelog", 2, Map.of("cleanup.policy", "compact")));
+        }
+        harness.write("orders", "o1", null);
+
+        run(app -> to("old", count(app.orders.filter((order, product) -> true, Materialized.as("all")), "counts")));
+
+        assertThat(table("old")).isEqualTo("{jam=1, tea=1}");
     }
 
     @Test

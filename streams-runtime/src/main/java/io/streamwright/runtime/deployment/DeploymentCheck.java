@@ -75,6 +75,10 @@ public final class DeploymentCheck {
     private final Clock clock;
     private final Fills fills;
     private Set<String> editedStores = Set.of();
+
+    /** Includes those that were created between the verification and the recording. */
+    private final Set<String> missingChangelogs = new HashSet<>();
+
     private boolean needsRecording;
     private boolean hasJoined;
     private boolean ignoresPartitioner;
@@ -259,9 +263,14 @@ public final class DeploymentCheck {
         var compatibility = new StoreCompatibility(topics, applicationId, existing, layout);
         Supplier<Map<TopicPartition, OffsetAndMetadata>> committed =
                 Suppliers.memoize(() -> topics.lastCommittedOffsets(applicationId));
-        var missed = new MissedInput(committed, before);
+        var missed = new MissedInput(topology, layout, committed, before);
+        stores.values().stream()
+                .map(DeclaredStore::topic)
+                .filter(topic -> !existing.contains(topic))
+                .forEach(missingChangelogs::add);
         var fillCheck = new FillCheck(topology, layout, applicationId, topics, existing, before, committed);
-        Optional<RecordedFill> planned = fillCheck.plan(after, acceptedChanges, clock.nowMs(), report);
+        Optional<RecordedFill> planned =
+                fillCheck.plan(after, missingChangelogs, acceptedChanges, clock.nowMs(), report);
         Fill fill = planned.map(RecordedFill::fill).orElse(Fill.NONE);
         report.filled(fill);
         stores.forEach((name, store) -> {
@@ -278,7 +287,7 @@ public final class DeploymentCheck {
                     old != null && old.isOrphaned() && !fill.targets().contains(name);
             conflict = conflict.or(read::conflict);
             if (conflict.isEmpty() && old != null && returnsAsItWas && existing.contains(now.topic())) {
-                conflict = missed.conflict(name, old, now);
+                conflict = missed.conflict(name, old);
             }
             if (conflict.isPresent() && !acceptedChanges.contains(name)) {
                 report.incompatible(name, conflict.get());

@@ -42,7 +42,11 @@ record FillCheck(
 
     /** Returns the fill for the stores of the starting topology. */
     Optional<RecordedFill> plan(
-            Map<String, StoreRecord> now, Set<String> accepted, long nowMs, DeploymentReport report) {
+            Map<String, StoreRecord> now,
+            Set<String> missingChangelogs,
+            Set<String> accepted,
+            long nowMs,
+            DeploymentReport report) {
         if (topology.tables().all().stream()
                 .noneMatch(table -> table.isDerived() && table.kind() != TableOperator.Kind.TO_STREAM)) {
             return Optional.empty();
@@ -53,8 +57,7 @@ record FillCheck(
             return unfinished;
         }
         Fill former = unfinished.map(RecordedFill::fill).orElse(Fill.NONE);
-        var choice = new FillChoice(
-                topology, new StoreChanges(before, now, added(now), consumed(), existing), former, accepted, report);
+        var choice = new FillChoice(topology, changes(now, missingChangelogs), former, accepted, report);
         if (choice.targets.isEmpty()) {
             return Optional.empty();
         }
@@ -96,8 +99,9 @@ record FillCheck(
                 .toList();
     }
 
-    /** An empty changelog may have just been created by another instance, unless a store behind it was there without a record too. */
-    private Set<String> added(Map<String, StoreRecord> now) {
+    /** Kafka Streams and the first release kept no record, so the changelogs must tell which stores they had. */
+    private StoreChanges changes(Map<String, StoreRecord> now, Set<String> missingChangelogs) {
+        Multimap<String, String> consumed = consumed();
         Map<String, StoreRecord> unrecorded = Maps.filterKeys(now, name -> !before.containsKey(name));
         Set<String> written = Maps.filterValues(
                         endsOf(unrecorded.values().stream()
@@ -112,19 +116,18 @@ record FillCheck(
         Set<String> withRows = Maps.filterValues(unrecorded, store -> written.contains(store.topic()))
                 .keySet();
         Set<String> added = new HashSet<>();
-        unrecorded.forEach((name, store) -> {
-            boolean wasUsed = withRows.contains(name)
-                    || topology.tables().ofStore(name).stream()
-                            .flatMap(table -> topology.tables().behind(table).stream())
-                            .flatMap(table -> table.store().stream())
-                            .anyMatch(withRows::contains);
-            if (store.topic().isEmpty()
-                    ? !before.isEmpty() || consumed().isEmpty()
-                    : !existing.contains(store.topic()) || !wasUsed) {
-                added.add(name);
-            }
+        Set<String> doubtful = new HashSet<>();
+        Maps.filterKeys(unrecorded, name -> !withRows.contains(name)).forEach((name, store) -> {
+            boolean feedsRows = topology.tables().ofStore(name).stream()
+                    .flatMap(table -> topology.tables().behind(table).stream())
+                    .flatMap(table -> table.store().stream())
+                    .anyMatch(withRows::contains);
+            boolean isNew = store.topic().isEmpty()
+                    ? !before.isEmpty() || consumed.isEmpty()
+                    : missingChangelogs.contains(store.topic()) || !feedsRows;
+            (isNew ? added : doubtful).add(name);
         });
-        return added;
+        return new StoreChanges(before, now, added, doubtful, consumed, existing);
     }
 
     /** A tool that has moved the offsets commits no metadata, and has passed no row to any operator. */

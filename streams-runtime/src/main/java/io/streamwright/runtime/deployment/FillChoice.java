@@ -77,6 +77,10 @@ final class FillChoice {
     private void chooseStore(TableOperator table, String name) {
         boolean isWhole = isWhole(table);
         if (isWhole ? !isOutdated(table, name) : changes.isNew(name) && !mayHaveRows(table)) {
+            if (changes.doubtful().contains(name) && table.isLocal() && !runsWithState(table)) {
+                targets.add(name); // which changes nothing if it was whole
+                quiet.add(name);
+            }
             return;
         }
         if (tables.feedOf(table).isEmpty()) {
@@ -104,6 +108,10 @@ final class FillChoice {
         targets.add(name);
         if (isQuiet) {
             quiet.add(name);
+        } else {
+            keptStoresOf(Graphs.reachableNodes(flow, table.node()))
+                    .forEach(store -> report.warning("store " + store.name() + " reads the updates of store " + name
+                            + " as a stream, and so also gets those of its fill"));
         }
         if (!changes.isNew(name) || changes.mayHaveLocalRows(name)) {
             cleared.add(name);
@@ -171,12 +179,14 @@ final class FillChoice {
     }
 
     private boolean isOutdated(TableOperator table, String name) {
-        if (followsRebuild(table)) {
+        if (followsRebuild(table) || changes.mayHaveChangedHands(name)) {
             return true;
         }
         Ancestry now = ancestryOf(table);
-        Optional<Ancestry> other =
-                changes.ancestryOf(name).filter(old -> !old.operators().equals(now.operators()));
+        Optional<Ancestry> other = changes.ancestryOf(name)
+                .filter(old -> !old.operators().equals(now.operators())
+                        || Sets.symmetricDifference(old.stores(), now.stores()).stream()
+                                .anyMatch(changes::isKept));
         if (other.isPresent()
                 && Sets.symmetricDifference(other.get().stores(), now.stores()).stream()
                         .anyMatch(changes::isAddedOrRemoved)) {
@@ -204,7 +214,7 @@ final class FillChoice {
                 .anyMatch(store -> targets.contains(store) && !quiet.contains(store));
     }
 
-    /** Returns whether a store's operator has run before without it, as shown by what exists behind it. */
+    /** Returns whether a store's operator has run before without it, as shown by its subscriptions or by what exists behind it. */
     private boolean onlyMaterializes(TableOperator table, String name) {
         if (table.topics().isPresent()
                 || followsRebuild(table)
@@ -216,7 +226,9 @@ final class FillChoice {
         List<TableOperator> whole =
                 tables.behind(table).stream().filter(this::isWhole).toList();
         if (whole.isEmpty()) {
-            return aloneFeedsWhatExists(table);
+            return table.kind() == Kind.FOREIGN_KEY_JOIN
+                    ? tables.parentsOf(table).stream().allMatch(this::isWhole)
+                    : aloneFeedsWhatExists(table);
         }
         // Updates overtake rows that come through topics, and would then lack their old values.
         return table.isLocal()
@@ -271,6 +283,12 @@ final class FillChoice {
                         && !processor.work().isBuiltIn())) {
             return Optional.of("what processors have written to it");
         }
+        if (runsWithState(table)) {
+            return Optional.of("the results of a transformer with state");
+        }
+        if (tables.before(table).stream().anyMatch(this::startsEmpty) && changes.mayRemoveRootOf(store.name())) {
+            return Optional.of("the rows of a renamed store before it, which starts empty");
+        }
         return stored(tables.before(table))
                 .filter(other -> !other.isBuffer())
                 .map(this::nodeOf)
@@ -278,6 +296,13 @@ final class FillChoice {
                         || other.changelog().isEmpty())
                 .findFirst()
                 .map(other -> "the rows that store " + other.name() + " no longer has");
+    }
+
+    private boolean runsWithState(TableOperator table) {
+        return table.kind() == Kind.TRANSFORMATION
+                && topology.stores().values().stream()
+                        .anyMatch(other -> other.processors().contains(table.node())
+                                && !other.name().equals(storeOf(table)));
     }
 
     private void refuseRebuild(TableOperator table, String cause) {

@@ -1,56 +1,96 @@
 package io.streamwright.runtime.deployment;
 
+import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
+import com.google.common.graph.Graphs;
+import com.google.common.graph.Traverser;
+import io.streamwright.assign.TaskLayout;
+import io.streamwright.topology.Blueprint;
+import io.streamwright.topology.StoreNode;
 import io.streamwright.topology.StoreRole;
-import java.util.Collections;
-import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
 /**
  * Finds out whether a store's input was processed while the topology lacked the store. The record of an orphaned store notes
- * the sum of its inputs' committed offsets.
+ * the sum of each input's committed offsets.
  *
  * @param before the recorded stores
  */
-record MissedInput(Supplier<Map<TopicPartition, OffsetAndMetadata>> committed, Map<String, StoreRecord> before) {
+record MissedInput(
+        Blueprint topology,
+        TaskLayout layout,
+        Supplier<Map<TopicPartition, OffsetAndMetadata>> committed,
+        Map<String, StoreRecord> before) {
     private static final String STOPPED_AT = "stopped.at";
 
     StoreRecord orphan(StoreRecord store) {
-        return store.isOrphaned() ? store : store.orphaned().noting(Map.of(STOPPED_AT, positionOf(store)));
+        return store.isOrphaned()
+                ? store
+                : store.orphaned()
+                        .noting(Map.of(
+                                STOPPED_AT,
+                                inputsOf(store).stream().map(this::positionOf).collect(Collectors.joining(","))));
     }
 
     /** Returns why an orphaned store cannot return as it is, with a remedy; empty if it can. */
-    Optional<String> conflict(String name, StoreRecord orphan, StoreRecord now) {
-        return now.hasOwnChangelog() && outdates(name, orphan)
-                ? Optional.of(
-                        "it is used again, but lacks the records that were processed without it. Rename it to start anew, or restore a savepoint from before it was removed")
-                : Optional.empty();
-    }
-
-    /** Records that only wait in a store do not become outdated. */
-    private boolean outdates(String name, StoreRecord orphan) {
-        if (RecordedKinds.of(name, orphan, List.of()).pendingWork().isPresent()
+    Optional<String> conflict(String name, StoreRecord orphan) {
+        StoreNode store = Objects.requireNonNull(topology.stores().get(name));
+        // Records that only wait in a store do not become outdated.
+        if (!store.hasOwnChangelog()
+                || store.role().kind().pendingWork().isPresent()
                 || orphan.shape().equals(StoreRole.WITH_DUPLICATES)) {
-            return false;
+            return Optional.empty();
         }
-        String stoppedAt = orphan.notes().get(STOPPED_AT);
-        return stoppedAt == null // an earlier release has left it out
-                ? before.values().stream()
-                        .anyMatch(other ->
-                                !other.isOrphaned() && !Collections.disjoint(other.sources(), orphan.sources()))
-                : !stoppedAt.equals(positionOf(orphan));
+        String remedy = store.content().tableTopic().isPresent()
+                ? "Restore it from that topic with topology.optimization=reuse.ktable.source.topics"
+                : "Rename it to start anew, or restore a savepoint from before it was removed";
+        return Sets.intersection(inputsOf(orphan), topicsReaching(store)).stream()
+                .filter(topic -> wasRead(topic, orphan))
+                .findFirst()
+                .map(topic -> "it is used again, but lacks the records of topic " + topic
+                        + " that were processed without it. " + remedy);
     }
 
-    private String positionOf(StoreRecord store) {
-        Set<String> topics = Sets.union(store.sources(), store.inputs().keySet());
-        return Long.toString(Maps.filterKeys(committed.get(), input -> topics.contains(input.topic())).values().stream()
-                .mapToLong(OffsetAndMetadata::offset)
-                .sum());
+    private boolean wasRead(String topic, StoreRecord orphan) {
+        return orphan.notes().containsKey(STOPPED_AT)
+                ? !orphan.noted(STOPPED_AT).contains(positionOf(topic))
+                // An earlier release has noted no offsets.
+                : before.values().stream()
+                        .anyMatch(other -> other.isStore()
+                                && !other.isOrphaned()
+                                && other.sources().contains(topic));
+    }
+
+    /** Leaves out the inputs of the joins that only look a table up. */
+    private Set<String> topicsReaching(StoreNode store) {
+        Set<String> writers = topology.tables()
+                .ofStore(store.name())
+                .map(table -> Set.of(table.node()))
+                .orElse(store.processors());
+        Set<String> nodes = ImmutableSet.copyOf(
+                Traverser.forGraph(Graphs.transpose(topology.flow())).breadthFirst(writers));
+        return layout.tasks().stream()
+                .flatMap(task -> Maps.filterValues(task.inputs(), nodes::contains).keySet().stream())
+                .map(TopicPartition::topic)
+                .collect(Collectors.toSet());
+    }
+
+    private static Set<String> inputsOf(StoreRecord store) {
+        return Sets.union(store.sources(), store.inputs().keySet());
+    }
+
+    private String positionOf(String topic) {
+        return topic + ":"
+                + Maps.filterKeys(committed.get(), input -> input.topic().equals(topic)).values().stream()
+                        .mapToLong(OffsetAndMetadata::offset)
+                        .sum();
     }
 }

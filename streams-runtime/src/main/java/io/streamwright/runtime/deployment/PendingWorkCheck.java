@@ -71,7 +71,7 @@ record PendingWorkCheck(LogClient log, String applicationId) {
     }
 
     /** Returns the stores on the same sources whose names differ from a store's only in a generated number, and that store. */
-    private static Set<String> peersOf(String name, StoreRecord store, Map<String, StoreRecord> all) {
+    static Set<String> peersOf(String name, StoreRecord store, Map<String, StoreRecord> all) {
         Set<String> peers = new TreeSet<>(Set.of(name));
         String pattern = withoutNumber(name);
         all.forEach((other, record) -> {

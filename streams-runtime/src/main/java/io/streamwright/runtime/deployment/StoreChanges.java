@@ -3,6 +3,7 @@ package io.streamwright.runtime.deployment;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Multimap;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -14,13 +15,15 @@ import java.util.Set;
  *
  * @param before the recorded stores
  * @param now those of the starting topology whose rows survive a restart
- * @param added those without a record or rows in a changelog. Kafka Streams and the first release kept no record
+ * @param added those without a record or rows in a changelog
+ * @param doubtful such stores that count as kept, because the application may have run with them and without a record
  * @param consumed the source nodes with a committed offset above 0, and their topics
  */
 record StoreChanges(
         Map<String, StoreRecord> before,
         Map<String, StoreRecord> now,
         Set<String> added,
+        Set<String> doubtful,
         Multimap<String, String> consumed,
         Set<String> existingTopics) {
 
@@ -81,11 +84,42 @@ record StoreChanges(
     /** Returns whether a store that this deployment removes may have been the same operator's. */
     boolean mayReplaceAnother(String store, Ancestry ancestry) {
         Set<String> sources = Objects.requireNonNull(now.get(store)).sources();
-        return Maps.filterKeys(before, name -> !isDescribed(name)).values().stream()
-                .filter(old -> old.isStore() && !old.isOrphaned() && !Collections.disjoint(old.sources(), sources))
+        return removed().values().stream()
+                .filter(old -> !Collections.disjoint(old.sources(), sources))
                 .anyMatch(old -> Ancestry.in(old)
                         .map(its -> its.operators().equals(ancestry.operators()))
                         .orElse(true));
+    }
+
+    /** Returns whether this deployment may remove a store that a topic or stream fed, and from which a store derived. */
+    boolean mayRemoveRootOf(String store) {
+        return Maps.filterValues(removed(), old -> Ancestry.in(old).isEmpty()).keySet().stream()
+                .anyMatch(root -> ancestryOf(store)
+                        .map(old -> old.stores().contains(root))
+                        .orElse(true));
+    }
+
+    /**
+     * Returns whether a generated name may have passed to another operator. That takes a store of the same kind that is added or
+     * removed, and outputs that do not tell the two apart.
+     */
+    boolean mayHaveChangedHands(String store) {
+        StoreRecord next = Objects.requireNonNull(now.get(store));
+        StoreRecord old = before.getOrDefault(store, next);
+        Map<String, StoreRecord> changed = new HashMap<>(removed());
+        changed.putAll(Maps.filterKeys(now, name -> !isKept(name)));
+        return Maps.filterKeys(changed, PendingWorkCheck.peersOf(store, old, changed)::contains).values().stream()
+                .anyMatch(peer -> !next.outputs().containsAll(old.outputs())
+                        || (peer.outputs().equals(old.outputs())
+                                && Ancestry.in(peer).equals(Ancestry.in(next))));
+    }
+
+    private Map<String, StoreRecord> removed() {
+        return Maps.filterEntries(
+                before,
+                old -> !isDescribed(old.getKey())
+                        && old.getValue().isStore()
+                        && !old.getValue().isOrphaned());
     }
 
     private Optional<StoreRecord> recorded(String store) {

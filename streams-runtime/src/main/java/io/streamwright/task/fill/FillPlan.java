@@ -70,7 +70,7 @@ public final class FillPlan {
     /** Returns the name of an operator in a fill: that of its store, or for the stream of a join without one its outputs. */
     public String nameOf(TableOperator table) {
         boolean isOfJoin = table.kind() == Kind.TO_STREAM
-                && tables.beforeUpToStores(table).stream()
+                && tables.before(table, other -> other.store().isEmpty() || other.kind() == Kind.SUPPRESSION).stream()
                         .anyMatch(other ->
                                 other.kind() == Kind.JOIN && other.store().isEmpty());
         return isOfJoin
@@ -106,7 +106,13 @@ public final class FillPlan {
                         feed,
                         topics.sender(),
                         isNew ? Optional.of(topics.gate()) : empty(),
-                        Optional.of(routeTo((isNew ? readersOf(topics.gate()) : tables.behind(feed).stream())
+                        Optional.of(routeTo((isNew
+                                        ? readersOf(topics.gate())
+                                        : tables
+                                                .behind(
+                                                        feed,
+                                                        next -> next.store().isEmpty() || targets.contains(next))
+                                                .stream())
                                 .filter(targets::contains))));
             }
         } else if (!table.isBuffer()) {

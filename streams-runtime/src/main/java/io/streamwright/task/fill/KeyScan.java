@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class KeyScan {
     private static final int BATCH_KEYS = 512;
+    private static final int SUPPLIED_BATCH_KEYS = 16_384;
     private static final int SAVED_BYTES = 64;
     private static final String LENGTH = "fill/key-bytes";
     private static final String PART = "fill/key/";
@@ -26,6 +27,7 @@ final class KeyScan {
     private static final String TAKEN = "fill/keys";
 
     private final ListedKeys<Object> store;
+    private final int batchKeys;
     private final Queue<Listed<Object>> batch = new ArrayDeque<>();
 
     /** Null before the first key. */
@@ -36,6 +38,7 @@ final class KeyScan {
 
     KeyScan(ListedKeys<Object> store) {
         this.store = store;
+        this.batchKeys = store.isBuiltIn() ? BATCH_KEYS : SUPPLIED_BATCH_KEYS;
     }
 
     /** Takes the next key; null at the end. */
@@ -54,7 +57,7 @@ final class KeyScan {
     private @Nullable Listed<Object> peek() {
         if (batch.isEmpty()) {
             byte[] from = last == null ? new byte[0] : Arrays.copyOf(last.get(), last.get().length + 1);
-            batch.addAll(store.keysFrom(Bytes.wrap(from), BATCH_KEYS));
+            batch.addAll(store.keysFrom(Bytes.wrap(from), batchKeys));
         }
         return batch.peek();
     }
@@ -107,7 +110,7 @@ final class KeyScan {
         Bytes start = Bytes.wrap(Arrays.copyOf(bytes.array(), length));
         last = start;
         if (length == SAVED_BYTES && !repeats) {
-            batch.addAll(store.keysFrom(start, BATCH_KEYS));
+            batch.addAll(store.keysFrom(start, batchKeys));
             long passed = saved.get(ALIKE);
             for (var key = peek(); alike < passed && key != null && startAlike(start, key.position()); key = peek()) {
                 next();

@@ -33,7 +33,7 @@ record StoreAccess(TaskContext task) {
 
     /** Returns about how many rows a store has; 0 if that is not known. */
     long estimatedRows(String store) {
-        return !task.stores().isCustom(store) && task.store(store) instanceof KeyValueStore<?, ?> rows
+        return keys(store).isBuiltIn() && task.store(store) instanceof KeyValueStore<?, ?> rows
                 ? rows.approximateNumEntries()
                 : 0;
     }
