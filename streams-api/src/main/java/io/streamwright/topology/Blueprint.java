@@ -1,9 +1,6 @@
 package io.streamwright.topology;
 
 import com.google.common.collect.Collections2;
-import com.google.common.graph.Graph;
-import com.google.common.graph.GraphBuilder;
-import com.google.common.graph.MutableGraph;
 import com.google.common.graph.Traverser;
 import io.streamwright.state.DslStoreSuppliers;
 import java.util.Collection;
@@ -95,21 +92,6 @@ public record Blueprint(
                         ? writersOf(Collections2.filter(source.topics(), TopicRef::internal))
                         : nodes(next.parents()))
                 .breadthFirst(node);
-    }
-
-    /** Returns the graph of all nodes by name, in which a repartition topic's sinks lead to its source. */
-    public Graph<String> flow() {
-        MutableGraph<String> flow = GraphBuilder.directed().build();
-        for (SubTopology part : subTopologies) {
-            for (TopologyNode node : part.nodes()) {
-                flow.addNode(node.name());
-                node.parents().forEach(parent -> flow.putEdge(parent, node.name()));
-            }
-            part.sources()
-                    .forEach(source -> writersOf(Collections2.filter(source.topics(), TopicRef::internal))
-                            .forEach(sink -> flow.putEdge(sink.name(), source.name())));
-        }
-        return flow;
     }
 
     /** Returns the user's topics that some nodes write, sorted, except those that are chosen for each record. */

@@ -1,14 +1,10 @@
 package io.streamwright.runtime.deployment;
 
-import com.google.common.collect.ImmutableSet;
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Sets;
-import com.google.common.graph.Graph;
-import com.google.common.graph.Graphs;
-import com.google.common.graph.Traverser;
 import io.streamwright.task.fill.Fill;
 import io.streamwright.task.fill.FillPlan;
 import io.streamwright.topology.Blueprint;
+import io.streamwright.topology.Flow;
 import io.streamwright.topology.ProcessorNode;
 import io.streamwright.topology.RowKind;
 import io.streamwright.topology.StoreNode;
@@ -40,7 +36,7 @@ final class FillChoice {
 
     private final Blueprint topology;
     private final Tables tables;
-    private final Graph<String> flow;
+    private final Flow flow;
     private final Map<String, Ancestry> ancestries;
     private final StoreChanges changes;
     private final Fill unfinished;
@@ -52,7 +48,7 @@ final class FillChoice {
             Blueprint topology, StoreChanges changes, Fill unfinished, Set<String> accepted, DeploymentReport report) {
         this.topology = topology;
         this.tables = topology.tables();
-        this.flow = topology.flow();
+        this.flow = new Flow(topology);
         this.ancestries = Ancestry.of(tables);
         this.changes = changes;
         this.unfinished = unfinished;
@@ -109,7 +105,7 @@ final class FillChoice {
         if (isQuiet) {
             quiet.add(name);
         } else {
-            keptStoresOf(Graphs.reachableNodes(flow, table.node()))
+            keptStoresOf(flow.from(table.node()))
                     .forEach(store -> report.warning("store " + store.name() + " reads the updates of store " + name
                             + " as a stream, and so also gets those of its fill"));
         }
@@ -138,7 +134,7 @@ final class FillChoice {
 
     /** A join without a store is new if one of its tables has never reached its outputs. */
     private void chooseOutput(TableOperator stream, String name) {
-        Set<String> reached = Graphs.reachableNodes(flow, stream.node());
+        Set<String> reached = flow.from(stream.node());
         List<String> outputs = topology.outputsOf(reached);
         boolean isNew = stored(tables.before(stream))
                 .map(FillChoice::storeOf)
@@ -164,7 +160,7 @@ final class FillChoice {
 
     private boolean isConsumedSource(TableOperator table) {
         return table.kind() == Kind.SOURCE
-                && changes.hasConsumed(Iterables.getOnlyElement(flow.predecessors(table.node())));
+                && flow.to(Set.of(table.node())).stream().anyMatch(changes::hasConsumed);
     }
 
     private void reportMissingRows(TableOperator table, String name) {
@@ -239,12 +235,8 @@ final class FillChoice {
     }
 
     private boolean aloneFeedsWhatExists(TableOperator table) {
-        List<String> sources =
-                flow.nodes().stream().filter(node -> flow.inDegree(node) == 0).toList();
-        Set<String> beside = ImmutableSet.copyOf(
-                Traverser.<String>forGraph(node -> node.equals(table.node()) ? Set.of() : flow.successors(node))
-                        .breadthFirst(sources));
-        Set<String> own = Sets.difference(flow.nodes(), beside);
+        Set<String> beside = flow.around(table.node());
+        Set<String> own = Sets.difference(flow.from(table.node()), beside);
         List<String> shared = topology.outputsOf(beside);
         List<String> before = stored(tables.before(table))
                 .map(FillChoice::storeOf)

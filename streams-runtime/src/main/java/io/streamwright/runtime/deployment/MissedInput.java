@@ -1,12 +1,10 @@
 package io.streamwright.runtime.deployment;
 
-import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
-import com.google.common.graph.Graphs;
-import com.google.common.graph.Traverser;
 import io.streamwright.assign.TaskLayout;
 import io.streamwright.topology.Blueprint;
+import io.streamwright.topology.Flow;
 import io.streamwright.topology.StoreNode;
 import io.streamwright.topology.StoreRole;
 import java.util.Map;
@@ -75,8 +73,7 @@ record MissedInput(
                 .ofStore(store.name())
                 .map(table -> Set.of(table.node()))
                 .orElse(store.processors());
-        Set<String> nodes = ImmutableSet.copyOf(
-                Traverser.forGraph(Graphs.transpose(topology.flow())).breadthFirst(writers));
+        Set<String> nodes = new Flow(topology).to(writers);
         return layout.tasks().stream()
                 .flatMap(task -> Maps.filterValues(task.inputs(), nodes::contains).keySet().stream())
                 .map(TopicPartition::topic)

@@ -4,12 +4,11 @@ import static java.util.Optional.empty;
 
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ListMultimap;
-import com.google.common.graph.Graph;
-import com.google.common.graph.Graphs;
 import io.streamwright.processor.TaskId;
 import io.streamwright.task.fill.Stage.Action;
 import io.streamwright.task.input.SavedTimes;
 import io.streamwright.topology.Blueprint;
+import io.streamwright.topology.Flow;
 import io.streamwright.topology.SubTopology;
 import io.streamwright.topology.TableOperator;
 import io.streamwright.topology.TableOperator.Kind;
@@ -43,7 +42,7 @@ public final class FillPlan {
     private final Blueprint topology;
     private final Tables tables;
     private final Fill fill;
-    private final Graph<String> flow;
+    private final Flow flow;
     private final ListMultimap<Integer, Stage> stages = ArrayListMultimap.create();
     private final List<TableOperator> targets;
     private final Map<Bytes, Route> routes = new ConcurrentHashMap<>();
@@ -52,7 +51,7 @@ public final class FillPlan {
         this.topology = topology;
         this.tables = topology.tables();
         this.fill = fill;
-        this.flow = topology.flow();
+        this.flow = new Flow(topology);
         this.targets = tables.all().stream()
                 .filter(table -> table.isDerived()
                         && !fill.targets().isEmpty()
@@ -74,7 +73,7 @@ public final class FillPlan {
                         .anyMatch(other ->
                                 other.kind() == Kind.JOIN && other.store().isEmpty());
         return isOfJoin
-                ? "output " + String.join(" and ", topology.outputsOf(Graphs.reachableNodes(flow, table.node())))
+                ? "output " + String.join(" and ", topology.outputsOf(flow.from(table.node())))
                 : table.store().orElse("");
     }
 

@@ -1,8 +1,7 @@
 package io.streamwright.task.fill;
 
-import com.google.common.graph.Graph;
-import com.google.common.graph.Graphs;
 import com.google.common.hash.Hashing;
+import io.streamwright.topology.Flow;
 import io.streamwright.topology.TableOperator;
 import io.streamwright.topology.TableOperator.Kind;
 import io.streamwright.topology.Tables;
@@ -38,7 +37,7 @@ record Route(Header header, Set<String> nodes, Map<String, Set<String>> mutedBy)
         return Bytes.wrap(bytes.array());
     }
 
-    static Route decode(Bytes value, Tables tables, Graph<String> flow) {
+    static Route decode(Bytes value, Tables tables, Flow flow) {
         Map<Integer, Boolean> isQuiet = new HashMap<>();
         for (ByteBuffer bytes = ByteBuffer.wrap(value.get()); bytes.remaining() >= STORE_BYTES; ) {
             isQuiet.put(bytes.getInt(), bytes.get() == 1);
@@ -53,7 +52,7 @@ record Route(Header header, Set<String> nodes, Map<String, Set<String>> mutedBy)
             }
             TableOperator end =
                     table.kind() == Kind.SUBSCRIPTIONS ? tables.behind(table).get(0) : table;
-            nodes.addAll(Graphs.reachableNodes(Graphs.transpose(flow), end.node()));
+            nodes.addAll(flow.to(Set.of(end.node())));
             mutedBy.put(end.node(), quiet ? streamsOf(end, tables) : Set.of());
         }
         return new Route(new RecordHeader(HEADER, value.get()), nodes, mutedBy);

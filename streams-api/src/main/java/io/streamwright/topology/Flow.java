@@ -1,0 +1,48 @@
+package io.streamwright.topology;
+
+import com.google.common.collect.Collections2;
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.LinkedHashMultimap;
+import com.google.common.collect.Multimaps;
+import com.google.common.collect.SetMultimap;
+import com.google.common.collect.Sets;
+import com.google.common.graph.Traverser;
+import java.util.Set;
+import java.util.function.Function;
+
+/** Where the records of a topology's nodes go, also through repartition topics. Nodes are given by name. Immutable. */
+public final class Flow {
+    private final SetMultimap<String, String> children = LinkedHashMultimap.create();
+    private final SetMultimap<String, String> parents = LinkedHashMultimap.create();
+
+    public Flow(Blueprint topology) {
+        for (SubTopology part : topology.subTopologies()) {
+            part.nodes().forEach(node -> parents.putAll(node.name(), node.parents()));
+            part.sources()
+                    .forEach(source -> topology.writersOf(Collections2.filter(source.topics(), TopicRef::internal))
+                            .forEach(sink -> parents.put(source.name(), sink.name())));
+        }
+        Multimaps.invertFrom(parents, children);
+    }
+
+    /** Returns a node, and all that its records reach. */
+    public Set<String> from(String node) {
+        return reached(Set.of(node), children::get);
+    }
+
+    /** Returns some nodes, and all whose records reach them. */
+    public Set<String> to(Set<String> nodes) {
+        return reached(nodes, parents::get);
+    }
+
+    /** Returns the nodes that input reaches without being forwarded by a certain one. */
+    public Set<String> around(String node) {
+        return reached(
+                Sets.difference(children.keySet(), parents.keySet()),
+                next -> next.equals(node) ? Set.of() : children.get(next));
+    }
+
+    private static Set<String> reached(Set<String> starts, Function<String, Set<String>> next) {
+        return ImmutableSet.copyOf(Traverser.<String>forGraph(next::apply).breadthFirst(starts));
+    }
+}
