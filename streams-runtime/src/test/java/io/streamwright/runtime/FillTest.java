@@ -395,9 +395,9 @@ final class FillTest {
                         .withName("calm"));
         write("single", "ann", 0);
         write("single", "bob", 2_000);
-        run(calm::apply);
+        run(app -> to("old", calm.apply(app)));
         harness.write("single", List.of(new ProducerRecord<>("single", null, 2_000L, "ann", (String) null)));
-        run(calm::apply);
+        run(app -> to("old", calm.apply(app)));
         Views second = app -> to("new", count(calm.apply(app), "counts"));
 
         run(second);
@@ -415,7 +415,7 @@ final class FillTest {
         write("single", "ann", 900_000);
         Function<App, KTable<String, String>> rows = app -> app.builder.table(
                 "single", Materialized.<String, String>as(Stores.persistentVersionedKeyValueStore("rows", SECOND)));
-        run(rows::apply);
+        run(app -> to("old", rows.apply(app)));
 
         run(
                 app -> rows.apply(app)

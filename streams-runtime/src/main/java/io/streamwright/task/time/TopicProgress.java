@@ -162,8 +162,8 @@ record TopicProgress(
                 Map<String, TopicProgress> upstream) {
             Set<TopicPartition> inputs = spec.inputs();
             SavedTimes saved = now.saved(inputs);
-            WriterProgress current = WriterProgress.of(spec, now);
-            WriterProgress before = WriterProgress.of(spec, earlier);
+            WriterProgress current = WriterProgress.of(spec, layout, now);
+            WriterProgress before = WriterProgress.of(spec, layout, earlier);
             long lastNumber = earlier.saved(inputs).get(WriterProgress.LAST_NUMBER);
             boolean hasWritten = current.number() != before.number()
                     && (current.number() > lastNumber || lastNumber > saved.get(WriterProgress.LAST_NUMBER));

@@ -113,6 +113,10 @@ final class WatermarkLayout {
         return time;
     }
 
+    boolean hasFill() {
+        return !filling.isEmpty();
+    }
+
     /** Marks the tasks that owe rows as busy, which they cannot do themselves before their first commit. */
     void markFilling(Map<TopicPartition, Reading.Position> positions) {
         for (TaskSpec task : filling) {

@@ -55,9 +55,9 @@ record WriterProgress(long number, long newestMs, long timeMs, long limitMs, lon
 
     /**
      * Returns a writer's progress in a reading. Kafka Streams and the first release commit none, and their partition time
-     * stands in for it. Progress that another version of the topology has packed is unknown, but may be behind that time.
+     * stands in for it. Progress that another version of the topology has packed is unknown, but may be behind that time. So are the rows of a fill.
      */
-    static WriterProgress of(WatermarkLayout.Writer writer, Reading reading) {
+    static WriterProgress of(WatermarkLayout.Writer writer, WatermarkLayout layout, Reading reading) {
         SavedTimes saved = reading.saved(writer.inputs());
         long partitionTimeMs = UNKNOWN;
         long offsets = 0;
@@ -66,7 +66,7 @@ record WriterProgress(long number, long newestMs, long timeMs, long limitMs, lon
                     Math.max(partitionTimeMs, reading.position(input).time().partitionTime());
             offsets += reading.position(input).offset();
         }
-        long timeMs = saved.get(LAST_NUMBER) == SavedTimes.NONE ? partitionTimeMs : UNKNOWN;
+        long timeMs = saved.get(LAST_NUMBER) == SavedTimes.NONE && !layout.hasFill() ? partitionTimeMs : UNKNOWN;
         return load(writer.topic(), saved, partitionTimeMs)
                 .orElse(new WriterProgress(partitionTimeMs == UNKNOWN ? 0 : offsets, timeMs, timeMs, timeMs, 0));
     }

@@ -146,6 +146,19 @@ class UpstreamMonitorTest {
     }
 
     @Test
+    void writerThatHasNotBegunItsFill_holdsTimeBackWithoutUnreadInput() {
+        monitor.awaitRows((task, saved) -> task.id().subtopology() == 0 && saved.equals(new SavedTimes()));
+        commit(0, 1, 900);
+        committed.put(source(1), new OffsetAndMetadata(1, CommittedTime.encode(800)));
+        endOffsets.put(source(1), 1L);
+
+        assertThat(watermarkAfter(5 * IDLE_MS)).isEqualTo(-1);
+
+        commit(1, 1, 800);
+        assertThat(watermarkAfter(10 * IDLE_MS)).isEqualTo(900);
+    }
+
+    @Test
     void idleWriterThatGetsInput_holdsTimeBackAgainUntilItCommits() {
         commit(0, 1, 900);
         watermarkAfter(0);
