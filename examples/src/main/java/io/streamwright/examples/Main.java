@@ -2,6 +2,7 @@ package io.streamwright.examples;
 
 import io.streamwright.cli.Streamwright;
 import io.streamwright.cli.launch.Launcher;
+import io.streamwright.examples.cdc.CdcJob;
 import io.streamwright.examples.deadletters.DeadLettersJob;
 import io.streamwright.examples.flights.FlightsJob;
 import io.streamwright.examples.handlers.HandlersJob;
@@ -44,6 +45,7 @@ public final class Main {
                 new OrdersJob(console),
                 new QuakesJob(console),
                 new FlightsJob(console),
+                new CdcJob(console),
                 new ResetJob(console)));
         ServiceLoader.load(JobProvider.class).forEach(provider -> commands.addAll(provider.jobs(console)));
         // Reading the options of every command would add noticeably to a short job.

@@ -35,6 +35,7 @@ final class MainTest {
                         "orders        Calls",
                         "quakes        Aggregates",
                         "flights       Compares",
+                        "cdc           Joins",
                         "reset         Resets");
     }
 
@@ -54,7 +55,7 @@ final class MainTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"word-count", "ledger", "dead-letters", "quakes", "flights"})
+    @ValueSource(strings = {"word-count", "ledger", "dead-letters", "quakes", "flights", "cdc"})
     void help_explainsEveryOption(String job) {
         Outcome outcome = CommandLine.run(home, job, "--help");
         assertThat(outcome.exitCode()).isZero();
@@ -63,7 +64,7 @@ final class MainTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"word-count", "ledger", "handlers", "dead-letters", "quakes", "flights", "reset"})
+    @ValueSource(strings = {"word-count", "ledger", "handlers", "dead-letters", "quakes", "flights", "cdc", "reset"})
     void unknownOption_isNamed(String job) {
         Outcome outcome = CommandLine.run(home, job, "--colour", "red");
         assertThat(outcome.exitCode()).isEqualTo(2);
