@@ -5,11 +5,20 @@ import static io.streamwright.released.ReleasedTopology.KEYS;
 import static io.streamwright.released.ReleasedTopology.STREAM_OUTPUTS;
 import static io.streamwright.released.ReleasedTopology.STRING;
 import static io.streamwright.released.ReleasedTopology.TABLE_OUTPUTS;
+import static java.util.stream.Collectors.counting;
+import static java.util.stream.Collectors.groupingBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
+import io.streamwright.KeyValue;
+import io.streamwright.StoreQueryParameters;
 import io.streamwright.StreamsConfig;
+import io.streamwright.Topology;
+import io.streamwright.kstream.Grouped;
+import io.streamwright.kstream.Materialized;
+import io.streamwright.kstream.TableJoined;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.Logs;
 import io.streamwright.log.TopicReader;
@@ -21,10 +30,13 @@ import io.streamwright.runtime.StreamsApp;
 import io.streamwright.savepoint.RestoreOptions;
 import io.streamwright.savepoint.Savepoint;
 import io.streamwright.savepoint.Savepoints;
+import io.streamwright.state.KeyValueIterator;
+import io.streamwright.state.QueryableStoreTypes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -32,6 +44,8 @@ import java.util.Properties;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -113,6 +127,83 @@ class ReleasedStateTest {
         process(address, Map.of());
 
         assertOutputs(address, expected);
+    }
+
+    @Test
+    void upgradeFrom43e9629b_fillsNothing(@TempDir Path directory) throws Exception {
+        Release.unzip("state-43e9629b-killed.zip", directory);
+        String address = "embedded:" + directory.resolve("killed");
+        Map<TopicPartition, Long> ends = endsOfTableTopics(address);
+
+        process(address, Map.of());
+
+        assertThat(endsOfTableTopics(address)).isEqualTo(ends);
+        writeInput(address, STORED_RECORDS, ALL_RECORDS);
+        process(address, Map.of());
+        assertOutputs(address, expected);
+    }
+
+    @Test
+    void upgradeFrom43e9629bThatAddsViews_fillsOnlyThose(@TempDir Path directory) throws Exception {
+        Release.unzip("state-43e9629b-killed.zip", directory);
+        String address = "embedded:" + directory.resolve("killed");
+        Map<TopicPartition, Long> ends = endsOfTableTopics(address);
+
+        processAndCheckNewViews(address);
+
+        assertThat(endsOfTableTopics(address)).containsAllEntriesOf(ends);
+        writeInput(address, STORED_RECORDS, ALL_RECORDS);
+        processAndCheckNewViews(address);
+        assertOutputs(address, expected);
+    }
+
+    /** Returns the end offsets of the stores' changelogs and of the tables' outputs. */
+    private static Map<TopicPartition, Long> endsOfTableTopics(String address) {
+        try (LogClient log = Logs.open(address, Map.of())) {
+            return log.topics()
+                    .endOffsets(log.topics().names().stream()
+                            .filter(topic -> topic.endsWith("-changelog") || TABLE_OUTPUTS.contains(topic))
+                            .filter(topic -> !topic.startsWith("released-streamwright-"))
+                            .flatMap(topic -> Stream.of(new TopicPartition(topic, 0), new TopicPartition(topic, 1)))
+                            .toList());
+        }
+    }
+
+    private static void processAndCheckNewViews(String address) throws InterruptedException {
+        Function<String, String> buyer = order -> "k" + order.charAt(0) % KEYS;
+        Properties config = config(address, Map.of());
+        Topology topology = ReleasedTopology.build(config, (orders, customers) -> {
+            orders.groupBy((key, order) -> KeyValue.pair(buyer.apply(order), order), Grouped.as("by-buyer"))
+                    .count(Materialized.as("purchases"));
+            orders.join(customers, buyer, String::concat, TableJoined.as("with-buyer"), Materialized.as("bought"));
+        });
+        Map<String, String> orders = lastValues(address, "orders");
+        Map<String, String> customers = lastValues(address, "customers");
+        try (var app = new StreamsApp(topology, config)) {
+            catchUp(app);
+
+            assertThat(Maps.filterValues(rows(app, "purchases"), count -> !count.equals(0L)))
+                    .isEqualTo(orders.values().stream().collect(groupingBy(buyer, counting())));
+            assertThat(rows(app, "bought"))
+                    .hasSize(KEYS)
+                    .isEqualTo(Maps.transformValues(orders, order -> order + customers.get(buyer.apply(order))));
+        }
+    }
+
+    private static Map<Object, Object> rows(StreamsApp app, String store) {
+        Map<Object, Object> rows = new HashMap<>();
+        try (KeyValueIterator<Object, Object> all = app.store(
+                        StoreQueryParameters.fromNameAndType(store, QueryableStoreTypes.keyValueStore()))
+                .all()) {
+            all.forEachRemaining(row -> rows.put(row.key, row.value));
+        }
+        return rows;
+    }
+
+    private static Map<String, String> lastValues(String address, String topic) {
+        Map<String, String> values = new HashMap<>();
+        read(address, topic).forEach(record -> values.put(record.key(), record.value()));
+        return values;
     }
 
     @ParameterizedTest
@@ -237,6 +328,11 @@ class ReleasedStateTest {
     }
 
     private static StreamsApp application(String address, Map<String, String> settings) {
+        Properties config = config(address, settings);
+        return new StreamsApp(ReleasedTopology.build(config), config);
+    }
+
+    private static Properties config(String address, Map<String, String> settings) {
         Properties config = new Properties();
         config.putAll(settings);
         config.setProperty(StreamsConfig.APPLICATION_ID_CONFIG, "released");
@@ -244,7 +340,7 @@ class ReleasedStateTest {
         config.setProperty("statestore.cache.max.bytes", "0");
         config.setProperty("default.key.serde", Serdes.StringSerde.class.getName());
         config.setProperty("default.value.serde", Serdes.StringSerde.class.getName());
-        return new StreamsApp(ReleasedTopology.build(config), config);
+        return config;
     }
 
     private static void catchUp(StreamsApp app) throws InterruptedException {

@@ -25,6 +25,7 @@ import io.streamwright.state.WindowStore;
 import java.time.Duration;
 import java.util.List;
 import java.util.Properties;
+import java.util.function.BiConsumer;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.utils.Bytes;
@@ -55,6 +56,11 @@ final class ReleasedTopology {
     private ReleasedTopology() {}
 
     static Topology build(Properties config) {
+        return build(config, (latestOrders, customers) -> {});
+    }
+
+    /** Builds a later version, which adds operators to the tables of the latest orders and of the customers. */
+    static Topology build(Properties config, BiConsumer<KTable<String, String>, KTable<String, String>> addViews) {
         StreamsBuilder builder = new StreamsBuilder();
         KStream<String, String> clicks = builder.stream("clicks", Consumed.with(STRING, STRING));
         KStream<String, String> payments = builder.stream("payments", Consumed.with(STRING, STRING));
@@ -72,10 +78,12 @@ final class ReleasedTopology {
                         joinWith("$"),
                         Joined.<String, String, String>as("priced").withGracePeriod(TEN_SECONDS))
                 .to("o-versioned");
-        addTableOperators(orders, customers);
+        KTable<String, String> latest = orders.toTable(Materialized.as("latest"));
+        addTableOperators(latest, customers);
         builder.addStateStore(Stores.windowStoreBuilder(
                 Stores.persistentWindowStore("seen", Duration.ofDays(3), MINUTE, false), STRING, STRING));
         payments.process(InitialsPerMinute::new, "seen").to("o-seen");
+        addViews.accept(latest, customers);
         return builder.build(config);
     }
 
@@ -128,8 +136,7 @@ final class ReleasedTopology {
         clicks.distinct(Duration.ofMinutes(3)).to("o-distinct");
     }
 
-    private static void addTableOperators(KStream<String, String> orders, KTable<String, String> customers) {
-        KTable<String, String> latest = orders.toTable(Materialized.as("latest"));
+    private static void addTableOperators(KTable<String, String> latest, KTable<String, String> customers) {
         latest.join(
                         customers,
                         order -> "k" + Math.floorMod(order.hashCode(), KEYS),
