@@ -7,9 +7,9 @@ public enum DropReason {
     /** The record had a null key or value where the operator needs one. */
     INCOMPLETE("filter such records out or complete them upstream"),
     /** The record was an outdated table update: a newer update of the same key had already replaced it. */
-    SUPERSEDED("no action is needed, because the newer update counts"),
+    SUPERSEDED(""),
     /**
-     * An inner stream-table join found no row. That is the join's normal result, so it is left out of {@code
+     * An inner join with a table found no row, or the record refers to none. That is the join's normal result, so it is left out of {@code
      * dropped-records}, and logged only while the table has unread rows.
      */
     UNMATCHED("to load the table before the stream is joined, read its topic with Consumed.withLoadFirst()"),
@@ -34,7 +34,7 @@ public enum DropReason {
 
     /** Returns whether such drops are the operator's purpose, and so are left out of {@code dropped-records}. */
     public boolean isIntended() {
-        return this == UNMATCHED || this == FILTERED || this == DUPLICATE;
+        return this == UNMATCHED || this == SUPERSEDED || this == FILTERED || this == DUPLICATE;
     }
 
     /** Returns the advice that the logged warning about such a dropped record gives to the user. */

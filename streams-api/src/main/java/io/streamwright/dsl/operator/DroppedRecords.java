@@ -19,11 +19,6 @@ public final class DroppedRecords {
         drop(logger, context, DropReason.LATE, detail);
     }
 
-    /** Counts and logs the current table update as dropped, because the table already has a newer value for its key. */
-    public static void superseded(Logger logger, ProcessingContext context, String detail) {
-        drop(logger, context, DropReason.SUPERSEDED, detail);
-    }
-
     /** Counts the current record as dropped by an inner join, because the table has no row for its key. */
     public static void unmatched(Logger logger, ProcessingContext context) {
         drop(logger, context, DropReason.UNMATCHED, "the joined table has no row for its key, but has unread rows");

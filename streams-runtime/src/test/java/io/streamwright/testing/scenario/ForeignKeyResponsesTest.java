@@ -2,11 +2,15 @@ package io.streamwright.testing.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.streamwright.KeyValue;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.kstream.Consumed;
 import io.streamwright.kstream.KTable;
+import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.ValueJoiner;
+import io.streamwright.state.Stores;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
@@ -32,7 +36,7 @@ final class ForeignKeyResponsesTest {
     }
 
     @Test
-    void responseForARowThatHasChanged_isCountedAsDropped() {
+    void responseForARowThatHasChanged_isCountedOnlyByItsOperator() {
         try (Scenario scenario = new Scenario(join(false, () -> 0))) {
             scenario.after("R(r,1)@1", "R(s,2)@1");
             scenario.driver().commitByHand();
@@ -40,7 +44,25 @@ final class ForeignKeyResponsesTest {
             scenario.driver().commit();
 
             assertThat(scenario.results()).containsExactly("a=s+2@3");
-            assertThat(scenario.dropped()).isEqualTo(1);
+            assertThat(scenario.dropped()).isZero();
+            assertThat(scenario.driver().metrics().keySet())
+                    .anyMatch(name -> "superseded".equals(name.tags().get("reason")));
+        }
+    }
+
+    @Test
+    void nullForeignKeysAndOlderVersions_areNotDroppedRecords() {
+        try (Scenario scenario = new Scenario(builder -> {
+            KTable<String, String> left = builder.table(
+                    "L", Materialized.as(Stores.persistentVersionedKeyValueStore("left", Duration.ofHours(1))));
+            left.join(builder.<String, String>table("R"), value -> null, String::concat);
+            left.groupBy(KeyValue::pair).count();
+            left.toStream()
+                    .join(builder.<String, String>globalTable("G"), (key, value) -> null, (one, other) -> one + other);
+        })) {
+            scenario.after("L(a,new)@5", "L(a,old)@2");
+
+            assertThat(scenario.dropped()).isZero();
         }
     }
 

@@ -12,12 +12,11 @@ import io.streamwright.processor.api.Record;
 import io.streamwright.state.KeyValueIterator;
 import io.streamwright.state.TimestampedKeyValueStore;
 import io.streamwright.state.ValueAndTimestamp;
+import io.streamwright.topology.DropReason;
 import java.util.Objects;
 import org.apache.kafka.common.serialization.BytesSerializer;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * In a foreign-key join, sends a changed right row's new value to every left row that references it. Ignores
@@ -31,8 +30,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class NotifySubscribers<K, KO, VO>
         extends ContextualProcessor<KO, Change<VO>, K, SubscriptionResponse<VO>> {
-    private static final Logger logger = LoggerFactory.getLogger(NotifySubscribers.class);
-
     private final String storeName;
     private final JoinSerdes<K, ?, KO> serdes;
     private @Nullable TimestampedKeyValueStore<Bytes, Subscription> store;
@@ -61,8 +58,7 @@ public final class NotifySubscribers<K, KO, VO>
     public void process(Record<KO, Change<VO>> update) {
         Change<VO> change = update.value();
         if (!change.latest()) {
-            DroppedRecords.superseded(
-                    logger, context(), "a table join ignores out-of-order updates of a versioned table");
+            DroppedRecords.intended(context(), DropReason.SUPERSEDED);
             return;
         }
         if (change.newValue() == null

@@ -7,10 +7,9 @@ import io.streamwright.processor.api.ContextualProcessor;
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.ProcessorSupplier;
 import io.streamwright.processor.api.Record;
+import io.streamwright.topology.DropReason;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Turns updates of the left table into subscriptions: a row subscribes to its new foreign key and unsubscribes from the
@@ -25,8 +24,6 @@ import org.slf4j.LoggerFactory;
  * @param <KO> the foreign key type
  */
 public final class Subscribe<K, V, KO> extends ContextualProcessor<K, Change<V>, @Nullable KO, Subscription> {
-    private static final Logger logger = LoggerFactory.getLogger(Subscribe.class);
-
     private final ForeignKeyRule<K, V, KO, ?, ?> rule;
     private @Nullable SubscriptionFactory<K, V, KO> asking;
 
@@ -49,8 +46,7 @@ public final class Subscribe<K, V, KO> extends ContextualProcessor<K, Change<V>,
     @Override
     public void process(Record<K, Change<V>> update) {
         if (!update.value().latest()) {
-            DroppedRecords.superseded(
-                    logger, context(), "a table join ignores out-of-order updates of a versioned table");
+            DroppedRecords.intended(context(), DropReason.SUPERSEDED);
             return;
         }
         V newValue = update.value().newValue();
@@ -73,7 +69,7 @@ public final class Subscribe<K, V, KO> extends ContextualProcessor<K, Change<V>,
     private void subscribeForPairs(Record<K, Change<V>> update, @Nullable KO before, @Nullable KO now) {
         if (now == null) {
             if (update.value().newValue() != null) {
-                DroppedRecords.report(logger, context(), "a row without a foreign key has no result in an inner join");
+                DroppedRecords.intended(context(), DropReason.UNMATCHED);
             }
             if (before != null) {
                 send(update, before, Request.LEAVE_AND_CLEAR);

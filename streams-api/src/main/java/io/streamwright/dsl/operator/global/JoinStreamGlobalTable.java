@@ -70,7 +70,7 @@ public final class JoinStreamGlobalTable<K extends @Nullable Object, V, KTable, 
             return;
         }
         KTable tableKey = keySelector.apply(key, value);
-        if (tableKey == null && !keepsUnmatched) {
+        if (key == null && tableKey == null && !keepsUnmatched) {
             DroppedRecords.report(logger, context(), "the key selector of a join with a global table returned no key");
             return;
         }

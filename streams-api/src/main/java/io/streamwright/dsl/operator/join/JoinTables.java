@@ -9,11 +9,10 @@ import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.ProcessorSupplier;
 import io.streamwright.processor.api.Record;
 import io.streamwright.state.ValueAndTimestamp;
+import io.streamwright.topology.DropReason;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One side of a table-table join: joins each update of its table with the other table's row for the same key.
@@ -26,8 +25,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class JoinTables extends ContextualProcessor<Object, Change<Object>, Object, Object>
         implements EmitOnCommit {
-    private static final Logger logger = LoggerFactory.getLogger(JoinTables.class);
-
     private final Rule rule;
     private final boolean isLeft;
     private final TableLookup<Object, Object> other;
@@ -57,8 +54,7 @@ public final class JoinTables extends ContextualProcessor<Object, Change<Object>
     @Override
     public void process(Record<Object, Change<Object>> update) {
         if (!update.value().latest()) {
-            DroppedRecords.superseded(
-                    logger, context(), "a table join ignores out-of-order updates of a versioned table");
+            DroppedRecords.intended(context(), DropReason.SUPERSEDED);
         } else if (!rule.sharedTables.isEmpty()) {
             context().forward(update.withValue(new JoinSharedTable.SideUpdate(this, update)));
         } else {

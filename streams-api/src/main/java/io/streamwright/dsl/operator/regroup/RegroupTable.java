@@ -8,9 +8,8 @@ import io.streamwright.kstream.KeyValueMapper;
 import io.streamwright.processor.api.ContextualProcessor;
 import io.streamwright.processor.api.ProcessorSupplier;
 import io.streamwright.processor.api.Record;
+import io.streamwright.topology.DropReason;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Implements {@code KTable.groupBy} by turning a row update into group updates (KIP-904).
@@ -22,8 +21,6 @@ import org.slf4j.LoggerFactory;
  * <p>Confined to the task's thread.
  */
 public final class RegroupTable<K, V, KOut, VOut> extends ContextualProcessor<K, Change<V>, KOut, Change<VOut>> {
-    private static final Logger logger = LoggerFactory.getLogger(RegroupTable.class);
-
     private final KeyValueMapper<? super K, ? super V, ? extends KeyValue<? extends KOut, ? extends VOut>> selector;
 
     private RegroupTable(
@@ -42,7 +39,7 @@ public final class RegroupTable<K, V, KOut, VOut> extends ContextualProcessor<K,
             throw new StreamsException("a row without a key cannot be grouped: a table operator upstream forwarded it");
         }
         if (!record.value().latest()) {
-            DroppedRecords.superseded(logger, context(), "groupBy ignores out-of-order updates of a versioned table");
+            DroppedRecords.intended(context(), DropReason.SUPERSEDED);
             return;
         }
         KeyValue<KOut, VOut> joined = selected(record.key(), record.value().newValue());

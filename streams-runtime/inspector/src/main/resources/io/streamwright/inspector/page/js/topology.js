@@ -4,7 +4,7 @@ import {get} from './api.js';
 import {Rates} from './rates.js';
 
 /** The reasons for which an operator drops records as part of its purpose. */
-const INTENDED = ['filtered', 'duplicate', 'unmatched'];
+const INTENDED = ['filtered', 'duplicate', 'unmatched', 'superseded'];
 
 const rates = new Rates();
 const busyRates = new Rates();
