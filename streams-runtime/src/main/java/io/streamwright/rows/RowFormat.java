@@ -8,6 +8,7 @@ import io.streamwright.bytes.FieldBytes;
 import io.streamwright.dsl.operator.Change;
 import io.streamwright.dsl.operator.async.StoredCall;
 import io.streamwright.dsl.operator.combine.CombinedValues;
+import io.streamwright.dsl.operator.foreignkey.ResponseSerializer;
 import io.streamwright.dsl.operator.foreignkey.Subscription;
 import io.streamwright.dsl.operator.foreignkey.SubscriptionSerde;
 import io.streamwright.dsl.operator.regroup.ChangeDeserializer;
@@ -220,10 +221,7 @@ public record RowFormat(RowKind kind) {
                     case DELAYED -> hasPayload(row) ? delayed(stored, change) : stored;
                     case CALLS -> call(stored, change);
                     case CHANGES -> update(stored, values);
-                    case RESPONSES -> {
-                        int prefix = stored[0] < 0 ? 1 : RESPONSE_PREFIX;
-                        yield behind(prefix, stored, stored.length > prefix, values);
-                    }
+                    case RESPONSES -> response(stored, values);
                     case SUBSCRIPTIONS, REQUESTS -> {
                         values.current(null);
                         yield stored;
@@ -246,6 +244,14 @@ public record RowFormat(RowKind kind) {
                         values.former(update.old()),
                         values.current(update.now()))
                 .toBytes();
+    }
+
+    private static byte[] response(byte[] stored, Values values) {
+        int prefix = stored[0] < 0 ? 1 : RESPONSE_PREFIX;
+        boolean hasValue = stored.length > prefix || ResponseSerializer.hasEmptyValue(values.written);
+        byte[] changed = behind(prefix, stored, hasValue, values);
+        ResponseSerializer.markEmptyValue(values.written, hasValue && changed.length == prefix);
+        return changed;
     }
 
     private static byte[] behind(int prefix, byte[] stored, boolean hasValue, Values values) {

@@ -43,7 +43,9 @@ public final class ResponseDeserializer<V> extends WrappingDeserializer<Subscrip
             throw malformed(topic, "it has " + data.length + " bytes");
         }
         RowHash hash = hasHash ? RowHash.from(buffer) : null;
-        V value = buffer.hasRemaining() ? value(topic, headers, buffer, buffer.remaining()) : null;
+        boolean hasValue = buffer.hasRemaining() || ResponseSerializer.hasEmptyValue(headers);
+        ResponseSerializer.markEmptyValue(headers, false); // or the result would have it
+        V value = hasValue ? value(topic, headers, buffer, buffer.remaining()) : null;
         return new SubscriptionResponse<>(hash, value, null);
     }
 

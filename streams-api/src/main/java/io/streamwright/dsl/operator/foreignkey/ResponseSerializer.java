@@ -15,10 +15,14 @@ import org.jspecify.annotations.Nullable;
  * value    the right row's serialized value; empty if there is no row
  * </pre>
  *
+ * <p>A value without bytes, such as a default Protobuf message, is told from a missing row by a header. Kafka Streams ignores it.
+ *
  * <p>Confined to the task's thread.
  */
 public final class ResponseSerializer<V> extends WrappingSerializer<SubscriptionResponse<V>, V> {
     static final byte VERSION = 0;
+
+    private static final String EMPTY_VALUE = "streamwright.emptyValue";
 
     /** Wraps a value serializer; null selects the configured default. */
     public ResponseSerializer(@Nullable Serializer<V> values) {
@@ -33,6 +37,7 @@ public final class ResponseSerializer<V> extends WrappingSerializer<Subscription
     @Override
     public byte[] serialize(String topic, Headers headers, SubscriptionResponse<V> response) {
         byte[] value = response.foreignValue() == null ? new byte[0] : bytes(topic, headers, response.foreignValue());
+        markEmptyValue(headers, response.foreignValue() != null && value.length == 0);
         RowHash hash = response.rowHash();
         ByteBuffer buffer = ByteBuffer.allocate(1 + (hash == null ? 0 : RowHash.BYTES) + value.length);
         if (hash == null) {
@@ -42,6 +47,21 @@ public final class ResponseSerializer<V> extends WrappingSerializer<Subscription
             hash.to(buffer);
         }
         return buffer.put(value).array();
+    }
+
+    /** Returns whether the headers of a response say that it has a value of no bytes. */
+    public static boolean hasEmptyValue(Headers headers) {
+        return headers.lastHeader(EMPTY_VALUE) != null;
+    }
+
+    /** Adds or removes the header of a response whose value has no bytes. */
+    public static void markEmptyValue(Headers headers, boolean isEmpty) {
+        if (hasEmptyValue(headers)) {
+            headers.remove(EMPTY_VALUE);
+        }
+        if (isEmpty) {
+            headers.add(EMPTY_VALUE, new byte[0]);
+        }
     }
 
     @Override
