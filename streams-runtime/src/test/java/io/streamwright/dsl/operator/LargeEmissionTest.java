@@ -15,8 +15,11 @@ import io.streamwright.kstream.SessionWindows;
 import io.streamwright.kstream.Suppressed;
 import io.streamwright.kstream.TimeWindows;
 import io.streamwright.kstream.Windowed;
+import io.streamwright.processor.api.ContextualProcessor;
+import io.streamwright.processor.api.Record;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.Stores;
+import io.streamwright.state.WindowStore;
 import io.streamwright.testing.TestInputTopic;
 import io.streamwright.testing.TestOutputTopic;
 import io.streamwright.testing.TopologyTestDriver;
@@ -42,6 +45,7 @@ class LargeEmissionTest {
     enum Emitter {
         SUPPRESS,
         WINDOW_CLOSE,
+        WINDOW_CLOSE_AND_DELETE,
         SESSION_CLOSE,
         LEFT_JOIN,
         TABLE_JOIN_GRACE,
@@ -108,6 +112,13 @@ class LargeEmissionTest {
                         .windowedBy(WINDOWS)
                         .emitStrategy(EmitStrategy.onWindowClose())
                         .count());
+            case WINDOW_CLOSE_AND_DELETE ->
+                in.groupByKey()
+                        .windowedBy(WINDOWS)
+                        .emitStrategy(EmitStrategy.onWindowClose())
+                        .count(Materialized.as("counts"))
+                        .toStream()
+                        .process(DeleteWindow::new, "counts");
             case SESSION_CLOSE ->
                 keys(in.groupByKey()
                         .windowedBy(SessionWindows.ofInactivityGapWithNoGrace(ofMillis(10)))
@@ -163,5 +174,14 @@ class LargeEmissionTest {
 
     private static TestOutputTopic<String, String> output(TopologyTestDriver driver) {
         return driver.createOutputTopic("out", new StringDeserializer(), new StringDeserializer());
+    }
+
+    private static final class DeleteWindow extends ContextualProcessor<Windowed<String>, Long, String, String> {
+        @Override
+        public void process(Record<Windowed<String>, Long> result) {
+            WindowStore<String, ?> counts = context().getStateStore("counts");
+            counts.put(result.key().key(), null, result.key().window().start());
+            context().forward(result.withKey(result.key().key()).withValue(""));
+        }
     }
 }

@@ -223,10 +223,18 @@ final class FinalResults<K, S> implements AutoCloseable, UnforwardedUpdates.Emis
         return !range.hasNext() || scan().scansBefore((Windowed<K>) key, range.peekNextKey());
     }
 
-    /** Forwards nothing, since a window has only its final result. */
+    /** Forwards nothing, since a window has only its final result. Keeps the number of rows to skip after a restart true. */
     @Override
     public void changed(Record<Windowed<K>, ?> cause, RowChange<Windowed<K>, Object> change, Set<String> excluded) {
-        rows.written(rows.closeMs(cause.key().window()));
+        long closeMs = rows.closeMs(change.key().window());
+        rows.written(closeMs);
+        int added = Boolean.compare(change.after().exists(), change.before().exists());
+        boolean isInRange = remaining != null && fromMs < closeMs && closeMs <= closedMs();
+        if (added != 0 && isInRange && !wasEmittedElsewhere(change.key()) && hasEmitted(change.key(), closeMs)) {
+            rowsDone = Math.max(0, rowsDone + Integer.signum(added));
+            noteRange();
+            log();
+        }
     }
 
     @Override
