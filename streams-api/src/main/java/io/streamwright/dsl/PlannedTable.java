@@ -214,9 +214,9 @@ final class PlannedTable<K extends @Nullable Object, V extends @Nullable Object>
             String... stateStoreNames) {
         requireNonNull(supplier, "transformer supplier cannot be null");
         List<String> connected = List.of(requireNonNull(stateStoreNames, "names of state stores cannot be null"));
-        TableOperation operation = role -> TransformTableValues.with(supplier, role);
+        TransformRows<K, V, VR> rows = new TransformRows<>(supplier, connected);
+        TableOperation operation = role -> TransformTableValues.with(supplier, rows, role);
         SerdePair<K, VR> fallback = new SerdePair<>(serdes.key(), null);
-        RowOperation<K, V, VR> rows = new TransformRows<>(supplier, connected);
         return transform(
                 TRANSFORM_VALUES,
                 givenName,

@@ -154,7 +154,8 @@ public interface KTable<K extends @Nullable Object, V extends @Nullable Object> 
      * store is named.
      *
      * <p>The transformer is also called for tombstones. If the result is not materialized, it is called again for old
-     * values and join lookups, so its output should then depend only on the row.
+     * values and join lookups, so its output should then depend only on the row. A transformer that writes to a store gets a
+     * warning, and stops the application once it is seen to give two results for one row.
      *
      * @param stateStoreNames the stores used in addition to those the supplier provides; they must already be added to
      *     the builder

@@ -375,6 +375,11 @@ public final class NodeContext extends TaskWideContext
     }
 
     @Override
+    public long effects() {
+        return task.cursor().effects();
+    }
+
+    @Override
     public void noteEffect() {
         task.cursor().noteEffect();
     }

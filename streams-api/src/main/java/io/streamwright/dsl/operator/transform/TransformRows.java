@@ -6,12 +6,18 @@ import io.streamwright.dsl.operator.RowOperation;
 import io.streamwright.dsl.operator.transform.TransformerContext.CurrentRecord;
 import io.streamwright.kstream.ValueTransformerWithKey;
 import io.streamwright.kstream.ValueTransformerWithKeySupplier;
+import io.streamwright.processor.StateStore;
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.state.StoreBuilder;
 import io.streamwright.state.ValueAndTimestamp;
+import io.streamwright.topology.OperatorNotes;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.WeakHashMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +29,9 @@ public final class TransformRows<K extends @Nullable Object, V, VOut> implements
 
     private final ValueTransformerWithKeySupplier<? super K, ? super V, ? extends VOut> supplier;
     private final Set<String> stores;
+
+    /** One for each task, which its instance of a store identifies. */
+    private final Map<StateStore, RepeatedCalls> calls = Collections.synchronizedMap(new WeakHashMap<>());
 
     /** Creates the operation. {@code connected} names stores in addition to those that the supplier declares. */
     public TransformRows(
@@ -41,21 +50,39 @@ public final class TransformRows<K extends @Nullable Object, V, VOut> implements
         return stores;
     }
 
+    /** Returns the calls of all of a task's transformers; null if they have no stores. */
+    @Nullable
+    RepeatedCalls callsIn(ProcessorContext<?, ?> context) {
+        return stores.isEmpty()
+                ? null
+                : calls.computeIfAbsent(
+                        OperatorNotes.of(context).taskStore(stores.iterator().next()),
+                        any -> new RepeatedCalls(stores));
+    }
+
     @Override
     public Opened<K, V, VOut> open(ProcessorContext<?, ?> context) {
         ValueTransformerWithKey<? super K, ? super V, ? extends VOut> transformer =
                 requireNonNull(supplier.get(), "transformer of a supplier");
         TransformerContext view = new TransformerContext(context);
         transformer.init(view);
+        RepeatedCalls repeats = callsIn(context);
+        if (repeats != null) {
+            repeats.expectRepeats();
+        }
         return new Opened<>() {
             @Override
             public @Nullable ValueAndTimestamp<VOut> of(K key, @Nullable ValueAndTimestamp<V> row) {
                 long timestampMs = row == null ? UNKNOWN_MS : row.timestamp();
-                VOut value = view.<K, V, VOut>transform(
-                        transformer,
-                        CurrentRecord.withoutRecord(timestampMs),
-                        key,
-                        ValueAndTimestamp.getValueOrNull(row));
+                V input = ValueAndTimestamp.getValueOrNull(row);
+                Supplier<@Nullable VOut> transform = () ->
+                        view.<K, V, VOut>transform(transformer, CurrentRecord.withoutRecord(timestampMs), key, input);
+                if (repeats == null) {
+                    return ValueAndTimestamp.make(transform.get(), timestampMs);
+                }
+                RepeatedCalls.Call earlier = repeats.last(key);
+                VOut value = repeats.call(OperatorNotes.of(context), key, input, timestampMs, transform);
+                repeats.checkLookup(earlier, input, timestampMs, value);
                 return ValueAndTimestamp.make(value, timestampMs);
             }
 

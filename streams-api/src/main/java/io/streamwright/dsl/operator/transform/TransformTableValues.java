@@ -13,6 +13,7 @@ import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.ProcessorSupplier;
 import io.streamwright.processor.api.Record;
 import io.streamwright.state.StoreBuilder;
+import io.streamwright.topology.OperatorNotes;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -25,21 +26,30 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TransformTableValues<K, V, VOut> extends TableProcessor<K, Change<V>, K, VOut> {
     private final ValueTransformerWithKey<? super K, ? super V, ? extends VOut> transformer;
+    private final TransformRows<?, ?, ?> rows;
     private @Nullable TransformerContext view;
 
+    /** Null if the table is materialized, or the transformer has no stores. */
+    private @Nullable RepeatedCalls repeats;
+
     private TransformTableValues(
-            ValueTransformerWithKey<? super K, ? super V, ? extends VOut> transformer, TableRole role) {
+            ValueTransformerWithKey<? super K, ? super V, ? extends VOut> transformer,
+            TransformRows<?, ?, ?> rows,
+            TableRole role) {
         super(role);
+        this.rows = rows;
         this.transformer = requireNonNull(transformer, "transformer of a supplier");
     }
 
     /** Returns a processor supplier that declares the same stores as the transformer supplier. */
     public static <K, V, VOut> ProcessorSupplier<K, Change<V>, K, Change<VOut>> with(
-            ValueTransformerWithKeySupplier<? super K, ? super V, ? extends VOut> supplier, TableRole role) {
+            ValueTransformerWithKeySupplier<? super K, ? super V, ? extends VOut> supplier,
+            TransformRows<?, ?, ?> rows,
+            TableRole role) {
         return new ProcessorSupplier<>() {
             @Override
             public Processor<K, Change<V>, K, Change<VOut>> get() {
-                return new TransformTableValues<K, V, VOut>(supplier.get(), role);
+                return new TransformTableValues<K, V, VOut>(supplier.get(), rows, role);
             }
 
             @Override
@@ -54,21 +64,36 @@ public final class TransformTableValues<K, V, VOut> extends TableProcessor<K, Ch
         super.init(context);
         view = new TransformerContext(context);
         transformer.init(view);
+        repeats = table == null ? rows.callsIn(context) : null;
+        if (repeats != null) {
+            repeats.clear();
+            if (role.sendsOldValues()) {
+                repeats.expectRepeats();
+            }
+        }
     }
 
     @Override
     public void process(Record<K, Change<V>> record) {
-        VOut newValue = transformed(record, record.value().newValue());
-
-        if (table == null) {
-            VOut oldValue =
-                    role.sendsOldValues() ? transformed(record, record.value().oldValue()) : null;
-            context()
-                    .forward(record.withValue(
-                            new Change<>(newValue, oldValue, record.value().latest())));
-        } else {
-            table.update(record, newValue);
+        Change<V> change = record.value();
+        if (table != null) {
+            table.update(record, transformed(record, change.newValue()));
+            return;
         }
+        RepeatedCalls.Call earlier = repeats == null ? null : repeats.last(record.key());
+        VOut newValue = repeats == null
+                ? transformed(record, change.newValue())
+                : repeats.<VOut>call(
+                        OperatorNotes.of(context()),
+                        record.key(),
+                        change.newValue(),
+                        record.timestamp(),
+                        () -> transformed(record, change.newValue()));
+        VOut oldValue = role.sendsOldValues() ? transformed(record, change.oldValue()) : null;
+        if (repeats != null && role.sendsOldValues()) {
+            repeats.checkOldValue(OperatorNotes.of(context()), earlier, change.oldValue(), oldValue);
+        }
+        context().forward(record.withValue(new Change<>(newValue, oldValue, change.latest())));
     }
 
     private @Nullable VOut transformed(Record<K, ?> record, @Nullable V value) {

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.streamwright.KeyValue;
 import io.streamwright.StreamsBuilder;
+import io.streamwright.errors.LogAndContinueProcessingExceptionHandler;
 import io.streamwright.errors.StreamsException;
 import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Materialized;
@@ -57,7 +59,7 @@ final class TransformTest {
     }
 
     /** Counts its calls, in a field and in a store. */
-    private final class Counting implements ValueTransformerWithKey<String, String, String> {
+    private class Counting implements ValueTransformerWithKey<String, String, String> {
         private KeyValueStore<String, String> store;
         private int calls;
 
@@ -140,22 +142,75 @@ final class TransformTest {
     }
 
     @Test
-    void joinLooksUpThroughATransformerOfItsOwn_withTheSameStores() {
-        // given
-        KTable<String, String> table = builder.<String, String>table("in").transformValues(counting());
-        builder.<String, String>stream("stream")
-                .leftJoin(table, (left, right) -> left + "+" + right)
-                .to("out");
+    void lookupGivesAnotherResult_isRefusedDespiteAHandler() {
+        settings.put("processing.exception.handler", LogAndContinueProcessingExceptionHandler.class);
+        lookUp(builder.<String, String>table("in").transformValues(counting()));
         try (TopologyTestDriver driver = driver()) {
             pipe(driver, "in", "a", "v", 1);
-            // when
+
+            assertThatThrownBy(() -> pipe(driver, "stream", "a", "s", 2))
+                    .hasStackTraceContaining(
+                            "[counts], and gave another result for the same row when a join looked it up")
+                    .hasStackTraceContaining("Materialized.as");
+            assertThat(out(driver)).isEmpty();
+        }
+    }
+
+    @Test
+    void materializedResult_isLookedUpWithoutTheTransformer() {
+        lookUp(builder.<String, String>table("in").transformValues(counting(), Materialized.as("kept")));
+        try (TopologyTestDriver driver = driver()) {
+            pipe(driver, "in", "a", "v", 1);
+
+            pipe(driver, "stream", "a", "s", 2);
+            pipe(driver, "stream", "a", "s", 3);
+
+            assertThat(out(driver)).containsExactly("a=s+v1/1@2", "a=s+v1/1@3");
+        }
+    }
+
+    @Test
+    void writesDoNotChangeTheResult_joinLooksUpThroughATransformerOfItsOwn() {
+        builder.addStateStore(counts());
+        lookUp(builder.<String, String>table("in")
+                .transformValues(
+                        () -> new Counting() {
+                            @Override
+                            public String transform(String key, String value) {
+                                return super.transform(key, value) == null ? null : value + "!";
+                            }
+                        },
+                        "counts"));
+        try (TopologyTestDriver driver = driver()) {
+            pipe(driver, "in", "a", "v", 1);
+
             pipe(driver, "stream", "a", "s", 2);
             pipe(driver, "stream", "b", "s", 3);
             pipe(driver, "stream", "a", "s", 4);
-            // then
-            assertThat(out(driver)).containsExactly("a=s+v2/1@2", "b=s+null@3", "a=s+v3/3@4");
+
+            assertThat(out(driver)).containsExactly("a=s+v!@2", "b=s+null@3", "a=s+v!@4");
         }
         assertThat(life).containsExactly("init", "init", "close", "close");
+    }
+
+    private void lookUp(KTable<String, String> table) {
+        builder.<String, String>stream("stream")
+                .leftJoin(table, (left, right) -> left + "+" + right)
+                .to("out");
+    }
+
+    @Test
+    void oldValueDiffersFromTheForwardedOne_isRefused() {
+        builder.<String, String>table("in")
+                .transformValues(counting())
+                .groupBy((key, value) -> KeyValue.pair(value, key))
+                .count();
+        try (TopologyTestDriver driver = driver()) {
+            pipe(driver, "in", "a", "v", 1);
+
+            assertThatThrownBy(() -> pipe(driver, "in", "a", "w", 2))
+                    .hasStackTraceContaining("its old value was needed");
+        }
     }
 
     @ParameterizedTest
