@@ -64,6 +64,8 @@ final class TableWritesDifferentialTest {
 
     private static List<ProducerRecord<String, String>> input(String topology) {
         var random = new Random(topology.hashCode());
+        // Only Kafka Streams gives a final result the headers of the record that closes its window.
+        boolean hasHeaders = !topology.equals("final results");
         List<ProducerRecord<String, String>> records = new ArrayList<>();
         for (long timestamp = 0; timestamp < 400; timestamp += 7) {
             records.add(new ProducerRecord<>(
@@ -72,7 +74,7 @@ final class TableWritesDifferentialTest {
                     timestamp,
                     "k" + random.nextInt(3),
                     VALUES.get(random.nextInt(VALUES.size())),
-                    new RecordHeaders().add("h", new byte[] {(byte) ('0' + random.nextInt(10))})));
+                    hasHeaders ? new RecordHeaders().add("h", new byte[] {(byte) ('0' + random.nextInt(10))}) : null));
         }
         return records;
     }
