@@ -16,7 +16,7 @@ jobs:
       fail-fast: false
       matrix:
         # One job for each step, because all together would exceed a job's time limit.
-        step: [tests, soaks, acls, upgrade, chaos, failover, calm, services, s3, registry, tracing, suite, release, environments]
+        step: [tests, soaks, acls, upgrade, chaos, fill, failover, calm, services, s3, registry, tracing, suite, release, environments]
     container:
       image: debian:12
       options: --init --shm-size=2g
