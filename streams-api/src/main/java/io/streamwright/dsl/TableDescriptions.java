@@ -90,7 +90,7 @@ final class TableDescriptions {
                     table,
                     table instanceof TableJoin ? Kind.JOIN : Kind.TRANSFORMATION,
                     parents,
-                    rows(table, keyStoresBefore(table), () -> lookups.computed(table)),
+                    rows(table, keyStoresBefore(table), computesWithState(table), () -> lookups.computed(table)),
                     empty());
         }
         if (table instanceof Suppression suppression) {
@@ -159,14 +159,24 @@ final class TableDescriptions {
     }
 
     private Optional<TableRows> rowsOf(PlanNode table) {
-        return rows(table, keyStoresOf(table.id()), () -> lookups.of(table.id()));
+        return rows(table, keyStoresOf(table.id()), readsWithState(table.id()), () -> lookups.of(table.id()));
     }
 
     private Optional<TableRows> rows(
-            PlanNode table, List<String> keyStores, Supplier<TableLookup<Object, Object>> lookup) {
+            PlanNode table, List<String> keyStores, boolean usesState, Supplier<TableLookup<Object, Object>> lookup) {
         return keyStores.isEmpty()
                 ? empty()
-                : Optional.of(new LookedUpRows(keyStores, lookup, () -> WindowLineage.of(plan, table.id())));
+                : Optional.of(new LookedUpRows(keyStores, usesState, lookup, () -> WindowLineage.of(plan, table.id())));
+    }
+
+    private boolean readsWithState(int id) {
+        return plan.node(id) instanceof TableNode table && roles.storeOf(table).isEmpty() && computesWithState(table);
+    }
+
+    private boolean computesWithState(TableNode table) {
+        return (table instanceof TableTransform transform
+                        && !transform.rows().stores().isEmpty())
+                || table.parents().stream().anyMatch(this::readsWithState);
     }
 
     private List<String> keyStoresOf(int id) {
@@ -188,7 +198,10 @@ final class TableDescriptions {
     }
 
     private record LookedUpRows(
-            List<String> keyStores, Supplier<TableLookup<Object, Object>> lookup, Supplier<UpstreamWindows> windows)
+            List<String> keyStores,
+            boolean usesState,
+            Supplier<TableLookup<Object, Object>> lookup,
+            Supplier<UpstreamWindows> windows)
             implements TableRows {
         @Override
         public TableRows.Reader open(ProcessorContext<?, ?> context) {

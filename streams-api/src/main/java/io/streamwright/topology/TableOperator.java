@@ -57,6 +57,11 @@ public record TableOperator(
         return (kind == Kind.TRANSFORMATION || kind == Kind.JOIN) && rows.isPresent();
     }
 
+    /** Returns whether a fill runs a transformer with stores. */
+    public boolean usesState() {
+        return rows.filter(TableRows::usesState).isPresent();
+    }
+
     /**
      * The way of an operator's input through repartition topics.
      *

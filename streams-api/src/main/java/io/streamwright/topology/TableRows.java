@@ -11,6 +11,9 @@ public interface TableRows {
     /** Returns stores of one task that together have every key of the table. */
     List<String> keyStores();
 
+    /** Returns whether reading a row runs a transformer with stores, which may change them. */
+    boolean usesState();
+
     /** Opens a reader, for a context that is connected to all stores of the task. */
     Reader open(ProcessorContext<?, ?> context);
 

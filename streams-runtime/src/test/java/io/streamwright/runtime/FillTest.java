@@ -10,6 +10,7 @@ import io.streamwright.KeyValue;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
 import io.streamwright.errors.IncompatibleDeploymentException;
+import io.streamwright.errors.LogAndContinueProcessingExceptionHandler;
 import io.streamwright.kstream.Aggregator;
 import io.streamwright.kstream.Async;
 import io.streamwright.kstream.Grouped;
@@ -17,10 +18,12 @@ import io.streamwright.kstream.KGroupedTable;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Materialized;
+import io.streamwright.kstream.SessionWindows;
 import io.streamwright.kstream.Suppressed;
 import io.streamwright.kstream.TableJoined;
 import io.streamwright.kstream.TimeWindows;
 import io.streamwright.kstream.ValueJoiner;
+import io.streamwright.kstream.ValueTransformerWithKey;
 import io.streamwright.kstream.Windowed;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogClient;
@@ -28,6 +31,7 @@ import io.streamwright.log.LogTopics;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.WriterOptions;
+import io.streamwright.processor.ProcessorContext;
 import io.streamwright.runtime.deployment.DeploymentTopic;
 import io.streamwright.savepoint.RestoreOptions;
 import io.streamwright.savepoint.Savepoint;
@@ -166,6 +170,54 @@ final class FillTest {
 
         assertThat(harness.read("old")).containsExactlyInAnyOrder("o1=tea!@0", "o2=tea!@1");
         assertThat(table("new")).contains("n2=1").doesNotContain("n1=1");
+    }
+
+    @Test
+    void newTransformerWithAStore_runsOnceForEachRow() throws InterruptedException {
+        run(app -> {});
+
+        run(app -> {
+            app.builder.addStateStore(Stores.keyValueStoreBuilder(
+                    Stores.inMemoryKeyValueStore("calls"), Serdes.String(), Serdes.String()));
+            to("new", app.orders.transformValues(Tally::new, Materialized.as("tallies"), "calls"));
+        });
+
+        assertThat(table("new")).isEqualTo("{o1=I, o2=I, o3=I}");
+    }
+
+    @Test
+    void rowFailsDuringAFill_isSkippedAlone() throws InterruptedException {
+        run(app -> {});
+
+        run(
+                app -> app.orders
+                        .mapValues(product -> product, Materialized.as("copy"))
+                        .toStream()
+                        .peek((order, product) -> checkState(!order.equals("o2")))
+                        .to("new"),
+                "processing.exception.handler",
+                LogAndContinueProcessingExceptionHandler.class.getName(),
+                "errors.skip.scope",
+                "record",
+                "errors.dead.letter.queue.topic.name",
+                "old");
+
+        assertThat(table("new")).isEqualTo("{o1=tea, o3=jam}");
+        assertThat(table("old")).isEqualTo("{o2=tea}");
+    }
+
+    @Test
+    void sessionsInStoresWithHeaders_fillANewTotal() throws InterruptedException {
+        write("events", "ann", 1, 2, 5_000);
+        Function<App, KTable<Windowed<String>, Long>> sessions = app -> app.events()
+                .groupByKey()
+                .windowedBy(SessionWindows.ofInactivityGapAndGrace(SECOND, Duration.ofDays(1)))
+                .count(Materialized.as("sessions"));
+        run(app -> sessions.apply(app).toStream(), "dsl.store.format", "headers");
+
+        run(app -> to("new", total(sessions.apply(app))), "dsl.store.format", "headers");
+
+        assertThat(table("new")).isEqualTo("{all=3}");
     }
 
     @Test
@@ -678,6 +730,25 @@ final class FillTest {
         KStream<String, String> events() {
             return builder.stream("events");
         }
+    }
+
+    /** Adds a stroke for each call with a key. */
+    private static final class Tally implements ValueTransformerWithKey<String, String, String> {
+        private KeyValueStore<String, String> calls;
+
+        @Override
+        public void init(ProcessorContext context) {
+            calls = context.getStateStore("calls");
+        }
+
+        @Override
+        public String transform(String key, String value) {
+            calls.put(key, Objects.toString(calls.get(key), "") + "I");
+            return calls.get(key);
+        }
+
+        @Override
+        public void close() {}
     }
 
     private interface Views {

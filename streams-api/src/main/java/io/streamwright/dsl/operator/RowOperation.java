@@ -32,6 +32,11 @@ public interface RowOperation<K extends @Nullable Object, V, VOut> {
      */
     Opened<K, V, VOut> open(ProcessorContext<?, ?> context);
 
+    /** Returns the operation for a caller that stores its results, and so runs it once for each row. */
+    default RowOperation<K, V, VOut> forStoring() {
+        return this;
+    }
+
     /** Returns an operation that maps the values of existing rows. */
     static <K extends @Nullable Object, V, VOut> RowOperation<K, V, VOut> of(
             ValueMapperWithKey<? super K, ? super V, ? extends @Nullable VOut> mapper) {

@@ -78,7 +78,9 @@ public record TableLookups(Plan plan, TableRoles roles) {
     /** Returns the lookup that computes a table's rows from its parents, even if it has a store. */
     public TableLookup<Object, Object> computed(TableNode table) {
         if (table instanceof TableTransform transform) {
-            return lookup(transform.parents().get(0)).through(rowsOf(transform));
+            return lookup(transform.parents().get(0))
+                    .through(
+                            roles.storeOf(table).isPresent() ? rowsOf(transform).forStoring() : rowsOf(transform));
         }
         if (table instanceof Suppression suppression) {
             return lookup(suppression.parents().get(0))

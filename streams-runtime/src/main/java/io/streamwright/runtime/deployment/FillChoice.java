@@ -73,7 +73,7 @@ final class FillChoice {
     private void chooseStore(TableOperator table, String name) {
         boolean isWhole = isWhole(table);
         if (isWhole ? !isOutdated(table, name) : changes.isNew(name) && !mayHaveRows(table)) {
-            if (changes.doubtful().contains(name) && table.isLocal() && !runsWithState(table)) {
+            if (changes.doubtful().contains(name) && table.isLocal() && !table.usesState()) {
                 targets.add(name); // which changes nothing if it was whole
                 quiet.add(name);
             }
@@ -275,7 +275,7 @@ final class FillChoice {
                         && !processor.work().isBuiltIn())) {
             return Optional.of("what processors have written to it");
         }
-        if (runsWithState(table)) {
+        if (table.usesState()) {
             return Optional.of("the results of a transformer with state");
         }
         if (tables.before(table).stream().anyMatch(this::startsEmpty) && changes.mayRemoveRootOf(store.name())) {
@@ -288,13 +288,6 @@ final class FillChoice {
                         || other.changelog().isEmpty())
                 .findFirst()
                 .map(other -> "the rows that store " + other.name() + " no longer has");
-    }
-
-    private boolean runsWithState(TableOperator table) {
-        return table.kind() == Kind.TRANSFORMATION
-                && topology.stores().values().stream()
-                        .anyMatch(other -> other.processors().contains(table.node())
-                                && !other.name().equals(storeOf(table)));
     }
 
     private void refuseRebuild(TableOperator table, String cause) {

@@ -24,7 +24,7 @@ final class StageRun implements AutoCloseable {
     private final FillRouter router;
     private final NodeContext context;
 
-    /** Null while a store is cleared whose rows come from other tasks. */
+    /** Null while a store is cleared of all rows, because they cannot be computed here, or only once. */
     private TableRows.@Nullable Reader rows;
 
     StageRun(Stage stage, boolean isQuiet, StoreAccess stores, NodeCalls nodes, FillRouter router) {
@@ -34,7 +34,8 @@ final class StageRun implements AutoCloseable {
         this.nodes = nodes;
         this.router = router;
         this.context = nodes.openContext();
-        if (stage.action() != Stage.Action.CLEAR || stage.table().isLocal()) {
+        if (stage.action() != Stage.Action.CLEAR
+                || (stage.table().isLocal() && !stage.table().usesState())) {
             rows = stage.table().rows().orElseThrow().open(context);
         }
     }

@@ -61,12 +61,31 @@ public final class TransformRows<K extends @Nullable Object, V, VOut> implements
     }
 
     @Override
+    public RowOperation<K, V, VOut> forStoring() {
+        return new RowOperation<>() {
+            @Override
+            public Set<String> stores() {
+                return stores;
+            }
+
+            @Override
+            public Opened<K, V, VOut> open(ProcessorContext<?, ?> context) {
+                return start(context, null);
+            }
+        };
+    }
+
+    @Override
     public Opened<K, V, VOut> open(ProcessorContext<?, ?> context) {
+        return start(context, callsIn(context));
+    }
+
+    private Opened<K, V, VOut> start(ProcessorContext<?, ?> context, @Nullable RepeatedCalls repeats) {
         ValueTransformerWithKey<? super K, ? super V, ? extends VOut> transformer =
                 requireNonNull(supplier.get(), "transformer of a supplier");
         TransformerContext view = new TransformerContext(context);
         transformer.init(view);
-        RepeatedCalls repeats = callsIn(context);
+
         if (repeats != null) {
             repeats.expectRepeats();
         }
