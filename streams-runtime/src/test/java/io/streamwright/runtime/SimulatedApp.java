@@ -30,12 +30,14 @@ import io.streamwright.processor.TaskId;
 import io.streamwright.replay.DeadLetterQueue;
 import io.streamwright.replay.SimulatedReplay;
 import io.streamwright.runtime.deployment.DeploymentCheck;
+import io.streamwright.runtime.deployment.FillEnd;
 import io.streamwright.runtime.deployment.RecordedIds;
 import io.streamwright.runtime.disk.StateDirectory;
 import io.streamwright.runtime.topics.TopicSetup;
 import io.streamwright.savepoint.Savepoints;
 import io.streamwright.task.StandbyTask;
 import io.streamwright.task.Task;
+import io.streamwright.task.fill.Fills;
 import io.streamwright.testing.TestRecord;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.SinkNode;
@@ -87,6 +89,8 @@ public final class SimulatedApp implements AutoCloseable {
     private UnaryOperator<LogClient> user = UnaryOperator.identity();
     private boolean isInInstance;
     private boolean isDeploying;
+    private Optional<FillEnd> fillEnd = Optional.empty();
+    private LogClient logOfChecks;
     private List<TaskSpec> tasks = List.of();
 
     /** When the last commit, rebalance or disturbance was seen. */
@@ -196,8 +200,12 @@ public final class SimulatedApp implements AutoCloseable {
 
     private void deploy(SteppedMember.Application next) {
         isDeploying = true;
-        try (LogClient log = Proxies.mapping(
-                LogClient.class, user.apply(cluster.connect("deployment")), "openWriter", this::withBlockingCommit)) {
+        Optional.ofNullable(logOfChecks).ifPresent(LogClient::close);
+        fillEnd = Optional.empty();
+        LogClient log = Proxies.mapping(
+                LogClient.class, user.apply(cluster.connect("deployment")), "openWriter", this::withBlockingCommit);
+        logOfChecks = log;
+        try {
             var topics = new TopicSetup(log, false, 1);
             TaskLayout layout =
                     LayoutResolver.resolve(next.blueprint(), ID, topics, InternalTopicSettings.of(next.config()));
@@ -206,6 +214,7 @@ public final class SimulatedApp implements AutoCloseable {
             new RecordedIds(log, ID)
                     .assignAround(() -> topics.createMissing(layout.internalTopics()), layout, next.config(), timeline);
             check.record();
+            fillEnd = Optional.of(check.fillEnd());
             application = new SteppedMember.Application(
                     next.blueprint(),
                     next.config(),
@@ -218,6 +227,11 @@ public final class SimulatedApp implements AutoCloseable {
             isDeploying = false;
         }
         start();
+    }
+
+    /** Removes the last deployment's fill from its record if it has ended, which a real instance tries every second. */
+    public void checkEndOfFill() {
+        fillEnd.ifPresent(end -> end.poll(Runnable::run));
     }
 
     /** Restricts the application's present instances, and the checks of its starts. */
@@ -288,7 +302,9 @@ public final class SimulatedApp implements AutoCloseable {
 
     /** Ends all instances. */
     public void stop(boolean crashes) {
-        instances.forEach(crashes ? SimulatedInstance::crash : SimulatedInstance::requestClose);
+        instances.stream()
+                .filter(SimulatedInstance::isUp)
+                .forEach(crashes ? SimulatedInstance::crash : SimulatedInstance::requestClose);
         runUntil("the instances have stopped", () -> instances.stream().noneMatch(SimulatedInstance::isUp));
         runFor(500);
     }
@@ -332,6 +348,10 @@ public final class SimulatedApp implements AutoCloseable {
         return application.blueprint();
     }
 
+    public Fills fills() {
+        return application.fills();
+    }
+
     public Object setting(String name) {
         return application.config().originals().get(name);
     }
@@ -365,6 +385,11 @@ public final class SimulatedApp implements AutoCloseable {
         try (LogClient log = cluster.connect("copies")) {
             return application.openCopy(task, directory.resolve(COPIES), log);
         }
+    }
+
+    /** Deletes the files of all copies, which must be closed. */
+    public void deleteCopies() {
+        new StateDirectory(directory.resolve(COPIES)).delete();
     }
 
     // ---- time
@@ -424,11 +449,22 @@ public final class SimulatedApp implements AutoCloseable {
         });
     }
 
+    /** Runs until a condition holds, even if the instances have more to do at that moment. */
+    public void interruptWhen(BooleanSupplier condition) {
+        while (!condition.getAsBoolean()) {
+            step(condition);
+        }
+    }
+
     private void step() {
+        step(() -> false);
+    }
+
+    private void step(BooleanSupplier isInterrupted) {
         boolean isCalm =
                 elapsedMs() - activeMs > 2 * CALM_STEP_MS && timeline.nextActionMs() > elapsedMs() + CALM_STEP_MS;
         timeline.advance(isCalm ? CALM_STEP_MS : STEP_MS);
-        for (int round = 0; takeTurns(); round++) {
+        for (int round = 0; takeTurns() && !isInterrupted.getAsBoolean(); round++) {
             if (round == MAX_ROUNDS) {
                 throw new AssertionError("the instances never wait");
             }
@@ -462,6 +498,6 @@ public final class SimulatedApp implements AutoCloseable {
             }
             instance.loseDisk();
         }
-        new StateDirectory(directory.resolve(COPIES)).delete();
+        deleteCopies();
     }
 }

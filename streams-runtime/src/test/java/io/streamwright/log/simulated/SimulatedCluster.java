@@ -92,6 +92,11 @@ public final class SimulatedCluster {
                 && clients.stream().allMatch(SimulatedClient::isIdle);
     }
 
+    /** Returns whether all partitions can be read and written. */
+    public boolean isAvailable() {
+        return partitions().stream().allMatch(partition -> partition.isWritable() && servesFetches(partition));
+    }
+
     /** Returns whether all members run, have their assignment and want no other. */
     public boolean isGroupStable() {
         return group.isStable() && clients.stream().allMatch(SimulatedClient::isCurrent);

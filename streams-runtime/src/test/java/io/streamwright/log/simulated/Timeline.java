@@ -44,6 +44,11 @@ public final class Timeline implements Clock {
         }
     }
 
+    /** Moves the clock while slow code runs. Actions wait for the next {@link #advance}. */
+    public void spend(long durationMs) {
+        elapsedMs += durationMs;
+    }
+
     /** Records an event for the report of a failure. */
     public void note(Object event) {
         events.add(elapsedMs + ": " + event);

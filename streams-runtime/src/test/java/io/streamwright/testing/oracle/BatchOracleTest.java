@@ -34,7 +34,7 @@ final class BatchOracleTest {
     private static final AtomicInteger FAILURES_TO_SHRINK = new AtomicInteger(Integer.getInteger("oracle.shrink", 1));
 
     @ParameterizedTest(name = "seed={0}{1}")
-    @CsvSource({"0, ''", "1, ''", "3, ''", "0, ',RESCALE'"})
+    @CsvSource({"0, ''", "1, ''", "3, ''", "0, ',RESCALE'", "3, ',EVOLUTION'"})
     @KafkaNames.OddSeeds
     void fixedSeed_endsWithTheBatchResults(
             long seed, String moreFeatures, @TempDir(factory = InMemoryTempDir.class) Path directory)
@@ -43,7 +43,7 @@ final class BatchOracleTest {
     }
 
     static LongStream seeds() {
-        return QuickShare.seeds(25, 2_000);
+        return QuickShare.seeds(22, 2_000);
     }
 
     @ParameterizedTest(name = "seed={0}")
@@ -86,6 +86,19 @@ final class BatchOracleTest {
     void historyOfCommands_endsWithTheBatchResults(long seed, @TempDir(factory = InMemoryTempDir.class) Path directory)
             throws IOException {
         check(seed, ",HISTORY", directory);
+    }
+
+    static LongStream seedsOfEvolutions() {
+        return QuickShare.seeds(10, 1_000);
+    }
+
+    @ParameterizedTest(name = "seed={0}")
+    @Tag("slow")
+    @MethodSource("seedsOfEvolutions")
+    @KafkaNames.OddSeeds
+    void changingTopology_endsWithTheBatchResults(long seed, @TempDir(factory = InMemoryTempDir.class) Path directory)
+            throws IOException {
+        check(seed, ",EVOLUTION", directory);
     }
 
     private static void check(long seed, String moreFeatures, Path directory) throws IOException {

@@ -3,6 +3,7 @@ package io.streamwright.testing.oracle;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.primitives.Longs;
+import io.streamwright.StreamsBuilder;
 import io.streamwright.log.KeyPartitioner;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.simulated.Partition;
@@ -46,13 +47,12 @@ final class Bystanders {
         app.createTopic(OUTPUT, PARTITIONS);
     }
 
-    static void addTo(Draft draft) {
-        draft.note("count of " + INPUT);
-        draft.builder().<String, Long>stream(INPUT)
-                .groupByKey()
-                .count()
-                .toStream()
-                .to(OUTPUT);
+    static boolean areNeeded(Choices choices) {
+        return choices.has(Feature.OUTAGES) || choices.has(Feature.FAILOVER) || choices.has(Feature.SHARED_CLUSTER);
+    }
+
+    static void addTo(StreamsBuilder builder) {
+        builder.<String, Long>stream(INPUT).groupByKey().count().toStream().to(OUTPUT);
     }
 
     /** Writes input for at least this long, and checks that the results become visible in time. */

@@ -69,6 +69,6 @@ final class Choices {
     }
 
     Choices without(Set<Feature> omitted) {
-        return new Choices(seed, Sets.difference(features, omitted), always, keeps);
+        return new Choices(seed, Sets.difference(features, omitted), always, this::takes);
     }
 }

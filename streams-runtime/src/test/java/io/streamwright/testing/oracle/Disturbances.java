@@ -39,6 +39,7 @@ final class Disturbances {
     private final Bystanders bystanders;
 
     private long outageUntilMs;
+    private int cancellations;
 
     private enum Kind {
         /** Only once, because a task gives up on a record whose transaction is aborted twice. */
@@ -129,6 +130,33 @@ final class Disturbances {
                 }
             }
         }
+    }
+
+    /** Spreads a third of the faults over the coming time. Half of those meet the first transactions. */
+    void scheduleSome(String run, long durationMs) {
+        for (Kind kind : Kind.values()) {
+            String step = run + "-" + kind.name().toLowerCase(Locale.ROOT);
+            Dice dice = choices.dice(step);
+            if (choices.has(kind.feature) && dice.oneIn(3) && choices.takes(step)) {
+                after((dice.oneIn(2) ? 300 : durationMs) * dice.between(0, 99) / 100, () -> disturb(kind, dice));
+            }
+        }
+    }
+
+    /** Drops the faults that have not begun, and starts no instance that is down. */
+    void cancel() {
+        cancellations++;
+        cluster.network().dropFaults();
+        OF_TRANSACTIONS.forEach(kind -> cluster.reject(kind, any -> false));
+    }
+
+    private void after(long delayMs, Runnable action) {
+        int before = cancellations;
+        cluster.timeline().after(delayMs, () -> {
+            if (cancellations == before) {
+                action.run();
+            }
+        });
     }
 
     private void disturb(Kind kind, Dice dice) {
@@ -249,7 +277,7 @@ final class Disturbances {
         if (losesDisk) {
             instance.loseDisk();
         }
-        cluster.timeline().after(downMs, () -> start(instance));
+        after(downMs, () -> start(instance));
     }
 
     private void start(SimulatedInstance instance) {
@@ -269,7 +297,7 @@ final class Disturbances {
 
     private void startWhenClosed(SimulatedInstance instance, long intervalMs) {
         exposure.ofDelay(intervalMs);
-        cluster.timeline().after(intervalMs, () -> {
+        after(intervalMs, () -> {
             if (instance.isClosing()) {
                 startWhenClosed(instance, intervalMs);
             } else {
@@ -308,7 +336,7 @@ final class Disturbances {
         if (leadMs == 0) {
             stop.run();
         } else {
-            cluster.timeline().after(leadMs, stop);
+            after(leadMs, stop);
         }
     }
 

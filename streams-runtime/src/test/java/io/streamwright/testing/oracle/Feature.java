@@ -108,7 +108,16 @@ enum Feature {
     /** Instead of all other runs, the topology gets more partitions in the middle, once or twice. It is not among {@code all}. */
     RESCALE(1),
     /** Instead of all other runs, the topology has a {@link History}. It is not among {@code all}. */
-    HISTORY(1);
+    HISTORY(1),
+    /** Instead of all other runs, tables have an {@link Evolution}. It is not among {@code all}. */
+    EVOLUTION(1),
+
+    // ---- parts of an evolution
+
+    /** See {@link RowWriter}. */
+    STORE_WRITES(3),
+    /** Savepoints are restored between runs, most with edits that are forwarded. */
+    FORWARDED_EDITS(3);
 
     private final int oneSeedIn;
 
@@ -136,7 +145,7 @@ enum Feature {
         Set<Feature> features = EnumSet.noneOf(Feature.class);
         for (String item : Splitter.on(',').omitEmptyStrings().split(list)) {
             switch (item) {
-                case "all" -> features.addAll(EnumSet.complementOf(EnumSet.of(RESCALE, HISTORY)));
+                case "all" -> features.addAll(EnumSet.complementOf(EnumSet.of(RESCALE, HISTORY, EVOLUTION)));
                 default -> {
                     if (item.startsWith("-")) {
                         features.remove(valueOf(item.substring(1)));

@@ -3,8 +3,11 @@ package io.streamwright.testing.oracle;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.runtime.InMemoryTempDir;
+import io.streamwright.runtime.Violation;
+import io.streamwright.testing.oracle.View.Operator;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
@@ -12,6 +15,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The simulation finds errors that are planted in the engine. */
@@ -77,5 +81,38 @@ final class PlantedDefectTest {
             }
         }
         return Optional.empty();
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({
+        "WRITES_NOT_FORWARDED, STREAM_SUM, 11",
+        "AGGREGATIONS_START_EMPTY, COUNT, 5",
+        "FOREIGN_KEY_JOINS_START_EMPTY, FOREIGN_KEY_JOIN, 3"
+    })
+    void mechanismTakenOut_makesATableWrong(
+            TableDefect defect,
+            Operator wrong,
+            long knownSeed,
+            @TempDir(factory = InMemoryTempDir.class) Path directory)
+            throws IOException {
+        for (long seed = knownSeed; seed < knownSeed + MAX_SEEDS; seed++) {
+            var choices = new Choices(seed, Feature.parse("all,EVOLUTION"), any -> true);
+            try (var evolution = new Evolution(choices, directory, new ArrayList<>())) {
+                defect.plantIn(evolution.app());
+                evolution.check();
+            } catch (Violation found) {
+                if (found.property().equals(ViewAudit.DERIVED)
+                        && found.getMessage().contains(" " + wrong + "[")) {
+                    assertThat(Trial.run(choices, directory))
+                            .as("without the defect")
+                            .isEmpty();
+                    if (seed != knownSeed) {
+                        System.out.println(defect + " is now found by seed " + seed);
+                    }
+                    return;
+                }
+            }
+        }
+        throw new AssertionError("no seed finds a wrong " + wrong);
     }
 }

@@ -128,8 +128,9 @@ final class RandomTopology {
             draft.note("suppressed count of " + UNRELATED + ", rekeyed");
             RandomStreams.countUntilClosed(draft.builder().stream(UNRELATED));
         }
-        if (choices.has(Feature.OUTAGES) || choices.has(Feature.FAILOVER) || choices.has(Feature.SHARED_CLUSTER)) {
-            Bystanders.addTo(draft);
+        if (Bystanders.areNeeded(choices)) {
+            draft.note("count of bystanders");
+            Bystanders.addTo(draft.builder());
         }
         if (choices.has(Feature.SINKS)) {
             repeat("sink", 2, () -> database.addSink(streams.pickRecent(), draft));
@@ -356,12 +357,18 @@ final class RandomTopology {
 
     /** Compares two multisets, and reports only their difference. */
     static <T> void assertSame(String what, List<T> actual, List<T> expected) {
+        difference(actual, expected).ifPresent(difference -> {
+            throw new AssertionError(what + difference);
+        });
+    }
+
+    static <T> Optional<String> difference(List<T> actual, List<T> expected) {
         Multiset<T> missing =
                 Multisets.difference(ImmutableMultiset.copyOf(expected), ImmutableMultiset.copyOf(actual));
         Multiset<T> extra = Multisets.difference(ImmutableMultiset.copyOf(actual), ImmutableMultiset.copyOf(expected));
-        if (!missing.isEmpty() || !extra.isEmpty()) {
-            throw new AssertionError(what + " lacks " + missing + " and should not have " + extra);
-        }
+        return missing.isEmpty() && extra.isEmpty()
+                ? Optional.empty()
+                : Optional.of(" lacks " + missing + " and should not have " + extra);
     }
 
     static List<Event> eventsOf(String node, List<TestRecord<String, Long>> output) {

@@ -16,6 +16,7 @@ import io.streamwright.runtime.SimulatedApp;
 import io.streamwright.runtime.SimulatedInstance;
 import io.streamwright.runtime.Violation;
 import io.streamwright.state.SessionStore;
+import io.streamwright.state.VersionedKeyValueStore;
 import io.streamwright.store.changelog.Replica;
 import io.streamwright.store.committed.BytesIterator;
 import io.streamwright.store.committed.KeyRange;
@@ -47,6 +48,8 @@ final class StoreAudit implements AutoCloseable {
     /** The size from which a stored value has a nonce of {@link UserCode} after its timestamp and its number. */
     private static final int BYTES_WITH_NONCE = 3 * Long.BYTES;
 
+    private static final Bytes VERSIONED_HEADER = Bytes.wrap(new byte[] {-1});
+
     private final SimulatedApp app;
     private final Map<TaskId, StandbyTask> copies = new HashMap<>();
     private final Map<TopicPartition, Long> inputOffsets = new HashMap<>();
@@ -73,6 +76,14 @@ final class StoreAudit implements AutoCloseable {
         app.instanceOf(transaction.client())
                 .ifPresent(instance -> compare(instance, app.tasksIn(transaction), transaction.partitions()::contains));
         transaction.offsets().forEach((input, offset) -> inputOffsets.put(input, offset.offset()));
+    }
+
+    /** Prepares for another topology, or other changelogs. */
+    void forgetTasks() {
+        close();
+        copies.clear();
+        app.deleteCopies();
+        verified.values().forEach(Map::clear);
     }
 
     void checkEnd() {
@@ -112,7 +123,14 @@ final class StoreAudit implements AutoCloseable {
         }
         StateStore typed = task.stores().get(store.name());
         KeyForm form = typed instanceof SessionStore ? KeyForm.SESSION : KeyForm.WINDOW;
-        var difference = Maps.difference(entries(task.view(), store, form), entries(copy.view(), store, form));
+        Map<Bytes, Object> live = entries(task.view(), store, form);
+        Map<Bytes, Object> restored = entries(copy.view(), store, form);
+        if (typed instanceof VersionedKeyValueStore && store.endsAtCommittedOffset()) {
+            // Only a changelog records that the store's time lagged behind a version.
+            live.remove(VERSIONED_HEADER);
+            restored.remove(VERSIONED_HEADER);
+        }
+        var difference = Maps.difference(live, restored);
         if (!difference.areEqual()) {
             throw new Violation(
                     EQUAL,

@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
@@ -63,7 +64,8 @@ final class Trial {
                     property,
                     e,
                     choices,
-                    trial.generated + "\n" + Joiner.on('\n').join(trial.history)));
+                    Objects.toString(trial.generated, "") + "\n"
+                            + Joiner.on('\n').join(trial.history)));
         }
     }
 
@@ -103,6 +105,10 @@ final class Trial {
     }
 
     private void check() throws IOException {
+        if (choices.has(Feature.EVOLUTION)) {
+            checkEvolution();
+            return;
+        }
         if (choices.has(Feature.HISTORY)) {
             checkHistory();
             return;
@@ -217,6 +223,13 @@ final class Trial {
             new History(choices, generated, run, savepoints).check();
         } finally {
             MoreFiles.deleteRecursively(savepoints, RecursiveDeleteOption.ALLOW_INSECURE);
+        }
+    }
+
+    private void checkEvolution() throws IOException {
+        property = "all input is processed";
+        try (var evolution = new Evolution(choices, directory, history)) {
+            evolution.check();
         }
     }
 

@@ -26,7 +26,7 @@ final class UserCode {
     }
 
     static String rekey(String key, long value) {
-        return Workload.isTick(key) ? key : Workload.KEYS.get((int) (value % Workload.KEYS.size()));
+        return Workload.isTick(key) ? key : Workload.KEYS.get(Math.floorMod(value, Workload.KEYS.size()));
     }
 
     /** Gives each key a different one. */

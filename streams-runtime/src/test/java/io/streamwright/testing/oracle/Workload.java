@@ -148,7 +148,7 @@ record Workload(
 
     /** Returns a record for each partition that closes all earlier windows. Ticks pass every operator, and are not compared. */
     List<Event> ticks(int number) {
-        return keyForEachPartition(TICK + number).stream()
+        return tickKeys(number, partitions).stream()
                 .map(key -> new Event(key, 1L, number * TICK_MS))
                 .toList();
     }
@@ -159,7 +159,7 @@ record Workload(
                 .filter(input -> !lags || input.topic.equals(topic))
                 .mapToLong(input -> input.event.timestamp() - skewOf(input.event.key()))
                 .reduce(START_MS, Math::max);
-        return keyForEachPartition(heartbeat(number)).stream()
+        return keyForEachPartition(heartbeat(number), partitions).stream()
                 .map(key -> new Event(key, 1L, timeMs + skewOf(key)))
                 .toList();
     }
@@ -169,7 +169,11 @@ record Workload(
         return TICK + "-heartbeat" + number + "-";
     }
 
-    private List<String> keyForEachPartition(String prefix) {
+    static List<String> tickKeys(long number, int partitions) {
+        return keyForEachPartition(TICK + number, partitions);
+    }
+
+    private static List<String> keyForEachPartition(String prefix, int partitions) {
         Map<Integer, String> byPartition = new TreeMap<>();
         for (int index = 0; byPartition.size() < partitions; index++) {
             String key = prefix + "-" + index;

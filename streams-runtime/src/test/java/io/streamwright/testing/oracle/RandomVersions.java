@@ -1,0 +1,127 @@
+package io.streamwright.testing.oracle;
+
+import com.google.common.collect.Iterables;
+import io.streamwright.testing.oracle.View.Operator;
+import java.util.List;
+import java.util.Objects;
+
+/** Draws the versions of an application, each from the one that runs. */
+final class RandomVersions {
+    private static final List<Operator> DERIVED = List.of(
+            Operator.FILTER,
+            Operator.MAP,
+            Operator.TRANSFORM,
+            Operator.SUPPRESS,
+            Operator.SUM,
+            Operator.SUM,
+            Operator.SUM,
+            Operator.COUNT,
+            Operator.JOIN,
+            Operator.JOIN,
+            Operator.JOIN,
+            Operator.FOREIGN_KEY_JOIN,
+            Operator.FOREIGN_KEY_JOIN);
+
+    private final Choices choices;
+    private int renames;
+
+    /** Only one foreign-key join may lack a named store, since no check can see a generated name pass to its neighbour. */
+    private String unnamedJoin;
+
+    RandomVersions(Choices choices) {
+        this.choices = choices;
+    }
+
+    Version first() {
+        Dice dice = choices.dice("tables");
+        Version version = Version.EMPTY;
+        for (int index = dice.oneIn(4) ? 1 : 2; index > 0; index--) {
+            Operator operator = dice.pick(List.of(
+                    Operator.SOURCE,
+                    Operator.SOURCE,
+                    Operator.SOURCE,
+                    Operator.SOURCE,
+                    Operator.SOURCE,
+                    Operator.VERSIONED_SOURCE,
+                    Operator.STREAM_SUM,
+                    Operator.STREAM_SUM,
+                    Operator.STREAM_SUM,
+                    Operator.WINDOWED_SUM));
+            View base = draw("base" + index, operator, List.of(), dice);
+            version = index == 1 || choices.takes(base.name()) ? version.with(base) : version;
+        }
+        for (int index = dice.between(0, 3); index > 0; index--) {
+            String name = "first" + index;
+            version = choices.takes(name) ? add(version, name, choices.dice(name)) : version;
+        }
+        return version;
+    }
+
+    /** Returns an earlier version, or the last one with a few changes. */
+    Version next(List<Version> deployed, String step) {
+        Dice dice = choices.dice("version of " + step);
+        if (dice.oneIn(3) && deployed.size() > 1) {
+            return dice.oneIn(3) ? dice.pick(deployed) : deployed.get(deployed.size() - 2);
+        }
+        Version version = Iterables.getLast(deployed);
+        for (String letter : List.of("a", "b", "c").subList(0, dice.between(1, 3))) {
+            version = choices.takes(step + letter) ? change(version, step + letter) : version;
+        }
+        return version;
+    }
+
+    private Version change(Version version, String step) {
+        Dice dice = choices.dice(step);
+        View view = dice.pickRecent(version.views(), View::name);
+        int kind = dice.between(0, 15);
+        if (kind < 5
+                && view.isStored()
+                && !view.operator().readsStream()
+                && (kind == 0 || !view.inputs().isEmpty())) {
+            return version.with(view.renamed(++renames));
+        }
+        if ((kind == 5 || kind == 6) && !version.without(view).views().isEmpty()) {
+            return version.without(view);
+        }
+        if ((kind == 7 || kind == 8) && !view.inputs().isEmpty()) {
+            return version.with(storedIfPossible(view, !view.isStored()));
+        }
+        return kind == 9 ? version.with(draw(step, Operator.SOURCE, List.of(), dice)) : add(version, step, dice);
+    }
+
+    private Version add(Version version, String name, Dice dice) {
+        View left = dice.pickRecent(version.views(), View::name);
+        if (left.operator().regroups() && dice.oneIn(3)) {
+            return version.with(draw(name, Operator.SUM, left.inputs(), dice));
+        }
+        Operator operator = dice.pick(DERIVED);
+        boolean joinsItself = dice.oneIn(3);
+        boolean needsWindows = operator == Operator.JOIN && version.isWindowed(left);
+        List<View> partners = version.views().stream()
+                .filter(view -> version.isWindowed(view) == needsWindows)
+                .filter(view -> joinsItself || !view.equals(left))
+                .toList();
+        if ((operator.joins() && partners.isEmpty())
+                || (operator == Operator.SUPPRESS && version.dependsOn(left, Operator.VERSIONED_SOURCE))) {
+            operator = Operator.SUM;
+        }
+        List<String> inputs = operator.joins()
+                ? List.of(left.name(), dice.pickByName(partners, View::name).name())
+                : List.of(left.name());
+        return version.with(draw(name, operator, inputs, dice));
+    }
+
+    private View draw(String name, Operator operator, List<String> inputs, Dice dice) {
+        return storedIfPossible(
+                new View(name, operator, inputs, dice.between(0, View.VARIANTS - 1), 0, true),
+                !dice.oneIn(inputs.isEmpty() ? 8 : 2));
+    }
+
+    private View storedIfPossible(View view, boolean stored) {
+        if (view.operator() == Operator.FOREIGN_KEY_JOIN && !stored) {
+            unnamedJoin = Objects.requireNonNullElse(unnamedJoin, view.name());
+            return view.stored(!unnamedJoin.equals(view.name()));
+        }
+        return view.stored(view.operator().needsStore() || (stored && view.operator() != Operator.SUPPRESS));
+    }
+}

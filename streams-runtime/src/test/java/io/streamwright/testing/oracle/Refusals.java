@@ -1,0 +1,50 @@
+package io.streamwright.testing.oracle;
+
+import com.google.common.collect.Iterables;
+import io.streamwright.errors.IncompatibleDeploymentException;
+import io.streamwright.runtime.Violation;
+import io.streamwright.testing.oracle.View.Operator;
+import java.util.List;
+import java.util.function.Predicate;
+
+/** The reasons for which docs/deployment.md lets a start refuse the next version. */
+record Refusals(List<Version> deployed, Version next, BaseTables bases) {
+    static final String DOCUMENTED = "a deployment is refused only for a reason in the manual";
+
+    void check(IncompatibleDeploymentException refusal) {
+        List<String> findings = refusal.getMessage()
+                .lines()
+                .filter(line -> line.startsWith("  "))
+                .toList();
+        if (findings.isEmpty() || !findings.stream().allMatch(this::isJustified)) {
+            throw new Violation(DOCUMENTED, refusal.getMessage());
+        }
+    }
+
+    private boolean isJustified(String finding) {
+        Version running = Iterables.getLast(deployed);
+        return running.views().stream().anyMatch(view -> names(finding, view) && abandonsWork(view))
+                || next.views().stream().anyMatch(view -> names(finding, view) && wouldLackRows(view, running));
+    }
+
+    private static boolean names(String finding, View view) {
+        return finding.startsWith("  store " + view.name() + "-")
+                || (view.operator() == Operator.FOREIGN_KEY_JOIN
+                        && !view.isStored()
+                        && finding.startsWith("  store KTABLE-FK-JOIN-OUTPUT"));
+    }
+
+    private boolean abandonsWork(View view) {
+        return !next.views().contains(view) && (view.operator() == Operator.SUPPRESS || bases.isEdited(view));
+    }
+
+    private boolean wouldLackRows(View view, Version running) {
+        if (deployed.stream().allMatch(version -> version.find(view.name()).isEmpty())) {
+            return false;
+        }
+        Predicate<View> getsAnotherStore = table -> !running.views().contains(table) || table.hasGeneratedStore();
+        return view.inputs().isEmpty()
+                ? getsAnotherStore.test(view)
+                : next.dependsOn(view, Operator.WINDOWED_SUM) && next.dependsOn(view, getsAnotherStore);
+    }
+}

@@ -1,0 +1,138 @@
+package io.streamwright.testing.oracle;
+
+import com.google.common.collect.Iterables;
+import io.streamwright.testing.oracle.Batch.Join;
+import io.streamwright.testing.oracle.Batch.RowKey;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongUnaryOperator;
+
+/**
+ * One table of a {@link Version}, and its meaning.
+ *
+ * @param inputs the names of the tables that it is derived from
+ * @param variant chooses the details that never change, such as the type of a join
+ * @param renames numbers the names of its store
+ * @param isStored whether it has a named store
+ */
+record View(String name, Operator operator, List<String> inputs, int variant, int renames, boolean isStored) {
+    /** A multiple of the number of options of each detail. */
+    static final int VARIANTS = 3 * 4 * 5 * 7;
+
+    enum Operator {
+        SOURCE,
+        VERSIONED_SOURCE,
+        STREAM_SUM,
+        WINDOWED_SUM,
+        FILTER,
+        MAP,
+        TRANSFORM,
+        SUPPRESS,
+        SUM,
+        COUNT,
+        JOIN,
+        FOREIGN_KEY_JOIN;
+
+        boolean readsTopic() {
+            return this == SOURCE || this == VERSIONED_SOURCE;
+        }
+
+        boolean readsStream() {
+            return this == STREAM_SUM || this == WINDOWED_SUM;
+        }
+
+        boolean regroups() {
+            return this == SUM || this == COUNT;
+        }
+
+        boolean joins() {
+            return this == JOIN || this == FOREIGN_KEY_JOIN;
+        }
+
+        boolean needsStore() {
+            return this == VERSIONED_SOURCE || readsStream() || regroups();
+        }
+    }
+
+    String store() {
+        return name + "-v" + renames;
+    }
+
+    String output() {
+        return "out-" + name;
+    }
+
+    View renamed(int number) {
+        return new View(name, operator, inputs, variant, number, isStored);
+    }
+
+    View stored(boolean stored) {
+        return new View(name, operator, inputs, variant, renames, stored);
+    }
+
+    /** Returns whether the operators behind it can give it a store, whose name changes with its position. */
+    boolean hasGeneratedStore() {
+        return !isStored && (operator == Operator.SOURCE || operator == Operator.FOREIGN_KEY_JOIN);
+    }
+
+    boolean isCached() {
+        return variant % 7 < 5;
+    }
+
+    Join join() {
+        return List.of(Join.values()).get(variant % (operator == Operator.JOIN ? 3 : 2));
+    }
+
+    /** Returns whether an aggregation uses the named grouping of its table, or a foreign-key join keeps its topics in a rename. */
+    boolean keepsTopics() {
+        return variant % 5 < 3;
+    }
+
+    /** Returns what a sum multiplies its values with. Most renames thus come with another aggregator. */
+    long factor() {
+        return 1L + renames % 3;
+    }
+
+    static String foreignKey(RowKey key, long value) {
+        return UserCode.accepts(key.name(), value) ? UserCode.rekey(key.name(), value) : null;
+    }
+
+    /** Computes the rows of a derived table from those of the tables before it. */
+    Map<RowKey, Long> compute(Map<String, Map<RowKey, Long>> tables) {
+        Map<RowKey, Long> left = tables.get(inputs.get(0));
+        Map<RowKey, Long> right = tables.get(Iterables.getLast(inputs));
+        return switch (operator) {
+            case FILTER -> Batch.map(left, (key, value) -> UserCode.accepts(key.name(), value) ? value : null);
+            case MAP -> Batch.map(left, (key, value) -> UserCode.map(value));
+            case TRANSFORM, SUPPRESS -> left;
+            case SUM -> regroup(left, value -> value * factor());
+            case COUNT -> regroup(left, value -> 1);
+            case JOIN -> Batch.join(join(), left, right, UserCode::join);
+            case FOREIGN_KEY_JOIN ->
+                Batch.join(
+                        join(),
+                        left,
+                        Batch.map(left, (key, value) -> right.get(new RowKey(foreignKey(key, value)))),
+                        UserCode::join);
+            case SOURCE, VERSIONED_SOURCE, STREAM_SUM, WINDOWED_SUM ->
+                throw new IllegalStateException(name + " is not derived");
+        };
+    }
+
+    private static Map<RowKey, Long> regroup(Map<RowKey, Long> rows, LongUnaryOperator share) {
+        Map<RowKey, Long> groups = new HashMap<>();
+        rows.forEach((key, value) ->
+                groups.merge(new RowKey(UserCode.rekey(key.name(), value)), share.applyAsLong(value), Long::sum));
+        return groups;
+    }
+
+    @Override
+    public String toString() {
+        return name + " = " + (operator.joins() ? join() + " " : "") + operator + inputs
+                + (isStored ? " in " + store() + ", cached=" + isCached() : "")
+                + (operator.regroups() || operator == Operator.FOREIGN_KEY_JOIN
+                        ? ", keepsTopics=" + keepsTopics()
+                        : "");
+    }
+}
