@@ -2,6 +2,7 @@ package io.streamwright.runtime.deployment;
 
 import com.google.common.collect.Maps;
 import io.streamwright.log.LogTopics;
+import io.streamwright.loop.Jitter;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -19,11 +20,17 @@ import org.slf4j.LoggerFactory;
 public final class FillEnd {
     private static final Logger LOG = LoggerFactory.getLogger(FillEnd.class);
 
+    private static final int MAX_SKIPPED_CHECKS = 60;
+
     private final DeploymentTopic topic;
     private final LogTopics topics;
     private final String applicationId;
     private final Supplier<Optional<RecordedFill>> recorded;
     private final AtomicBoolean isCheckingOrDone = new AtomicBoolean();
+
+    // Guarded by isCheckingOrDone.
+    private int failures;
+    private long checksToSkip;
 
     FillEnd(DeploymentTopic topic, LogTopics topics, String applicationId, Supplier<Optional<RecordedFill>> recorded) {
         this.topic = topic;
@@ -41,6 +48,10 @@ public final class FillEnd {
     }
 
     private boolean removeIfFinished(RecordedFill own) {
+        if (checksToSkip > 0) {
+            checksToSkip--;
+            return false;
+        }
         try {
             if (!own.isFinished(topics.lastCommittedOffsets(applicationId), topics.names())) {
                 return false;
@@ -61,6 +72,8 @@ public final class FillEnd {
                     own.fill().targets());
             return true;
         } catch (KafkaException | IllegalStateException failure) { // also that of a log which is closed meanwhile
+            // All instances see the end at once, and their writers fence each other.
+            checksToSkip = Jitter.twentyPercent().spread(Math.min(MAX_SKIPPED_CHECKS, 5L * ++failures));
             LOG.info("the end of the fill is checked again later: {}", failure.toString());
             return false;
         }
