@@ -87,7 +87,7 @@ class CommitSchedule {
         for (ScheduledTask scheduled : tasks) {
             TaskInputs inputs = scheduled.task().inputs();
             if (scheduled.task().isRunning()) {
-                lags |= inputs.isLagging();
+                lags |= inputs.isLagging() || scheduled.task().hasWorkBeforeInput();
                 hasQueuedInput |= inputs.queues().nonEmptyCount() > 0;
             }
         }

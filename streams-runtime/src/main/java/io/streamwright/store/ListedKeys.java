@@ -1,7 +1,9 @@
 package io.streamwright.store;
 
+import io.streamwright.topology.StoredRow;
 import io.streamwright.topology.Unread;
 import java.util.List;
+import java.util.Optional;
 import org.apache.kafka.common.utils.Bytes;
 
 /** A store of a table that lists its keys in batches, in an order that survives a restore. Used only on the task's thread. */
@@ -19,6 +21,14 @@ public interface ListedKeys<K> {
     /** Returns false for a supplied store. That may be a hash table without ranges, so each batch takes a scan of all keys. */
     boolean isBuiltIn();
 
-    /** A key that is not deserialized yet. */
-    record Listed<K>(Bytes position, Unread<K> key) {}
+    /**
+     * A key that is not deserialized yet.
+     *
+     * @param row present in a key-value store
+     */
+    record Listed<K>(Bytes position, Unread<K> key, Optional<StoredRow<K, ?>> row) {
+        public Listed(Bytes position, Unread<K> key) {
+            this(position, key, Optional.empty());
+        }
+    }
 }

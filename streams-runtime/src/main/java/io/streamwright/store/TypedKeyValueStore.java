@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.NoSuchElementException;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -231,7 +232,8 @@ abstract class TypedKeyValueStore<K, V, S> extends TypedStore<K, V>
                 row.keyBytes(),
                 new Unread<>(
                         () -> new HeldResult(row.id(), row.id(), row.serializedValue(), Math.max(0, row.timestamp())),
-                        row::key));
+                        row::key),
+                Optional.of(row));
     }
 
     @Override

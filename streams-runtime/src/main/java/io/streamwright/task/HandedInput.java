@@ -63,7 +63,7 @@ public final class HandedInput implements TransactionalState {
     public boolean offer(Function<TopicPartition, List<? extends Offer>> offers) {
         RecordPipeline pipeline = task.pipeline;
         if (task.takesInput()
-                && !pipeline.context.clocks().isHeld()
+                && !task.hasWorkBeforeInput()
                 && pipeline.budget.mayRiskRewind()
                 && !pipeline.offsets.anyKeeper(OffsetKeeper::deliversInput)) {
             accept(offers);

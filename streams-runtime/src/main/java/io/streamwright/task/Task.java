@@ -513,6 +513,11 @@ public final class Task {
         return isRunning() && context.work().untilDueMs() == 0;
     }
 
+    /** Returns whether the task is filling a store or applying edits. */
+    public boolean hasWorkBeforeInput() {
+        return context.clocks().isHeld();
+    }
+
     /** Returns whether a commit is in flight. */
     public boolean isCommitting() {
         return transaction.isCommitting();

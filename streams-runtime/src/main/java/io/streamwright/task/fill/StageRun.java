@@ -12,6 +12,7 @@ import io.streamwright.topology.TableOperator;
 import io.streamwright.topology.TableRows;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class StageRun implements AutoCloseable {
     private final Stage stage;
     private final boolean isQuiet;
+    private final boolean sendsStoredRows;
     private final StoreAccess stores;
     private final NodeCalls nodes;
     private final FillRouter router;
@@ -27,9 +29,11 @@ final class StageRun implements AutoCloseable {
     /** Null while a store is cleared of all rows, because they cannot be computed here, or only once. */
     private TableRows.@Nullable Reader rows;
 
-    StageRun(Stage stage, boolean isQuiet, StoreAccess stores, NodeCalls nodes, FillRouter router) {
+    StageRun(Stage stage, FillPlan plan, StoreAccess stores, NodeCalls nodes, FillRouter router) {
         this.stage = stage;
-        this.isQuiet = isQuiet;
+        this.isQuiet = plan.isQuiet(stage.table());
+        this.sendsStoredRows = stage.action() == Stage.Action.SEND
+                && plan.tables().parentsOf(stage.table()).get(0).store().equals(Optional.of(stage.keyStore()));
         this.stores = stores;
         this.nodes = nodes;
         this.router = router;
@@ -46,14 +50,20 @@ final class StageRun implements AutoCloseable {
         nodes.runUnit(stage.node(), List.of(stage.target(), stage.keyStore(), listed.position()), stored, () -> {
             Object key = listed.key().read();
             if (!stores.anyLists(stage.earlierStores(), key)) {
-                handle(key, stored.timestamp());
+                handle(key, rowOf(listed, key), stored.timestamp());
             }
         });
     }
 
-    private void handle(Object key, long storedMs) {
-        ValueAndTimestamp<Object> row = rows == null ? null : rows.find(key);
-        Object value = ValueAndTimestamp.getValueOrNull(row);
+    private @Nullable ValueAndTimestamp<?> rowOf(Listed<Object> listed, Object key) {
+        if (sendsStoredRows && listed.row().isPresent()) {
+            return listed.row().get().read();
+        }
+        return rows == null ? null : rows.find(key);
+    }
+
+    private void handle(Object key, @Nullable ValueAndTimestamp<?> row, long storedMs) {
+        Object value = row == null ? null : row.value();
         long timestamp = row == null || row.timestamp() < 0 ? storedMs : row.timestamp();
         boolean isLive = value != null && !isExpired(timestamp);
         boolean applies = switch (stage.action()) {

@@ -117,7 +117,7 @@ public final class TaskFill implements BeforeInput, OffsetKeeper {
         KeyScan keys = requireNonNull(scan);
         if (run == null) {
             flushCaches.run();
-            run = new StageRun(stage, plan.isQuiet(stage.table()), stores, nodes, router);
+            run = new StageRun(stage, plan, stores, nodes, router);
         }
         Listed<Object> key = keys.next();
         if (key != null) {
