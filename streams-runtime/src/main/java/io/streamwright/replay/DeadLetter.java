@@ -5,6 +5,7 @@ import com.google.common.primitives.Ints;
 import com.google.common.primitives.Longs;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.client.DeadLetterHeaders;
+import io.streamwright.reset.stopped.History;
 import io.streamwright.reset.stopped.Origin;
 import java.util.Objects;
 import java.util.Optional;
@@ -114,12 +115,12 @@ public final class DeadLetter {
         return headers;
     }
 
-    Origin origin() {
+    Origin origin(History history) {
         return new Origin(
                 source().orElseThrow(),
                 sourceOffset(),
                 headers.text(DeadLetterHeaders.TOPIC_ID),
-                Objects.requireNonNullElse(Longs.tryParse(headers.text(DeadLetterHeaders.HISTORY)), 0L));
+                history.positionOf(headers));
     }
 
     /** Returns the input record; empty if it did not fit. */

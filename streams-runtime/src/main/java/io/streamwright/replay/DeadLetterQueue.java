@@ -9,19 +9,18 @@ import com.google.common.hash.HashCode;
 import io.streamwright.StreamsConfig;
 import io.streamwright.log.KeyPartitioner;
 import io.streamwright.log.LogClient;
-import io.streamwright.log.LogErrors;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.Logs;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.client.TopicCreation;
 import io.streamwright.replay.DeadLetter.Status;
 import io.streamwright.reset.stopped.GrownInput;
+import io.streamwright.reset.stopped.History;
 import io.streamwright.reset.stopped.Origin;
 import io.streamwright.reset.stopped.Preflight;
 import io.streamwright.reset.stopped.ReplayLedger;
 import io.streamwright.reset.stopped.StoppedApplication;
 import io.streamwright.runtime.deployment.DeploymentTopic;
-import io.streamwright.runtime.deployment.LedgerId;
 import io.streamwright.runtime.deployment.LedgerTopic;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -39,7 +38,6 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.ProducerFencedException;
-import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -114,13 +112,13 @@ public final class DeadLetterQueue {
     public void forEach(Consumer<DeadLetter> visitor) {
         try (StoppedApplication application = open()) {
             var scan = new DeadLetterScan(application, topic);
-            scan.gaps(Set.of()).forEach(warnings);
-            var resets = new UnknownResets(application, scan);
+            Set<String> doubts = new TreeSet<>();
             scan.forEach((deadLetter, input) -> {
-                resets.note(deadLetter);
+                input.flatMap(any -> scan.ledger().history().doubtAbout(deadLetter.headers()))
+                        .ifPresent(doubts::add);
                 visitor.accept(deadLetter);
             });
-            resets.finding().ifPresent(warnings);
+            doubts.forEach(warnings);
         }
     }
 
@@ -166,7 +164,8 @@ public final class DeadLetterQueue {
         if (!scan.ledger().isCurrent(application.log().topics())) {
             throw new ProducerFencedException("the replay ledger has entries that were not read");
         }
-        recordLedgerId(application);
+        long position = History.noteLedger(writer, application, settings.topicSettings())
+                .end();
         var batch = new Batch(
                 writer,
                 scan.ledger(),
@@ -175,26 +174,15 @@ public final class DeadLetterQueue {
         Predicate<DeadLetter> selected = filter.and(scan.firstOfEachRecord());
         scan.forEach((deadLetter, input) -> {
             if (input.isPresent() && selected.test(deadLetter)) {
-                batch.add(new Copy(input.get(), deadLetter.inputId(), deadLetter.origin()));
+                batch.add(new Copy(
+                        input.get(),
+                        deadLetter.inputId(),
+                        deadLetter.origin(scan.ledger().history()),
+                        position));
             }
         });
         batch.commit();
         return batch.written;
-    }
-
-    private void recordLedgerId(StoppedApplication application) {
-        try {
-            LedgerId.record(application.log(), settings);
-        } catch (TimeoutException failure) { // for example, an instance that starts has fenced the write
-            throw new TimeoutException("nothing was replayed; run the replay again: " + failure.getMessage(), failure);
-        } catch (ApiException failure) {
-            if (!LogErrors.isDenied(failure)) {
-                throw failure;
-            }
-            warnings.accept("if topic " + LedgerTopic.of(application.id()).topic()
-                    + " is deleted, a later replay may not notice, because topic "
-                    + DeploymentTopic.nameFor(application.id()) + " cannot be written: " + failure.getMessage());
-        }
     }
 
     /** Returns the number of records to replay. */
@@ -205,7 +193,6 @@ public final class DeadLetterQueue {
         Multiset<TopicPartition> sources = HashMultiset.create();
         Multiset<Status> leftOut = EnumMultiset.create(Status.class);
         Set<HashCode> withEffects = new HashSet<>();
-        var resets = new UnknownResets(application, scan);
         Predicate<DeadLetter> isFirst = scan.firstOfEachRecord();
         scan.forEach((deadLetter, input) -> {
             if (deadLetter.status() == Status.REPLAYED || !filter.test(deadLetter)) {
@@ -223,15 +210,7 @@ public final class DeadLetterQueue {
             if (isFirst.test(deadLetter)) {
                 sources.add(deadLetter.source().orElseThrow());
             }
-            if (deadLetter.origin().history() == LedgerTopic.HIDDEN
-                    && scan.ledger().hasRewindSince(deadLetter.origin())) {
-                check.ask(
-                        "unknown-history",
-                        "the application lacked DESCRIBE on topic "
-                                + LedgerTopic.of(application.id()).topic()
-                                + ", so its dead letters do not show whether a restore or reset has made them void. Grant that ACL. If the selected records were not processed again since");
-            }
-            resets.note(deadLetter);
+            scan.ledger().history().askAbout(deadLetter.headers(), check);
             if (deadLetter.mayHaveEffects()) {
                 withEffects.add(deadLetter.inputId());
             }
@@ -242,15 +221,9 @@ public final class DeadLetterQueue {
         }
         Set<String> topics =
                 sources.elementSet().stream().map(TopicPartition::topic).collect(Collectors.toSet());
-        List<String> gaps = Stream.concat(scan.gaps(topics).stream(), resets.finding().stream())
-                .toList();
+
         if (!topics.isEmpty()) {
             ReplayLedger.needToReplay(check, topics);
-            gaps.forEach(
-                    gap -> check.ask(
-                            ReplayLedger.LOST_HISTORY,
-                            gap
-                                    + ". Select only records that were neither replayed nor processed again, for example with --since. Then"));
         }
         check.conclude();
         Set<TopicPartition> missing = Sets.difference(sources.elementSet(), application.partitionsOf(topics));
@@ -258,7 +231,7 @@ public final class DeadLetterQueue {
             throw new UnknownTopicOrPartitionException("some dead letters are from " + missing + ", which do not exist."
                     + " After a reset, start the application first. Otherwise select the others with --source-topic");
         }
-        gaps.forEach(warnings);
+        check.warnings().forEach(warnings);
         leftOut.forEachEntry(
                 (status, count) -> warnings.accept(count + " left out as " + status + ": " + status.reason()));
         if (!withEffects.isEmpty()) {
@@ -287,7 +260,7 @@ public final class DeadLetterQueue {
     private static Map<String, Integer> rescaledInputs(StoppedApplication application, ReplayLedger ledger) {
         Stream<String> ofStores = DeploymentTopic.recordsOf(application.log(), application.id()).values().stream()
                 .flatMap(store -> Maps.filterValues(store.grown(), isHashed -> isHashed).keySet().stream());
-        Stream<String> beforeResets = ledger.grownInputs().stream()
+        Stream<String> beforeResets = ledger.history().grownInputs().stream()
                 .filter(grown -> grown.isHashed() && grown.appliesTo(application))
                 .map(GrownInput::topic);
         return application
@@ -305,7 +278,7 @@ public final class DeadLetterQueue {
                         address, Maps.filterKeys(clients, name -> !name.equals(StreamsConfig.APPLICATION_ID_CONFIG))));
     }
 
-    private record Copy(LogRecord record, HashCode inputId, Origin origin) {}
+    private record Copy(LogRecord record, HashCode inputId, Origin origin, long position) {}
 
     /** Collects records before their transaction begins, so that a long scan cannot make it time out. */
     private static final class Batch {
@@ -338,7 +311,7 @@ public final class DeadLetterQueue {
             for (Copy copy : copies) {
                 LogRecord record = copy.record;
                 writer.append(targetOf(copy), record.timestamp(), record.key(), record.value(), record.headers());
-                ledger.appendCopy(writer, copy.inputId, copy.origin);
+                ledger.appendCopy(writer, copy.inputId, copy.origin, copy.position);
             }
             StoppedApplication.commit(writer);
             written += copies.size();

@@ -11,6 +11,7 @@ import io.streamwright.log.client.CommittedScan;
 import io.streamwright.log.client.DeadLetterHeaders;
 import io.streamwright.log.client.SubstituteId;
 import io.streamwright.replay.DeadLetter.Status;
+import io.streamwright.reset.stopped.History;
 import io.streamwright.reset.stopped.Origin;
 import io.streamwright.reset.stopped.Preflight;
 import io.streamwright.reset.stopped.ReplayLedger;
@@ -42,10 +43,10 @@ final class DeadLetterScan {
     private final StoppedApplication application;
     private final Map<TopicPartition, Long> ends;
     private final ReplayLedger ledger;
+    private final History history;
     private final Map<String, String> topicIds = new HashMap<>();
     private final Map<String, String> recordedIds = new HashMap<>();
     private final SetMultimap<String, String> otherApplicationsBySource = HashMultimap.create();
-    private final Map<String, String> gapsByApplication = new HashMap<>();
     private final Set<Identity> replayed = new HashSet<>();
 
     /** Two dead letters that share an identity are about the same record. */
@@ -72,18 +73,18 @@ final class DeadLetterScan {
         check.need(ledgerTopic, READ); // or replayed records would seem to wait
         check.conclude();
         this.ledger = new ReplayLedger(application.log(), application.id());
-        noteGap(application.id(), ledger);
+        this.history = ledger.history();
         for (ReplayLedger.Copy copy : ledger.copies()) {
-            if (copy.origin().map(origin -> !ledger.isInternal(origin)).orElse(true)) {
+            if (copy.origin().map(origin -> !history.isInternal(origin)).orElse(true)) {
                 replayed.addAll(inInput(copy.inputId(), copy.origin()));
             }
             if (copy.origin()
-                            .map(origin -> ledger.isInternal(origin) && !wasResetByAnotherTool(origin))
+                            .map(origin -> history.isInternal(origin) && !wasResetByAnotherTool(origin))
                             .orElse(true)
-                    && !ledger.isUndone(copy)) {
+                    && !history.isUndone(copy.offset() + 1)) {
                 replayed.add(new InInternalTopic(
                         copy.inputId(),
-                        ledger.rewindBefore(copy.origin().map(Origin::history).orElse(0L))));
+                        history.rewindBefore(copy.origin().map(Origin::history).orElse(0L))));
             }
         }
         // A copy that another application has added to a shared input reaches this one too.
@@ -93,24 +94,9 @@ final class DeadLetterScan {
                 .ifPresent(source -> otherApplicationsBySource.put(source.topic(), deadLetter.application())));
         for (String other : Set.copyOf(otherApplicationsBySource.values())) {
             ReplayLedger.ofOther(application.log(), other).ifPresent(its -> {
-                noteGap(other, its);
                 its.copies().forEach(copy -> replayed.addAll(inInput(copy.inputId(), copy.origin())));
             });
         }
-    }
-
-    private void noteGap(String applicationId, ReplayLedger its) {
-        its.findGap(application.log()).ifPresent(gap -> gapsByApplication.put(applicationId, gap));
-    }
-
-    /** Returns the lost history of this application, and of the others that have dead letters from some topics. */
-    List<String> gaps(Set<String> sources) {
-        return Stream.concat(
-                        Stream.of(application.id()),
-                        sources.stream().flatMap(source -> otherApplications(source).stream()))
-                .distinct()
-                .flatMap(id -> Stream.ofNullable(gapsByApplication.get(id)))
-                .toList();
     }
 
     ReplayLedger ledger() {
@@ -160,8 +146,8 @@ final class DeadLetterScan {
         if (!deadLetter.headers().text(DeadLetterHeaders.ATTEMPT).isEmpty()) {
             return Status.NOT_SKIPPED;
         }
-        Origin origin = deadLetter.origin();
-        if ((origin.history() != LedgerTopic.HIDDEN && ledger.isUndone(origin)) || wasResetByAnotherTool(origin)) {
+        Origin origin = deadLetter.origin(history);
+        if ((history.isOrdered(deadLetter.headers()) && history.isUndone(origin)) || wasResetByAnotherTool(origin)) {
             return Status.VOID;
         }
         return identitiesOf(deadLetter).stream().anyMatch(replayed::contains) ? Status.REPLAYED : Status.WAITING;
@@ -172,7 +158,7 @@ final class DeadLetterScan {
     }
 
     private boolean wasResetByAnotherTool(Origin origin) {
-        if (!ledger.isInternal(origin) || ledger.hasRewindSince(origin)) {
+        if (!history.isInternal(origin) || history.hasRewindSince(origin)) {
             return false;
         }
         String topic = origin.partition().topic();
@@ -184,9 +170,9 @@ final class DeadLetterScan {
     }
 
     List<Identity> identitiesOf(DeadLetter deadLetter) {
-        Origin origin = deadLetter.origin();
-        return ledger.isInternal(origin)
-                ? List.of(new InInternalTopic(deadLetter.inputId(), ledger.rewindBefore(origin.history())))
+        Origin origin = deadLetter.origin(history);
+        return history.isInternal(origin)
+                ? List.of(new InInternalTopic(deadLetter.inputId(), history.rewindBefore(origin.history())))
                 : inInput(deadLetter.inputId(), Optional.of(origin));
     }
 

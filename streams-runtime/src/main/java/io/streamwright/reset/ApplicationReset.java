@@ -64,7 +64,7 @@ public final class ApplicationReset {
     }
 
     /**
-     * Returns a copy that deletes only these internal topics, and the topic that records the application's deployed
+     * Returns a copy that deletes only these internal topics, and the descriptions of the application's deployed
      * stores.
      */
     public ApplicationReset deletingOnly(Set<String> topics) {

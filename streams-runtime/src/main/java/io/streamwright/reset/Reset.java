@@ -20,6 +20,7 @@ import io.streamwright.reset.stopped.ReplayLedger;
 import io.streamwright.reset.stopped.Rewind;
 import io.streamwright.reset.stopped.StoppedApplication;
 import io.streamwright.reset.stopped.TopicTrial;
+import io.streamwright.runtime.deployment.Deployment;
 import io.streamwright.runtime.deployment.DeploymentTopic;
 import io.streamwright.runtime.deployment.RepairMark;
 import io.streamwright.runtime.disk.StateDirectory;
@@ -57,7 +58,7 @@ final class Reset {
         check.needGroup();
         Set<String> named = Sets.union(options.inputTopics().orElse(Set.of()), options.intermediateTopics());
         this.inventory = Inventory.take(check, named);
-        this.repair = new Repair(inventory, inventory.recorded().commonWith(settings), false);
+        this.repair = new Repair(inventory, inventory.recorded().commonWith(settings));
         SortedSet<String> internal = selected(inventory.own());
         repair.needAllTopics(options.inputTopics().isEmpty());
         repair.needToDelete(internal);
@@ -96,6 +97,7 @@ final class Reset {
                     ImmutableListMultimap.of());
             check.conclude();
         }
+        check.warnings().forEach(warning -> notes.add("WARNING: " + warning));
         this.plan = new ResetPlan(
                 application.id(),
                 offsets,
@@ -126,12 +128,9 @@ final class Reset {
                                 ? RepairMark.Command.PARTIAL_RESET
                                 : RepairMark.Command.RESET,
                         0),
+                inputs,
                 options.internalTopics().isPresent() ? inventory.inputOffsets() : inventory.inputOffsetsWithoutTime(),
                 Set.of());
-        if (repair.hasLedger()) {
-            inputs.noteInLedger(first);
-            ReplayLedger.appendReset(first, application);
-        }
         try (TransactionalWriter writer = repair.commitMark(first)) {
             repair.delete(writer, membership, plan.deletedTopics());
             state.ifPresent(StateDirectory::delete);
@@ -141,11 +140,12 @@ final class Reset {
             offsets.putAll(
                     Maps.filterKeys(emptied, partition -> !partition.topic().endsWith("-changelog")));
             // Last, so that repeating a failed reset shifts offsets only once.
-            writer.begin();
-            if (repair.hasLedger()) {
-                ReplayLedger.appendRewind(writer, application, rewind);
-            }
-            repair.finish(writer, membership, Maps.transformValues(offsets, OffsetAndMetadata::new));
+            repair.finish(
+                    writer,
+                    membership,
+                    rewind,
+                    Deployment.EMPTY,
+                    Maps.transformValues(offsets, OffsetAndMetadata::new));
         }
     }
 
@@ -174,7 +174,7 @@ final class Reset {
             boolean hasOtherMoved = !Set.of(input).containsAll(moved);
             if (hasOtherMoved
                     || moved.equals(all)
-                    || (moved.contains(input) && inputs.ledger().isIntermediate(input))) {
+                    || (moved.contains(input) && inputs.history().isIntermediate(input))) {
                 inputs.checkWrittenAgain(
                         input,
                         inventory.recorded(),
@@ -193,7 +193,7 @@ final class Reset {
 
     private void checkHistory() {
         if (!options.accepted().contains(ReplayLedger.COUNTED_TWICE)) {
-            inputs.ledger()
+            inputs.readLedger()
                     .refusalOf(rewind, Optional.empty())
                     .or(() -> ReplayLedger.refusalByOthers(application, rewind))
                     .ifPresent(check::refuse);
@@ -213,12 +213,12 @@ final class Reset {
             throw new IllegalArgumentException("topics " + foreign + " are not internal topics of application "
                     + application.id() + ", which are " + own.names());
         }
-        return Sets.filter(own.names(), topic -> named.contains(topic) || topic.equals(inventory.deploymentTopic()));
+        return Sets.filter(own.names(), topic -> named.contains(topic) && !topic.equals(inventory.deploymentTopic()));
     }
 
     private List<String> notes(OwnTopics own, Set<String> selected, Path state) {
         List<String> notes = new ArrayList<>();
-        Sets.difference(own.names(), selected)
+        Sets.difference(own.names(), Sets.union(selected, Set.of(inventory.deploymentTopic())))
                 .forEach(topic -> notes.add(
                         own.unrecorded().contains(topic)
                                 ? "topic " + topic

@@ -173,9 +173,12 @@ final class RunningApp {
         cleanup.add(background::close);
         var loops = new ThreadedLoops(settings.workers().namePrefix(), services.clock(), services.supervisor()::fatal);
         cleanup.add(loops::close);
-        long ledgerOffset = call(
-                "look up the replay ledger",
-                () -> LedgerTopic.highWatermark(log.forBookkeeping().topics(), applicationId));
+        RunHistory history = call(
+                "look up the history",
+                () -> new RunHistory(
+                        LedgerTopic.highWatermark(log.forBookkeeping().topics(), applicationId),
+                        DeploymentTopic.highWatermark(log.forBookkeeping().topics(), applicationId),
+                        deployment::topicId));
         this.engine = new Engine(
                 services,
                 config,
@@ -186,7 +189,7 @@ final class RunningApp {
                 membership,
                 settings.task().time(),
                 new Engine.Threads(loops, background, SharedWork.withThreads()),
-                new RunHistory(ledgerOffset, deployment::topicId),
+                history,
                 cleanup);
         // After joining, because Kafka Streams would not purge them.
         var changelogs = new WindowChangelogs(log.forBookkeeping().topics(), settings.extraRetentionMs());

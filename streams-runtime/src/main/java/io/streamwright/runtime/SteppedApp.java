@@ -16,6 +16,7 @@ import io.streamwright.loop.Jitter;
 import io.streamwright.loop.LastSteps;
 import io.streamwright.metrics.AppMetrics;
 import io.streamwright.processor.StateStore;
+import io.streamwright.runtime.deployment.DeploymentTopic;
 import io.streamwright.runtime.deployment.LedgerTopic;
 import io.streamwright.runtime.disk.StateDirectory;
 import io.streamwright.runtime.query.LocalTasks;
@@ -189,6 +190,8 @@ public final class SteppedApp {
                     new Engine.Threads(committers, null, new SharedWork(Runnable::run)),
                     new RunHistory(
                             LedgerTopic.highWatermark(
+                                    log.topics(), services.settings().applicationId()),
+                            DeploymentTopic.highWatermark(
                                     log.topics(), services.settings().applicationId()),
                             () -> ""),
                     cleanup);

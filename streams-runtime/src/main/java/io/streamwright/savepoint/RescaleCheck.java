@@ -6,6 +6,7 @@ import static org.apache.kafka.common.acl.AclOperation.READ;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.client.CommittedScan;
 import io.streamwright.reset.stopped.Preflight;
+import io.streamwright.reset.stopped.Question;
 import io.streamwright.reset.stopped.StoppedApplication;
 import io.streamwright.runtime.deployment.Partitioning;
 import io.streamwright.runtime.deployment.StoreRecord;
@@ -23,8 +24,8 @@ import org.apache.kafka.common.TopicPartition;
 
 /** Finds what would make results wrong after a rescale, or harm other applications. It changes nothing. */
 record RescaleCheck(Manifest manifest, TopicGrowth growth, Rescaling rescaling, StoppedApplication target) {
-    /** Reports all findings at once. It needs only the offsets of the manifest, and none of its rows. */
-    void run() {
+    /** Reports all findings at once, or returns the warnings. It needs only the offsets of the manifest, and none of its rows. */
+    List<String> run() {
         var check = new Preflight(target, rescaling.accepted, SavepointException::new);
         for (SavedTopic input : presentInputs().keySet()) {
             check.need(input.name(), READ);
@@ -33,15 +34,14 @@ record RescaleCheck(Manifest manifest, TopicGrowth growth, Rescaling rescaling, 
         check.requireAcls();
         checkOtherReaders(check);
         List<String> problems = new ArrayList<>();
-        growth.used.forEach(
-                (name, store) -> problemOf(TopicGrowth.storeName(name), store).ifPresent(problems::add));
+        growth.used.forEach((name, store) -> checkStore(TopicGrowth.storeName(name), store, check));
         manifest.topics(Role.REPARTITION).stream()
                 .filter(topic -> topic.records() > 0
                         && growth.used.values().stream()
                                 .anyMatch(store -> store.inputs().containsKey(topic.name())))
                 .forEach(topic -> problems.add("topic " + topic.name() + " has " + topic.records()
                         + " unread records. Stop the producers, and run the application until its lag is 0"));
-        problems.addAll(misplacedInput());
+        checkUnread(check);
         problems.addAll(check.findings());
         if (!problems.isEmpty()) {
             if (target.unfinished().isPresent()) {
@@ -51,63 +51,71 @@ record RescaleCheck(Manifest manifest, TopicGrowth growth, Rescaling rescaling, 
             throw new SavepointException(
                     "application " + target.id() + " cannot be rescaled:\n  " + String.join("\n  ", problems));
         }
+        return check.warnings();
     }
 
-    private Optional<String> problemOf(String name, StoreRecord store) {
+    private void checkStore(String name, StoreRecord store, Preflight check) {
         Partitioning rows = store.partitioning().orElseThrow();
         RowPlacement placement = RowPlacement.of(name, rows, growth, rescaling);
         Growth keys = placement.keys();
         if (!store.hasOwnChangelog()
-                && !rescaling.accepted.contains(name)
                 && (keys.grows() || growth.of(store.topic()).grows())) {
-            return Optional.of("store " + name
-                    + (store.topic().isEmpty()
-                            ? " has no changelog, so its rows cannot move. To start it empty, call cleanUp() on each instance and"
-                            : " is restored from topic " + store.topic()
-                                    + ", whose records do not move. It can get a changelog with the latest record of each key and that record's own timestamp."
-                                    + " For that, leave reuse.ktable.source.topics out of topology.optimization, call cleanUp() on each instance, and")
-                    + " use --accept " + name);
+            check.askAbout(
+                    Question.NO_CHANGELOG,
+                    name,
+                    "store " + name
+                            + (store.topic().isEmpty()
+                                    ? " has no changelog, so its rows cannot move. To start it empty, call cleanUp() on each instance"
+                                    : " is restored from topic " + store.topic()
+                                            + ", whose records do not move. It can get a changelog with the latest record of each key and that record's own timestamp."
+                                            + " For that, leave reuse.ktable.source.topics out of topology.optimization, and call cleanUp() on each instance")
+                            + ". Then");
         }
         if (!keys.grows() || store.topic().isEmpty()) {
-            return Optional.empty();
+            return;
         }
         boolean hasPartitioner = !Collections.disjoint(rows.keyedBy(), rescaling.partitioners.keySet());
         if (rows.owner() == Partitioning.Owner.UNKNOWN && !hasPartitioner && !rescaling.recordKeys.containsKey(name)) {
-            return Optional.of("store " + name
+            check.refuse("store " + name
                     + " belongs to your own processor or partitioner. If each row has the key of its records, which are partitioned by Kafka's hash, use --by-key "
                     + name + ". If the rows belong to their tasks, use --in-place " + name);
         }
         if (hasPartitioner && rows.kind().windowBytes() > 0 && keys.after() % keys.before() != 0) {
-            return Optional.of("store " + name + " has windows and a custom partitioner. Choose a multiple of "
+            check.refuse("store " + name + " has windows and a custom partitioner. Choose a multiple of "
                     + keys.before() + " partitions");
         }
         boolean isUneven = rows.keyedBy().stream()
                 .map(growth::of)
                 .anyMatch(topic -> topic.before() == keys.before() && !topic.equals(keys));
-        return isUneven && !placement.isInTransit() && !rescaling.accepted.contains(name)
-                ? Optional.of("store " + name + " gets its keys from " + rows.keyedBy()
-                        + ", of which only some grow. List each with --topic. If the others need not meet its rows, use --accept "
-                        + name)
-                : Optional.empty();
+        if (isUneven && !placement.isInTransit()) {
+            check.askAbout(
+                    Question.UNEVEN,
+                    name,
+                    "store " + name + " gets its keys from " + rows.keyedBy()
+                            + ", of which only some grow. List each with --topic. If the others need not meet its rows");
+        }
     }
 
     /** Describes the inputs with unread records that are not in the new partitions of their keys. */
     List<String> misplacedInput() {
-        List<String> problems = new ArrayList<>();
+        var check = new Preflight(target, rescaling.accepted, SavepointException::new);
+        checkUnread(check);
+        return check.findings();
+    }
+
+    private void checkUnread(Preflight check) {
         presentInputs().forEach((input, count) -> {
-            if (!rescaling.accepted.contains(input.name())) {
-                boolean hasGrown = count == growth.of(input.name()).after();
-                firstMisplaced(input, count, hasGrown)
-                        .ifPresent(partition ->
-                                problems.add("input " + partition + " has unread records that would miss their state. "
-                                        + (hasGrown
-                                                ? "Copy the unread records, move the group's offsets past them, and write them again"
-                                                : "Stop the producers, and run the application until its lag is 0")
-                                        + ". If neither their partitions nor their order matter, use --accept "
-                                        + input.name()));
-            }
+            boolean hasGrown = count == growth.of(input.name()).after();
+            firstMisplaced(input, count, hasGrown)
+                    .ifPresent(partition -> check.askAbout(
+                            Question.MISPLACED,
+                            input.name(),
+                            "input " + partition + " has unread records that would miss their state. "
+                                    + (hasGrown
+                                            ? "Copy the unread records, move the group's offsets past them, and write them again"
+                                            : "Stop the producers, and run the application until its lag is 0")
+                                    + ". If neither their partitions nor their order matter"));
         });
-        return problems;
     }
 
     private Optional<TopicPartition> firstMisplaced(SavedTopic input, int count, boolean hasGrown) {

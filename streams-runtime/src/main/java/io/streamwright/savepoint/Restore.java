@@ -7,11 +7,9 @@ import io.streamwright.log.LogTopics;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.reset.stopped.Repair;
-import io.streamwright.reset.stopped.ReplayLedger;
 import io.streamwright.reset.stopped.Rewind;
 import io.streamwright.reset.stopped.StoppedApplication;
 import io.streamwright.runtime.deployment.Deployment;
-import io.streamwright.runtime.deployment.LedgerId;
 import io.streamwright.runtime.deployment.RepairMark;
 import io.streamwright.savepoint.SavedTopic.Role;
 import io.streamwright.task.input.CommittedTime;
@@ -66,13 +64,13 @@ record Restore(
                 first,
                 membership,
                 new RepairMark(command, manifest.createdMs()),
+                plan.inputs,
                 present.isEmpty() ? offsets : present,
                 plan.newNames.values());
-        if (repair.hasLedger()) {
-            plan.inputs.noteInLedger(first);
-            if (command == RepairMark.Command.RESCALE && plan.inventory.mark().isEmpty()) {
-                ReplayLedger.appendSavepoint(first, target, manifest.createdMs());
-            }
+        if (repair.hasHistory()
+                && command == RepairMark.Command.RESCALE
+                && plan.inventory.mark().isEmpty()) {
+            plan.inputs.history().appendSavepoint(first, manifest.createdMs());
         }
         try (TransactionalWriter writer = repair.commitMark(first)) {
             repair.delete(writer, membership, plan.deletedTopics);
@@ -86,13 +84,7 @@ record Restore(
             plan.repeatedInputs.forEach(input -> repeatUnread(input, writer));
             beforeGrowth.run();
             plan.grownTopics.forEach(topics::growTo);
-            writer.begin();
-            if (repair.hasLedger()) {
-                ReplayLedger.appendRewind(writer, target, rewind);
-            }
-            repair.record(
-                    writer, repair.hasLedger() ? LedgerId.addTo(deployment(), topics, target.id()) : deployment());
-            repair.finish(writer, membership, offsets);
+            repair.finish(writer, membership, rewind, deployment(), offsets);
         }
     }
 

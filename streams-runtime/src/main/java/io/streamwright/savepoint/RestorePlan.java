@@ -13,12 +13,14 @@ import io.streamwright.StreamsConfig;
 import io.streamwright.log.LogTopics;
 import io.streamwright.reset.StartingPoint;
 import io.streamwright.reset.stopped.GrownInput;
+import io.streamwright.reset.stopped.History;
 import io.streamwright.reset.stopped.InputCheck;
 import io.streamwright.reset.stopped.Inventory;
 import io.streamwright.reset.stopped.Offsets;
 import io.streamwright.reset.stopped.Origin;
 import io.streamwright.reset.stopped.OwnTopics;
 import io.streamwright.reset.stopped.Preflight;
+import io.streamwright.reset.stopped.Question;
 import io.streamwright.reset.stopped.Repair;
 import io.streamwright.reset.stopped.ReplayLedger;
 import io.streamwright.reset.stopped.Rewind;
@@ -75,7 +77,7 @@ final class RestorePlan {
         Set<String> savedInputs = new TreeSet<>(Lists.transform(manifest.topics(Role.INPUT), SavedTopic::name));
         check.needGroup();
         this.inventory = Inventory.take(check, savedInputs);
-        this.repair = new Repair(inventory, inventory.recorded().commonWith(settings), true);
+        this.repair = new Repair(inventory, inventory.recorded().commonWith(settings));
         repair.needAllTopics(true);
         planDeletion();
         repair.needToDelete(deletedTopics);
@@ -99,6 +101,7 @@ final class RestorePlan {
         }
         checkComplete();
         check.conclude();
+        check.warnings().forEach(warning -> lines.add("WARNING: " + warning));
         lines.addAll(manifest.omissions());
         if (topics.areMadeByOthers() && !deletedTopics.isEmpty()) {
             lines.add("if Kafka Streams is to run this application again, call its cleanUp() on each instance first");
@@ -127,12 +130,15 @@ final class RestorePlan {
         manifest.omissions().stream()
                 .filter(line -> line.startsWith(Manifest.DOUBT))
                 .forEach(doubt -> check.ask(
-                        Preflight.HIDDEN_TOPICS, doubt + ". If savepoint inspect shows all stores and inputs"));
+                        Question.PARTIAL_SAVEPOINT.answer(),
+                        Set.of(Question.HIDDEN_TOPICS.answer()),
+                        doubt + ". If savepoint inspect shows all stores and inputs"));
         Maps.filterValues(
                         manifest.deployment(),
                         store -> store.hasOwnChangelog() && !store.isOrphaned() && !newNames.containsKey(store.topic()))
                 .values()
-                .forEach(store -> check.ask(
+                .forEach(store -> check.askAbout(
+                        Question.EMPTY_STORE,
                         store.topic(),
                         "the savepoint lacks changelog " + store.topic() + ". If its store may start empty"));
     }
@@ -148,15 +154,16 @@ final class RestorePlan {
             return;
         }
         Rewind again = rewindOfInputs();
-        ReplayLedger own = inputs.ledger();
-        Optional<String> refusal = own.refusalOf(again, isOwnState() ? Optional.of(offsetIn(own)) : Optional.empty());
+        ReplayLedger own = inputs.readLedger();
+        Optional<String> refusal =
+                own.refusalOf(again, isOwnState() ? Optional.of(positionIn(own.history())) : Optional.empty());
         if (refusal.isEmpty() && isSameLog && !isOwnState()) {
             Optional<ReplayLedger> ofSavepoint = ReplayLedger.ofOther(target.log(), manifest.applicationId());
-            refusal = ofSavepoint.flatMap(saved -> saved.refusalOf(again, Optional.of(offsetIn(saved))));
+            refusal = ofSavepoint.flatMap(saved -> saved.refusalOf(again, Optional.of(positionIn(saved.history()))));
             ofSavepoint
-                    .flatMap(saved -> saved.findGap(target.log()))
-                    .ifPresent(gap -> check.ask(
-                            ReplayLedger.LOST_HISTORY, gap + ". If no input is read again that was replayed"));
+                    .flatMap(saved -> saved.history().gap())
+                    .ifPresent(gap ->
+                            check.ask(Question.LOST_HISTORY, gap + ". If no input is read again that was replayed"));
         }
         refusal.or(() -> ReplayLedger.refusalByOthers(target, again)).ifPresent(check::refuse);
     }
@@ -165,15 +172,15 @@ final class RestorePlan {
         return isSameLog && target.id().equals(manifest.applicationId());
     }
 
-    private long offsetIn(ReplayLedger ledger) {
-        return ledger.savepoint(manifest.createdMs()).orElseGet(() -> ledger.firstOffsetAfter(manifest.createdMs()));
+    private long positionIn(History history) {
+        return history.positionOfSavepoint(manifest.createdMs());
     }
 
-    /** Returns the work that the restore undoes. If the ledger lacks the savepoint, the saved offsets tell. */
+    /** Returns the work that the restore undoes. If the history lacks the savepoint, the saved offsets tell. */
     Rewind rewind() {
-        ReplayLedger ledger = inputs.ledger();
-        if (ledger.savepoint(manifest.createdMs()).isPresent()) {
-            return new Rewind(offsetIn(ledger), Map.of(), false);
+        History history = inputs.history();
+        if (history.savepoint(manifest.createdMs()).isPresent()) {
+            return new Rewind(positionIn(history), Map.of(), false);
         }
         Map<TopicPartition, Rewind.Range> ranges =
                 new HashMap<>(rewindOfInputs().ranges());
@@ -187,7 +194,7 @@ final class RestorePlan {
                         new Rewind.Range(Origin.textOf(topic.id()), topic.offsetOf(number), Long.MAX_VALUE));
             }
         }
-        return new Rewind(offsetIn(ledger), ranges, true);
+        return new Rewind(positionIn(history), ranges, true);
     }
 
     private void planDeletion() {
@@ -351,7 +358,8 @@ final class RestorePlan {
         if (input.hasLag()
                 && (manifest.recorded().outputs().contains(input.name())
                         || options.intermediateTopics.contains(input.name()))) {
-            check.ask(
+            check.askAbout(
+                    Question.LOSE_UNREAD,
                     input.name(),
                     "the application had written records to topic " + input.name()
                             + " that it had not read yet, and this log lacks them. Use a savepoint with lag 0. To lose them");

@@ -3,18 +3,20 @@ package io.streamwright.savepoint;
 import com.google.common.collect.Sets;
 import io.streamwright.StreamsConfig;
 import io.streamwright.log.GroupMembership;
+import io.streamwright.log.LogErrors;
 import io.streamwright.log.LogProvider;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.Logs;
 import io.streamwright.log.TransactionalWriter;
+import io.streamwright.reset.stopped.History;
 import io.streamwright.reset.stopped.Inventory;
 import io.streamwright.reset.stopped.Preflight;
 import io.streamwright.reset.stopped.Repair;
-import io.streamwright.reset.stopped.ReplayLedger;
 import io.streamwright.reset.stopped.StoppedApplication;
 import io.streamwright.runtime.deployment.DeploymentTopic;
 import io.streamwright.runtime.deployment.RepairMark;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,6 +24,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -68,7 +71,7 @@ public final class Savepoints {
 
     /**
      * Writes the application's stores, offsets, event time and unread internal records to a new directory. It changes no topic
-     * but the replay ledger, where it notes which dead letters the state includes.
+     * but that of the history, where it notes which dead letters the state includes.
      *
      * @throws IllegalArgumentException if no such application has run
      * @throws SavepointException if the directory has files, or cannot be written
@@ -85,7 +88,7 @@ public final class Savepoints {
                     TransactionalWriter writer = writerIfAllowed(application)) {
                 Inventory inventory = Capture.prepare(new Preflight(application, Set.of(), SavepointException::new));
                 Manifest manifest = new Capture(inventory, draft, progress).run(true);
-                noteInLedger(manifest, application, writer);
+                noteInHistory(manifest, application, writer);
                 return new Savepoint(draft.commit(manifest), manifest);
             }
         }
@@ -125,7 +128,7 @@ public final class Savepoints {
         }
     }
 
-    /** Where topic ids cannot be compared, the inputs are the saved ones only if the log's ledger has the savepoint. */
+    /** Where topic ids cannot be compared, the inputs are the saved ones only if the log's history has the savepoint. */
     private static Savepoint identified(Savepoint savepoint, StoppedApplication target) {
         Manifest manifest = savepoint.manifest;
         LogTopics topics = target.log().topics();
@@ -135,8 +138,8 @@ public final class Savepoints {
                     ? topics.topicIds(Set.of(input.name())).getOrDefault(input.name(), Uuid.ZERO_UUID)
                     : SavedTopic.UNCONFIRMED;
             if (present.equals(Uuid.ZERO_UUID) || input.id().equals(Uuid.ZERO_UUID)) {
-                boolean wasSavedHere = ReplayLedger.ofOther(target.log(), manifest.applicationId())
-                        .flatMap(ledger -> ledger.savepoint(savepoint.manifest.createdMs()))
+                boolean wasSavedHere = History.ifAllowed(target.log(), manifest.applicationId())
+                        .flatMap(history -> history.savepoint(savepoint.manifest.createdMs()))
                         .isPresent();
                 manifest = manifest.with(input.withId(wasSavedHere ? present : SavedTopic.UNCONFIRMED));
             }
@@ -155,16 +158,14 @@ public final class Savepoints {
         try (var draft = new DraftDirectory(
                 savepoint.directory().toAbsolutePath().normalize().resolveSibling(target.id() + "-divided"))) {
             Manifest divided = new Redistribution(savepoint.directory(), check.get(), draft).run(progress);
-            check.get().run(); // producers may have written meanwhile
+            List<String> warnings = new ArrayList<>(check.get().run()); // producers may have written meanwhile
             List<String> lines = apply(
                     new Savepoint(draft.path(), divided),
                     options,
                     target,
                     restore -> changes.make(restore, check.get()::run));
-            return Stream.concat(
-                            lines.stream(),
-                            check.get().misplacedInput().stream()
-                                    .map(problem -> "WARNING: a producer is running, and " + problem))
+            check.get().misplacedInput().forEach(problem -> warnings.add("a producer is running, and " + problem));
+            return Stream.concat(lines.stream(), warnings.stream().map(warning -> "WARNING: " + warning))
                     .toList();
         }
     }
@@ -263,15 +264,17 @@ public final class Savepoints {
     }
 
     /** The writer was opened before the capture, so this fails if a replay has run since. */
-    private void noteInLedger(Manifest manifest, StoppedApplication application, @Nullable TransactionalWriter writer) {
-        if (writer != null
-                && ReplayLedger.create(application, manifest.recorded().commonWith(settings))) {
+    private void noteInHistory(
+            Manifest manifest, StoppedApplication application, @Nullable TransactionalWriter writer) {
+        if (writer != null) {
             try {
-                writer.begin();
-                ReplayLedger.appendSavepoint(writer, application, manifest.createdMs());
-                StoppedApplication.commit(writer);
-            } catch (AuthorizationException refused) {
-                progress.accept("the replay ledger lacks this savepoint, so a restore will go by its offsets: "
+                History.noteSavepoint(
+                        writer, application, manifest.recorded().commonWith(settings), manifest.createdMs());
+            } catch (ApiException refused) {
+                if (!LogErrors.isDenied(refused)) {
+                    throw refused;
+                }
+                progress.accept("the history lacks this savepoint, so a restore will go by its offsets: "
                         + refused.getMessage());
             }
         }

@@ -16,7 +16,6 @@ import io.streamwright.log.TopicWriter;
 import io.streamwright.log.WriterOptions;
 import io.streamwright.runtime.InMemoryTempDir;
 import io.streamwright.runtime.StreamsApp;
-import io.streamwright.runtime.deployment.DeploymentTopic;
 import io.streamwright.store.TaskStores;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -89,11 +88,11 @@ final class ApplicationResetTest {
             }
 
             assertThat(ApplicationReset.of(settings(address, "shop")).plan().deletedTopics())
-                    .containsExactly("shop-archive-index-changelog", DeploymentTopic.nameFor("shop"));
+                    .containsExactly("shop-archive-index-changelog");
             assertThat(ApplicationReset.of(settings(address, "shop-archive"))
                             .plan()
                             .deletedTopics())
-                    .containsExactly("shop-archive-rows-changelog", DeploymentTopic.nameFor("shop-archive"));
+                    .containsExactly("shop-archive-rows-changelog");
         }
     }
 
@@ -218,7 +217,7 @@ final class ApplicationResetTest {
             // then
             assertThat(plan.offsets()).containsExactly(Map.entry(PARTITION, 0L));
             assertThat(plan.lines())
-                    .hasSize(5)
+                    .hasSize(4)
                     .anyMatch(line -> line.endsWith("resets-counts-changelog"))
                     .anyMatch(line -> line.endsWith("resets-counts-repartition"));
             assertThat(directory.resolve("resets")).doesNotExist();

@@ -107,7 +107,7 @@ final class AddedPartitionsOnKafkaTest {
         harness.write(in, keyOf(3), "a");
         ApplicationReset reset =
                 ApplicationReset.of(settings("only", "200")).reading(Set.of(in), StartingPoint.earliest());
-        assertThatThrownBy(reset::run).hasMessageContainingAll("add repartition()", "--accept " + in);
+        assertThatThrownBy(reset::run).hasMessageContainingAll("add repartition()", "--accept misplaced:" + in);
         reset.accepting(in).run();
         StreamsBuilder repaired = new StreamsBuilder();
         repaired.<String, String>stream(in)

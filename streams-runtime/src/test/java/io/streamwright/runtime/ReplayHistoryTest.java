@@ -13,7 +13,6 @@ import io.streamwright.reset.ApplicationReset;
 import io.streamwright.reset.DisturbedReset;
 import io.streamwright.reset.StartingPoint;
 import io.streamwright.reset.stopped.StoppedApplication;
-import io.streamwright.runtime.deployment.Deployment;
 import io.streamwright.runtime.deployment.DeploymentTopic;
 import io.streamwright.savepoint.Rescaling;
 import io.streamwright.savepoint.RestoreOptions;
@@ -21,7 +20,6 @@ import io.streamwright.savepoint.Savepoint;
 import io.streamwright.savepoint.Savepoints;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -41,6 +39,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("slow")
 final class ReplayHistoryTest {
     private static final String LEDGER = "app-streamwright-replayed";
+
+    private static final String HISTORY = DeploymentTopic.nameFor("app");
 
     private Path directory;
     private AppHarness harness;
@@ -65,7 +65,6 @@ final class ReplayHistoryTest {
         "save fail restore fix run",
         "save fail restore",
         "fail reset run",
-        "fail reset forgetLedger run",
         "fail reset fix run",
         "fail wipe reset fix run",
         "fail reset run reset run",
@@ -79,9 +78,8 @@ final class ReplayHistoryTest {
         "fail rescale",
         "fail fix replay run rescale",
         "save fail restore run rescale",
-        "save forgetLedger fail restore run",
-        "save forgetLedger fail restore fix run",
-        "fail save forgetLedger restore",
+        "save forgetHistory fail restore run",
+        "save forgetHistory fail restore fix run",
         "fail asEarlierRelease",
         "fail asEarlierRelease rescale",
         "fail asEarlierRelease reset run",
@@ -132,18 +130,18 @@ final class ReplayHistoryTest {
         "fail fix replay forgetLedger save run",
         "fail fix replay expireLedger",
         "fail fix replay run rescale forgetLedger run",
-        "fail reset fix run forgetLedger",
-        "fail reset forgetLedger fix run",
+        "fail reset fix run forgetHistory",
+        "fail reset fix run expireHistory",
         "fail resetWithoutEntry fix run",
-        "fail reset forgetLedger fix run rescale",
-        "fail fix replay run forgetLedger forgetDeployment",
-        "save fail restore fix run forgetLedger",
+        "fail reset forgetHistory fix run rescale",
+        "fail fix replay run forgetLedger forgetHistory",
+        "save fail restore fix run forgetHistory",
         "fail fix replay run forgetLedger rescaleRegardless run"
     })
     void ledgerHasLostEntries_replayIsRefusedUntilAccepted(String steps) throws InterruptedException {
         play(false, steps);
 
-        assertThatThrownBy(app::replay).hasMessageContainingAll(LEDGER, "--accept lost-history");
+        assertThatThrownBy(app::replay).hasMessageContainingAll(HISTORY, "--accept lost-history");
         app.run();
         assertThat(app.sum()).isEqualTo(111);
         assertThat(app.queue().accepting("lost-history").replay(any -> true)).isOne();
@@ -168,11 +166,11 @@ final class ReplayHistoryTest {
     }
 
     @Test
-    void ledgerLacksAReset_theListWarns() throws InterruptedException {
-        play(false, "fail reset forgetLedger fix run");
+    void historyIsDeleted_theListWarns() throws InterruptedException {
+        play(false, "fail resetWithoutEntry fix run");
 
         assertThat(app.statuses()).containsExactly(Status.WAITING);
-        assertThat(app.warnings).singleElement().asString().startsWith("1 of the waiting records failed before");
+        assertThat(app.warnings).singleElement().asString().startsWith("some records failed before");
     }
 
     @Test
@@ -182,8 +180,6 @@ final class ReplayHistoryTest {
 
         assertThatThrownBy(() -> Savepoints.of(other.settings).restore(saved(1), RestoreOptions.defaults()))
                 .hasMessageContainingAll(LEDGER, "--accept lost-history");
-        other.run();
-        assertThatThrownBy(other::replay).hasMessageContainingAll(LEDGER, "--accept lost-history");
     }
 
     @Test
@@ -319,19 +315,23 @@ final class ReplayHistoryTest {
             case "wipe" -> ApplicationReset.of(app.settings).run();
             case "rescale" -> tool.rescale(Rescaling.to(5), directory);
             case "forgetLedger" -> harness.log().topics().delete(LEDGER);
-            case "forgetDeployment" -> harness.log().topics().delete(DeploymentTopic.nameFor("app"));
+            case "forgetHistory" -> harness.log().topics().delete(DeploymentTopic.nameFor("app"));
             case "resetWithoutEntry" -> {
                 reset().run();
-                rewrite(LEDGER, entry -> new String(entry.value(), UTF_8).startsWith("copy") ? entry.value() : null);
+                step("forgetHistory");
             }
-            case "expireLedger" ->
-                harness.log()
-                        .topics()
-                        .deleteRecordsBefore(harness.log().topics().endOffsets(Set.of(new TopicPartition(LEDGER, 0))));
+            case "expireLedger" -> expire(LEDGER);
+            case "expireHistory" -> expire(HISTORY);
             case "rescaleRegardless" -> tool.rescale(Rescaling.to(5).accepting("lost-history"), directory);
             case "asEarlierRelease" -> asEarlierRelease();
             default -> throw new IllegalArgumentException(name);
         }
+    }
+
+    private void expire(String topic) {
+        harness.log()
+                .topics()
+                .deleteRecordsBefore(harness.log().topics().endOffsets(Set.of(new TopicPartition(topic, 0))));
     }
 
     private Savepoint saved(int number) {
@@ -354,18 +354,9 @@ final class ReplayHistoryTest {
         if (harness.log().topics().names().contains(LEDGER)) {
             rewrite(LEDGER, record -> new String(record.value(), UTF_8).startsWith("copy") ? new byte[0] : null);
         }
-        Deployment recorded = DeploymentTopic.of(harness.log(), "app");
-        try (TransactionalWriter writer = new StoppedApplication("test", harness.log()).openWriter()) {
-            writer.begin();
-            DeploymentTopic.replace(
-                    harness.log(),
-                    "app",
-                    recorded,
-                    new Deployment(recorded.stores(), Map.of())
-                            .withTopics(recorded.topics().orElseThrow()),
-                    writer);
-            writer.commit().join();
-        }
+        rewrite(
+                HISTORY,
+                entry -> new String(entry.key(), UTF_8).startsWith("application history") ? null : entry.value());
     }
 
     /** Recreates a topic with other values, and without the records that get null. */

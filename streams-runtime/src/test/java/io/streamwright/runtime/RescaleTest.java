@@ -365,10 +365,10 @@ final class RescaleTest {
         };
         write("a", 1_000);
         harness.runToEnd(lookups.apply("all"));
-        assertThatThrownBy(() -> rescale(TO_SIX)).hasMessageContaining("--accept rows");
+        assertThatThrownBy(() -> rescale(TO_SIX)).hasMessageContaining("--accept no-changelog:rows");
         assertThatThrownBy(() -> rescale(TO_SIX.onlyTopics(Set.of("in")))).hasMessageContaining("{in=6, questions=4}");
 
-        rescale(TO_SIX.accepting("rows"));
+        rescale(TO_SIX.accepting("no-changelog:rows"));
         try (StreamsApp app = harness.app(lookups.apply("all"), harness.settings())) {
             app.cleanUp();
         }

@@ -336,7 +336,7 @@ final class RestrictedRepairTest {
 
         assertThat(DisturbedReset.run(reset(), settings, user.around(Logs.installed()), true)
                         .deletedTopics())
-                .containsOnly(CHANGELOG, DeploymentTopic.nameFor("app"));
+                .containsOnly(CHANGELOG);
         forgetTopics();
         assertRefused(() -> run(reset()), "may belong to an application app-eu");
     }

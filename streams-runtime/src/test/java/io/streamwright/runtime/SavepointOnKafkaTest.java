@@ -16,7 +16,7 @@ import io.streamwright.processor.api.Record;
 import io.streamwright.replay.DeadLetterQueue;
 import io.streamwright.reset.ApplicationReset;
 import io.streamwright.reset.StartingPoint;
-import io.streamwright.runtime.deployment.LedgerTopic;
+import io.streamwright.runtime.deployment.DeploymentTopic;
 import io.streamwright.savepoint.RestoreOptions;
 import io.streamwright.savepoint.SavedStore;
 import io.streamwright.savepoint.Savepoint;
@@ -116,12 +116,11 @@ final class SavepointOnKafkaTest {
             ApplicationReset.of(app.settings)
                     .readingAllInputs(StartingPoint.earliest())
                     .run();
-            kafka.log().topics().delete(LedgerTopic.of(id).topic());
+            kafka.log().topics().delete(DeploymentTopic.nameFor(id));
             app.isFixed = true;
             app.run();
 
-            assertThatThrownBy(app::replay)
-                    .hasMessageContainingAll(KEYS + " of the waiting records", "--accept lost-history");
+            assertThatThrownBy(app::replay).hasMessageContainingAll("failed before topic", "--accept lost-history");
         }
     }
 

@@ -538,7 +538,7 @@ final class SecuredKafkaTest {
                 .reading(Set.of(IN), StartingPoint.earliest())
                 .run();
 
-        assertThat(done.deletedTopics()).hasSize(3).contains(DeploymentTopic.nameFor(ID));
+        assertThat(done.deletedTopics()).hasSize(2).doesNotContain(DeploymentTopic.nameFor(ID));
         assertThat(done.offsets()).containsValue(0L);
     }
 

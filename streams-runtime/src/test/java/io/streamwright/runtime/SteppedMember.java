@@ -13,6 +13,7 @@ import io.streamwright.log.LogClient;
 import io.streamwright.loop.Clock;
 import io.streamwright.loop.Jitter;
 import io.streamwright.metrics.AppMetrics;
+import io.streamwright.runtime.deployment.DeploymentTopic;
 import io.streamwright.runtime.deployment.LedgerTopic;
 import io.streamwright.runtime.group.LayoutTracker;
 import io.streamwright.runtime.group.RebalanceParticipant;
@@ -93,7 +94,10 @@ final class SteppedMember implements AutoCloseable {
                 membership,
                 services.settings().task().time(),
                 new Engine.Threads(committers, background, new SharedWork(blockingCalls)),
-                new RunHistory(LedgerTopic.highWatermark(log.topics(), id), app::deploymentId),
+                new RunHistory(
+                        LedgerTopic.highWatermark(log.topics(), id),
+                        DeploymentTopic.highWatermark(log.topics(), id),
+                        app::deploymentId),
                 new Cleanup());
         var noStandbys = new Standbys(
                 "standby",

@@ -43,8 +43,11 @@ public final class DeadLetterHeaders {
     /** The end offset of the application's replay ledger when the instance started; 0 if absent. */
     public static final String HISTORY = OWN + "history";
 
-    /** The id of the application's deployment topic, which a reset deletes, also one with Kafka's tool. */
+    /** The id of the application's deployment topic, which has its history. Kafka's reset tool deletes it. */
     public static final String DEPLOYMENT = OWN + "deployment";
+
+    /** The end offset of that topic when the instance started; absent in earlier releases. */
+    public static final String DEPLOYMENT_OFFSET = OWN + "deployment.offset";
 
     /** How many of the first headers are the input record's, if some of them have these names. */
     public static final String INHERITED = OWN + "inherited";

@@ -135,10 +135,9 @@ public record ClusterCheck(
     }
 
     private void needToReset(Inventory inventory) {
-        var repair = new Repair(inventory, inventory.recorded().commonWith(settings), false);
+        var repair = new Repair(inventory, inventory.recorded().commonWith(settings));
         repair.needAllTopics(true);
-        repair.needToDelete(
-                Sets.difference(inventory.own().names(), inventory.own().unrecorded()));
+        repair.needToDelete(inventory.stateTopics());
     }
 
     private void needToRescale(Inventory inventory) {

@@ -15,7 +15,6 @@ import io.streamwright.runtime.deployment.StoreRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
@@ -29,16 +28,13 @@ import org.apache.kafka.common.TopicPartition;
  * what is no longer in the partitions of its keys. It changes nothing. Confined to one thread.
  */
 public final class InputCheck {
-    /** Begins the name that accepts reading a topic again. The name of the topic alone accepts misplaced records. */
-    private static final String REREAD = "reread:";
 
     private final Inventory inventory;
     private final Preflight check;
     private final StoppedApplication application;
-    private final ReplayLedger ledger;
-    private final boolean ledgerHasGap;
+    private final History history;
     private final Set<String> intermediate;
-    private final List<GrownInput> notInLedger = new ArrayList<>();
+    private final List<GrownInput> notInHistory = new ArrayList<>();
 
     /** Takes the topics that the user has declared to be written by this application alone. */
     public InputCheck(Inventory inventory, Set<String> intermediate) {
@@ -46,32 +42,35 @@ public final class InputCheck {
         this.check = inventory.check();
         this.application = inventory.application();
         this.intermediate = intermediate;
-        this.ledger = new ReplayLedger(application.log(), application.id(), intermediate);
-        Optional<String> gap = ledger.findGap(application.log());
-        this.ledgerHasGap = gap.isPresent();
-        gap.ifPresent(finding -> check.ask(
-                ReplayLedger.LOST_HISTORY,
-                finding + ". If no input is read again that was replayed, or that precedes a rescale"));
+        this.history = new History(application, intermediate);
+        history.gap()
+                .ifPresent(gap -> check.ask(
+                        Question.LOST_HISTORY,
+                        gap + ". If no input is read again that was replayed, or that precedes a rescale"));
         application.log().topics().partitionCounts(inventory.inputs()).forEach(this::findGrowth);
     }
 
     /** Only the stores' descriptions show that a topic was grown by hand or by an earlier release. A reset deletes them. */
     private void findGrowth(String input, int count) {
-        boolean isInLedger =
-                ledger.grownInputs().stream().anyMatch(grown -> grown.topic().equals(input));
+        boolean isInHistory =
+                history.grownInputs().stream().anyMatch(grown -> grown.topic().equals(input));
         stores().filter(store -> store.inputs().getOrDefault(input, count) < count
-                        || (!isInLedger && store.grown().containsKey(input)))
+                        || (!isInHistory && store.grown().containsKey(input)))
                 .findFirst()
                 .ifPresent(store -> addGrowth(GrownInput.of(
                         application, input, count - 1, store.grown().getOrDefault(input, false))));
     }
 
     public void addGrowth(GrownInput grown) {
-        notInLedger.add(grown);
+        notInHistory.add(grown);
     }
 
-    public ReplayLedger ledger() {
-        return ledger;
+    public History history() {
+        return history;
+    }
+
+    public ReplayLedger readLedger() {
+        return new ReplayLedger(application.log(), application.id(), history);
     }
 
     /**
@@ -86,7 +85,7 @@ public final class InputCheck {
         boolean hasState =
                 !recorded.internal().isEmpty() || !inventory.stateTopics().isEmpty();
         boolean isWritten = records.stream().anyMatch(topics -> topics.outputs().contains(input))
-                || (isUnrecorded && ledger.isIntermediate(input));
+                || (isUnrecorded && history.isIntermediate(input));
         boolean mayBeWritten = records.stream().anyMatch(topics -> topics.mayWrite(input))
                 || (isUnrecorded && hasState && hasOtherInputMoved);
         // Every release writes in transactions, but Kafka Streams, which records no inputs, need not.
@@ -94,7 +93,8 @@ public final class InputCheck {
                 && hasRecords(from)
                 && (isWritten || recorded.inputs().isEmpty() || mayHaveTransactions(from))) {
             check.ask(
-                    REREAD + input,
+                    Question.REREAD.answerFor(input),
+                    Set.of(),
                     "the application reads topic " + input
                             + (isWritten ? " and also writes it" : " and may also write it")
                             + ", and records that it writes again would count twice. Only if nothing else writes to the topic, skip them with --intermediate-topics "
@@ -112,7 +112,8 @@ public final class InputCheck {
                             || start.getValue()
                                     < requireNonNull(inventory.offsets().get(start.getKey()))
                                             .offset()))) {
-                check.ask(
+                check.askAbout(
+                        Question.LATER_ROWS,
                         topic,
                         "the application writes topic " + topic
                                 + " and has a global table on it, which does not go back with the input. If that input may meet the later rows");
@@ -151,7 +152,8 @@ public final class InputCheck {
         if (inventory.recorded().isComplete()
                 && inventory.recorded().inputs().contains(topic)
                 && !inventory.recorded().mayWrite(topic)) {
-            check.ask(
+            check.askAbout(
+                    Question.SKIP,
                     topic,
                     "the application has not recorded that it writes topic " + topic
                             + ". If its records are to be skipped regardless");
@@ -159,7 +161,8 @@ public final class InputCheck {
         Maps.filterValues(stores, store -> store.topic().equals(topic))
                 .keySet()
                 .forEach(store -> check.ask(
-                        store,
+                        Question.LATER_ROWS.answerFor(topic),
+                        Set.of(store),
                         "store " + store + " is restored from topic " + topic
                                 + ", so it would get the skipped records. If it may have those later rows"));
         return application.log().topics().endOffsets(application.partitionsOf(Set.of(topic)));
@@ -169,12 +172,13 @@ public final class InputCheck {
     public List<String> checkGrown(Map<TopicPartition, Long> starts) {
         Set<String> warnings = new TreeSet<>();
         Set<String> moved = Inventory.topicsOf(starts.keySet());
-        for (GrownInput grown : Iterables.concat(ledger.grownInputs(), notInLedger)) {
+        for (GrownInput grown : Iterables.concat(history.grownInputs(), notInHistory)) {
             String topic = grown.topic();
             if (moved.contains(topic) && grown.appliesTo(application) && hasMisplacedRecord(grown, starts)) {
                 String finding = "input " + topic + " has records from before it got more partitions";
                 if (mayReachStore(topic)) {
-                    check.ask(
+                    check.askAbout(
+                            Question.MISPLACED,
                             topic,
                             finding
                                     + ", which would not reach the tasks that have their keys now. Restore a savepoint from after the rescale, or start"
@@ -226,11 +230,8 @@ public final class InputCheck {
     }
 
     /** Adds to a transaction what later commands need to know about the inputs. */
-    public void noteInLedger(TransactionalWriter writer) {
-        if (ledgerHasGap) {
-            ReplayLedger.appendGap(writer, application);
-        }
-        notInLedger.forEach(grown -> ReplayLedger.appendGrowth(writer, application, grown));
-        intermediate.forEach(topic -> ReplayLedger.appendIntermediate(writer, application, topic));
+    void noteInHistory(TransactionalWriter writer) {
+        notInHistory.forEach(grown -> history.append(writer, grown.toFields()));
+        intermediate.forEach(topic -> history.appendIntermediate(writer, topic));
     }
 }

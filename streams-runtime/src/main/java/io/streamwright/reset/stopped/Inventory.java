@@ -54,7 +54,7 @@ public record Inventory(
         RecordedTopics ofStores = RecordedTopics.derivedFrom(deployment.stores().values());
         RecordedTopics recorded = deployment
                 .topics()
-                .or(() -> keptByLedger(application, offsets))
+                .or(() -> beforeReset(application, offsets))
                 .orElse(ofStores)
                 .with(ofStores.internal().keySet());
         for (String topic : Sets.difference(Sets.union(recorded.internal().keySet(), recorded.inputs()), listed)) {
@@ -73,15 +73,15 @@ public record Inventory(
                 RepairMark.find(application.log().topics(), application.id(), deployment));
     }
 
-    /** A reset deletes the deployment topic. The ledger's copy holds until a task commits, which writes offset metadata. */
-    private static Optional<RecordedTopics> keptByLedger(
+    /** A reset empties the deployment record. The history's copy holds until a task commits, which writes offset metadata. */
+    private static Optional<RecordedTopics> beforeReset(
             StoppedApplication application, Map<TopicPartition, OffsetAndMetadata> offsets) {
         boolean isMarked = offsets.values().stream()
                 .anyMatch(offset -> RepairMark.parse(offset.metadata()).isPresent());
         return isMarked
                         || offsets.values().stream()
                                 .allMatch(offset -> offset.metadata().isEmpty())
-                ? ReplayLedger.ofOther(application.log(), application.id()).flatMap(ReplayLedger::topics)
+                ? History.ifAllowed(application.log(), application.id()).flatMap(History::topics)
                 : Optional.empty();
     }
 

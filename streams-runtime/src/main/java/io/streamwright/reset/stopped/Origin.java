@@ -8,7 +8,7 @@ import org.apache.kafka.common.Uuid;
  * Where and when a record failed.
  *
  * @param topicId empty if unknown
- * @param history the end offset of the {@link ReplayLedger} when the instance started; -1 if the ACLs hid it
+ * @param history its position in the {@link History}
  */
 public record Origin(TopicPartition partition, long offset, String topicId, long history) {
 

@@ -37,14 +37,6 @@ import org.slf4j.LoggerFactory;
  * asks: it refuses until the user accepts the finding by its name.
  */
 public final class Preflight {
-    /** Accepts that the application has no topics but those that the ACLs show. */
-    public static final String HIDDEN_TOPICS = "hidden-topics";
-
-    /** Accepts that no group that the ACLs hide keeps state by the keys of a growing topic. */
-    public static final String HIDDEN_GROUPS = "hidden-groups";
-
-    /** Accepts that the cluster may refuse a change that could not be tried. */
-    public static final String UNCHECKED = "unchecked";
 
     private static final Logger LOG = LoggerFactory.getLogger(Preflight.class);
 
@@ -55,6 +47,7 @@ public final class Preflight {
     private final Set<Acl> missing = new LinkedHashSet<>();
     private final Set<Acl> unknown = new LinkedHashSet<>();
     private final Set<String> findings = new LinkedHashSet<>();
+    private final Set<String> warnings = new LinkedHashSet<>();
     private final Map<String, Presence> presences = new HashMap<>();
 
     /** Whether a topic exists. */
@@ -146,13 +139,14 @@ public final class Preflight {
         StoppedApplication.Readers readers = application.otherReaders(growing);
         readers.topicsByGroup()
                 .forEach(
-                        (group, topic) -> ask(
+                        (group, topic) -> askAbout(
+                                Question.OTHER_READER,
                                 group,
                                 "group " + group + " also reads topic " + topic
                                         + ". If it keeps state by key, stop it at lag 0 and rescale it next. Then, or if it keeps none"));
         if (!readers.isComplete()) {
             ask(
-                    HIDDEN_GROUPS,
+                    Question.HIDDEN_GROUPS,
                     "this user cannot know whether other groups read " + growing
                             + ", which takes DESCRIBE on the cluster and on all groups."
                             + " Any that keep state by key would get wrong results. Ask the cluster's administrators. If there is none");
@@ -192,11 +186,32 @@ public final class Preflight {
         findings.add(finding);
     }
 
-    /** Refuses, unless the user has accepted the name. The finding ends with the condition under which that is safe. */
-    public void ask(String name, String finding) {
-        if (!accepted.contains(name)) {
-            refuse(finding + ", use --accept " + name);
+    /** Refuses, unless the user has answered. The finding ends with the condition under which that is safe. */
+    public void ask(Question question, String finding) {
+        ask(question.answer(), Set.of(), finding);
+    }
+
+    /** Asks a question to which earlier releases took other names as the answer. Those work with a warning. */
+    public void ask(String answer, Set<String> formerAnswers, String finding) {
+        if (!accepted.contains(answer)) {
+            String question = finding + ", use --accept " + answer;
+            formerAnswers.stream()
+                    .filter(accepted::contains)
+                    .findAny()
+                    .ifPresentOrElse(
+                            former -> warnings.add("--accept " + former
+                                    + " can answer several questions, and was taken to answer this one: " + question),
+                            () -> refuse(question));
         }
+    }
+
+    /** Asks about a topic, store or group, whose bare name was the answer in earlier releases. */
+    public void askAbout(Question question, String subject, String finding) {
+        ask(question.answerFor(subject), Set.of(subject), finding);
+    }
+
+    public List<String> warnings() {
+        return List.copyOf(warnings);
     }
 
     public Set<Acl> missingAcls() {

@@ -20,12 +20,10 @@ import io.streamwright.runtime.deployment.DeploymentTopic;
 import io.streamwright.runtime.deployment.LedgerTopic;
 import io.streamwright.runtime.deployment.RecordedTopics;
 import io.streamwright.runtime.deployment.RepairMark;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -48,19 +46,17 @@ public final class Repair {
     private final Preflight check;
     private final StoppedApplication application;
     private final TopicCreation creation;
-    private final List<TopicSpec> missingBooks = new ArrayList<>();
     private final Map<TopicPartition, OffsetAndMetadata> marked = new HashMap<>();
-    private final boolean hasLedger;
-    private final boolean hasDeployment;
+    private final boolean hasHistory;
+    private Optional<TopicSpec> missingTopic = Optional.empty();
     private Deployment recorded;
 
     /**
      * Notes what every repair needs. It changes nothing.
      *
      * @param common the {@code topic.} settings for new topics
-     * @param restores whether it writes a deployment record, or only deletes it
      */
-    public Repair(Inventory before, Map<String, String> common, boolean restores) {
+    public Repair(Inventory before, Map<String, String> common) {
         this.before = before;
         this.recorded = before.deployment();
         this.check = before.check();
@@ -74,44 +70,48 @@ public final class Repair {
                     before.deploymentTopic(), READ); // only the ids in it would make instances give up their old disks
         }
         Inventory.topicsOf(before.inputOffsets().keySet()).forEach(input -> check.need(input, READ));
-        this.hasLedger =
-                isUsable(LedgerTopic.specFor(application.id(), common), "rescales, replays and void dead letters");
-        this.hasDeployment = (restores || check.presenceOf(before.deploymentTopic()) == Presence.PRESENT)
-                && isUsable(DeploymentTopic.specFor(application.id(), common), "stores and topics");
+        this.hasHistory = needHistory();
     }
 
     /** Notes what the restore of a savepoint needs that has the application's present topics. */
     public static void needToRestore(Inventory inventory, StreamsConfig settings) {
-        var repair = new Repair(inventory, inventory.recorded().commonWith(settings), true);
+        var repair = new Repair(inventory, inventory.recorded().commonWith(settings));
         repair.needAllTopics(true);
         repair.needToDelete(inventory.stateTopics());
         repair.needToWrite(inventory.stateTopics());
     }
 
-    private boolean isUsable(TopicSpec book, String content) {
-        String subject = "topic " + book.name() + ", which records the application's " + content;
-        Presence presence = check.presenceOf(book.name());
-        if (presence == Presence.HIDDEN) {
-            check.ask(
-                    Preflight.HIDDEN_TOPICS,
-                    "the ACLs hide " + subject
-                            + ". Grant CREATE, READ and WRITE on it. If it does not exist, and later commands may do without it");
+    /** Returns whether the deployment topic can be written. If the ACLs hide it, {@link #needAllTopics} asks. */
+    private boolean needHistory() {
+        String topic = before.deploymentTopic();
+        String ledger = LedgerTopic.of(application.id()).topic();
+        switch (check.presenceOf(ledger)) {
+            case PRESENT -> check.need(ledger, READ);
+            case HIDDEN ->
+                check.ask(
+                        Question.HIDDEN_TOPICS,
+                        "the ACLs hide topic " + ledger
+                                + ", which lists replayed records. Grant READ on it. If it does not exist");
+            case ABSENT -> {}
+        }
+        if (check.presenceOf(topic) == Presence.HIDDEN) {
             return false;
         }
-        if (presence == Presence.PRESENT) {
-            check.need(book.name(), READ, WRITE);
+        if (check.presenceOf(topic) == Presence.PRESENT) {
+            check.need(topic, READ, WRITE);
             return true;
         }
         try {
-            missingBooks.add(creation.accepted(book));
+            missingTopic = Optional.of(creation.accepted(DeploymentTopic.specFor(application.id(), creation.common())));
             return true;
         } catch (RetriableException outage) {
             throw outage;
         } catch (ApiException refused) {
             check.ask(
-                    book.name(),
-                    subject + ", cannot be created: " + Causes.message(refused)
-                            + ". To do without the checks that rest on it");
+                    Question.NO_HISTORY.answer(),
+                    Set.of(topic, ledger),
+                    "topic " + topic + ", which has the application's history, cannot be created: "
+                            + Causes.message(refused) + ". If later commands need not know of this one");
             return false;
         }
     }
@@ -119,8 +119,7 @@ public final class Repair {
     /** Asks if the ACLs may hide some of the application's topics. */
     public void needAllTopics(boolean needsAllInputs) {
         before.doubt(needsAllInputs)
-                .ifPresent(
-                        doubt -> check.ask(Preflight.HIDDEN_TOPICS, doubt + ". If this user sees all of its topics"));
+                .ifPresent(doubt -> check.ask(Question.HIDDEN_TOPICS, doubt + ". If this user sees all of its topics"));
     }
 
     public void needToDelete(Set<String> topics) {
@@ -129,7 +128,8 @@ public final class Repair {
             needDeletionEnabled();
         }
         Maps.filterKeys(before.own().uncertain(), topics::contains)
-                .forEach((topic, group) -> check.ask(
+                .forEach((topic, group) -> check.askAbout(
+                        Question.OWN_TOPIC,
                         topic,
                         "topic " + topic + " may belong to an application " + group
                                 + ", whose group the ACLs hide. Grant DESCRIBE on groups with the prefix "
@@ -165,8 +165,8 @@ public final class Repair {
         return creation;
     }
 
-    public boolean hasLedger() {
-        return hasLedger;
+    public boolean hasHistory() {
+        return hasHistory;
     }
 
     /**
@@ -180,19 +180,24 @@ public final class Repair {
             TransactionalWriter writer,
             GroupMembership membership,
             RepairMark mark,
+            InputCheck inputs,
             Map<TopicPartition, OffsetAndMetadata> offsets,
             Collection<String> newTopics) {
-        missingBooks.forEach(creation::create);
-        // Brokers tell the ACLs only of topics that exist.
-        var ofNewBooks = new Preflight(application, Set.of(), InvalidConfigurationException::new);
-        missingBooks.forEach(book -> ofNewBooks.need(book.name(), READ, WRITE));
-        ofNewBooks.conclude();
+        missingTopic.ifPresent(topic -> {
+            creation.create(topic);
+            // Brokers tell the ACLs only of topics that exist.
+            var ofNewTopic = new Preflight(application, Set.of(), InvalidConfigurationException::new);
+            ofNewTopic.need(topic.name(), READ, WRITE);
+            ofNewTopic.conclude();
+        });
         offsets.forEach((partition, offset) -> marked.put(
                 partition, new OffsetAndMetadata(offset.offset(), RepairMark.removeFrom(offset.metadata()))));
         RecordedTopics all = before.recorded().with(before.stateTopics()).with(newTopics);
         writer.begin();
-        if (hasLedger) {
-            ReplayLedger.appendTopics(writer, application, all);
+        if (hasHistory) {
+            inputs.history().appendUnwritten(writer);
+            inputs.history().appendTopics(writer, all);
+            inputs.noteInHistory(writer);
         }
         record(writer, before.deployment().marked(mark, all));
         addOffsets(
@@ -212,13 +217,11 @@ public final class Repair {
         return application.openWriter();
     }
 
-    /** Deletes topics once the mark is committed. The deployment topic goes last, since it lists the others. */
+    /** Deletes topics once the mark is committed. */
     public void delete(TransactionalWriter writer, GroupMembership membership, Set<String> topics) {
         // Offsets that were committed only to carry the mark cannot be removed again.
         boolean isWhole = before.mark().isEmpty() && before.offsets().keySet().containsAll(marked.keySet());
-        for (String topic : topics.stream()
-                .sorted(Comparator.comparing(before.deploymentTopic()::equals))
-                .toList()) {
+        for (String topic : topics) {
             try {
                 application.log().topics().delete(topic);
                 isWhole = false;
@@ -226,7 +229,7 @@ public final class Repair {
                 if (isWhole && (Refusals.isRefusal(failure) || failure instanceof TopicDeletionDisabledException)) {
                     writer.begin();
                     record(writer, before.deployment());
-                    finish(writer, membership, before.inputOffsets());
+                    commit(writer, membership, before.inputOffsets());
                     check.refuse("the cluster refuses to delete topic " + topic + ": " + Causes.message(failure));
                     check.conclude();
                 }
@@ -236,15 +239,30 @@ public final class Repair {
     }
 
     /** Adds a new deployment record to the open transaction. */
-    public void record(TransactionalWriter writer, Deployment next) {
-        if (hasDeployment) {
+    private void record(TransactionalWriter writer, Deployment next) {
+        if (hasHistory) {
             DeploymentTopic.replace(application.log(), application.id(), recorded, next, writer);
             recorded = next;
         }
     }
 
-    /** Commits the open transaction with the new offsets, which removes the mark from all. */
+    /** Runs the last transaction, which adds the rewind to the history, and replaces the deployment record and the offsets. */
     public void finish(
+            TransactionalWriter writer,
+            GroupMembership membership,
+            Rewind rewind,
+            Deployment next,
+            Map<TopicPartition, OffsetAndMetadata> offsets) {
+        writer.begin();
+        if (hasHistory) {
+            History.appendRewind(writer, application.id(), rewind);
+        }
+        record(writer, next.rewound());
+        commit(writer, membership, offsets);
+    }
+
+    /** Commits the open transaction with the new offsets, which removes the mark from all. */
+    private void commit(
             TransactionalWriter writer, GroupMembership membership, Map<TopicPartition, OffsetAndMetadata> offsets) {
         Map<TopicPartition, OffsetAndMetadata> all = new HashMap<>(marked);
         all.putAll(offsets);

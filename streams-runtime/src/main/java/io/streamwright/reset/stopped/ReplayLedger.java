@@ -7,104 +7,56 @@ import static org.apache.kafka.common.acl.AclOperation.READ;
 import static org.apache.kafka.common.acl.AclOperation.WRITE;
 
 import com.google.common.base.Joiner;
-import com.google.common.base.Splitter;
 import com.google.common.hash.HashCode;
 import com.google.common.primitives.Bytes;
 import com.google.common.primitives.Longs;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.LogTopics;
-import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.client.CommittedScan;
-import io.streamwright.log.client.TopicCreation;
-import io.streamwright.loop.Causes;
 import io.streamwright.loop.Clock;
 import io.streamwright.runtime.deployment.DeploymentTopic;
-import io.streamwright.runtime.deployment.LedgerId;
 import io.streamwright.runtime.deployment.LedgerTopic;
-import io.streamwright.runtime.deployment.RecordedTopics;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.AuthorizationException;
-import org.apache.kafka.common.errors.RetriableException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * The history of an application, which decides whether a dead letter still waits for its replay. Immutable.
+ * The records that were replayed for an application. Immutable.
  *
- * <p><b>Rule:</b> a dead letter counts until a {@link Rewind} undoes the work that wrote it, and so does a replay into an internal
- * topic. A replay into an input cannot be undone, so a rewind that reads both original and copy needs the user's consent.
+ * <p>A replay into an input cannot be undone, so a rewind that reads both original and copy needs the user's consent.
  *
- * <p>Offsets in the ledger order these events. A dead letter has the end offset at which its instance started, and no instance
- * runs during a savepoint or rewind. All tools write under one transactional id, so a tool that opens its writer before it reads
- * the ledger commits only if nothing was added meanwhile.
- *
- * <p>A value has fields with a space between them:
- *
- * <ul>
- *   <li>{@code copy TOPIC PARTITION OFFSET TOPIC_ID HISTORY}, for a replayed record; empty in earlier releases. The key is the
- *       record's input id, followed in an internal topic by the offset of the last rewind, if any, to survive compaction.
- *   <li>{@code savepoint CREATED_MS}. The key is the end offset before the entry.
- *   <li>{@code rewind BACK_TO REPEATS_INTERNAL}, and {@code TOPIC PARTITION TOPIC_ID START END} for each range, with such a key.
- *   <li>{@code grown TOPIC TOPIC_ID FORMER_COUNT IS_HASHED END_OFFSET...}, for a {@link GrownInput}. The key is the value.
- *   <li>{@code intermediate TOPIC}, for an input whose records a rewind has skipped. It then counts as internal. The key is the value.
- *   <li>{@code topics TEXT}, a copy of the {@link RecordedTopics} that outlasts a reset. The key is {@code topics}.
- *   <li>{@code gap}, if earlier entries are lost. A repair writes it, since it removes the {@link LedgerId}. The key is the value.
- *   <li>{@code resetting TOPIC_ID}, for the deployment topic that a reset is about to delete; ignored without an id. The key is the value.
- * </ul>
+ * <p>A value is {@code copy TOPIC PARTITION OFFSET TOPIC_ID HISTORY POSITION}; earlier releases left out the last field or all. The key
+ * is the record's input id, followed in an internal topic by the position of the last rewind, if any, to survive compaction.
  */
 public final class ReplayLedger {
     /** Accepts that replayed records count twice. No topic or store can have this name. */
     public static final String COUNTED_TWICE = "replayed records";
 
-    /** Accepts that the ledger has lost entries. */
-    public static final String LOST_HISTORY = "lost-history";
-
-    private static final Logger LOG = LoggerFactory.getLogger(ReplayLedger.class);
     private static final String COPY = "copy";
-    private static final String SAVEPOINT = "savepoint";
-    private static final String TOPICS = "topics";
-    private static final String INTERMEDIATE = "intermediate";
-    private static final String GAP = "gap";
-    private static final String RESETTING = "resetting";
+
     private static final int INPUT_ID_BYTES = 32;
 
     private final String applicationId;
     private final long endOffset;
     private final List<Copy> copies = new ArrayList<>();
-    private final NavigableMap<Long, Rewind> rewinds = new TreeMap<>();
-    private final Map<Long, Long> savepointsByCreatedMs = new HashMap<>();
-    private final NavigableMap<Long, Long> firstOffsetsByTimeMs = new TreeMap<>();
-    private final List<GrownInput> grownInputs = new ArrayList<>();
-    private final Map<String, Long> resetsByDeploymentId = new HashMap<>();
-    private final Set<String> intermediate;
-    private Optional<RecordedTopics> topics = Optional.empty();
-    private boolean hasGapEntry;
+    private final History history;
 
-    /** A replayed record, at an offset of the ledger. Earlier releases did not record its origin. */
+    /** A replayed record, behind a position of the history. Earlier releases did not record its origin. */
     public record Copy(long offset, HashCode inputId, Optional<Origin> origin) {}
 
     /** Reads an application's ledger, which is empty if it is missing or the ACLs hide it. */
     public ReplayLedger(LogClient log, String applicationId) {
-        this(log, applicationId, Set.of());
+        this(log, applicationId, History.of(log, applicationId));
     }
 
-    ReplayLedger(LogClient log, String applicationId, Set<String> moreIntermediate) {
-        this.intermediate = new HashSet<>(moreIntermediate);
+    ReplayLedger(LogClient log, String applicationId, History history) {
+        this.history = history;
         this.applicationId = applicationId;
         this.endOffset = LedgerTopic.endOffset(log.topics(), applicationId);
         CommittedScan.scan(log, LedgerTopic.of(applicationId), endOffset, entry -> {
@@ -123,22 +75,16 @@ public final class ReplayLedger {
     }
 
     private void add(LogRecord entry) {
-        List<String> fields = Splitter.on(' ').splitToList(new String(requireNonNull(entry.value()), UTF_8));
-        firstOffsetsByTimeMs.putIfAbsent(entry.timestamp(), entry.offset());
-
+        List<String> fields = History.fieldsOf(entry);
+        if (History.includes(fields)) {
+            return;
+        }
         switch (fields.get(0)) {
-            case GAP -> hasGapEntry = true;
-            case RESETTING -> fields.stream().skip(1).forEach(id -> resetsByDeploymentId.put(id, entry.offset()));
-            case TOPICS ->
-                topics = Optional.of(RecordedTopics.parse(String.join(" ", fields.subList(1, fields.size()))));
-            case INTERMEDIATE -> intermediate.add(fields.get(1));
-            case GrownInput.KIND -> grownInputs.add(GrownInput.fromFields(fields));
-            case SAVEPOINT -> savepointsByCreatedMs.put(Long.parseLong(fields.get(1)), entry.offset());
-            case Rewind.KIND -> rewinds.put(entry.offset(), Rewind.fromFields(fields));
-            case "" -> addCopy(entry, Optional.empty());
+            case "" -> addCopy(entry, entry.offset(), Optional.empty());
             case COPY ->
                 addCopy(
                         entry,
+                        fields.size() > 6 ? Long.parseLong(fields.get(6)) - 1 : entry.offset(),
                         Optional.of(new Origin(
                                 new TopicPartition(fields.get(1).intern(), Integer.parseInt(fields.get(2))),
                                 Long.parseLong(fields.get(3)),
@@ -150,11 +96,9 @@ public final class ReplayLedger {
         }
     }
 
-    private void addCopy(LogRecord entry, Optional<Origin> origin) {
+    private void addCopy(LogRecord entry, long position, Optional<Origin> origin) {
         copies.add(new Copy(
-                entry.offset(),
-                HashCode.fromBytes(Arrays.copyOf(requireNonNull(entry.key()), INPUT_ID_BYTES)),
-                origin));
+                position, HashCode.fromBytes(Arrays.copyOf(requireNonNull(entry.key()), INPUT_ID_BYTES)), origin));
     }
 
     /** Returns false if the ledger only seemed to be missing, because a broker did not list the new topic yet. */
@@ -163,88 +107,12 @@ public final class ReplayLedger {
                 || topics.stableOffsets(Set.of(LedgerTopic.of(applicationId))).containsValue(0L);
     }
 
-    /** Returns a finding if entries are lost. Compaction loses none, and does not move the start offset. */
-    public Optional<String> findGap(LogClient log) {
-        TopicPartition ledger = LedgerTopic.of(applicationId);
-        boolean isTruncated =
-                endOffset > 0 && !log.topics().startOffsets(Set.of(ledger)).containsValue(0L);
-        return hasGapEntry || isTruncated || LedgerId.hasChanged(log, applicationId)
-                ? Optional.of(
-                        "topic " + ledger.topic()
-                                + " has lost entries: it was deleted, truncated or copied from another cluster,"
-                                + " or lacks cleanup.policy=compact. Earlier replays, restores, resets and rescales may be unknown")
-                : Optional.empty();
-    }
-
-    Optional<RecordedTopics> topics() {
-        return topics;
-    }
-
-    public List<GrownInput> grownInputs() {
-        return List.copyOf(grownInputs);
-    }
-
-    /** Returns whether a rewind has skipped records of an input, which were then written again. */
-    public boolean isIntermediate(String topic) {
-        return intermediate.contains(topic);
-    }
-
-    /** Returns whether the deployment topic with this id was deleted by a reset whose rewind is known. */
-    public boolean hasResetOf(String deploymentId) {
-        return rewinds.higherKey(resetsByDeploymentId.getOrDefault(deploymentId, Rewind.NO_ENTRY)) != null;
+    public History history() {
+        return history;
     }
 
     public List<Copy> copies() {
         return List.copyOf(copies);
-    }
-
-    /** Returns whether a record is from a topic whose content a restore or reset replaces. */
-    public boolean isInternal(Origin origin) {
-        return isIntermediate(origin.partition().topic())
-                || OwnTopics.isRepartition(applicationId, origin.partition().topic());
-    }
-
-    /** Returns the offset of the last rewind below an offset; -1 if there is none. */
-    public long rewindBefore(long offset) {
-        return Objects.requireNonNullElse(rewinds.lowerKey(offset), -1L);
-    }
-
-    public boolean hasRewindSince(Origin origin) {
-        return rewinds.ceilingKey(origin.history()) != null;
-    }
-
-    /** Returns whether the work in which a record failed has been undone. */
-    public boolean isUndone(Origin origin) {
-        return isUndone(origin.history(), rewind -> rewind.repeats(origin, isInternal(origin)));
-    }
-
-    /** Returns whether the state has gone back to a time before a replay. */
-    public boolean isUndone(Copy copy) {
-        return isUndone(copy.offset + 1, rewind -> false);
-    }
-
-    /** Walks back from the present. A rewind can itself be undone, by the restore of a savepoint from before it. */
-    private boolean isUndone(long history, Predicate<Rewind> repeats) {
-        Map.Entry<Long, Rewind> last = rewinds.lastEntry();
-        while (last != null && history <= last.getKey()) {
-            Rewind rewind = last.getValue();
-            if (history > rewind.backTo() || repeats.test(rewind)) {
-                return true;
-            }
-            last = rewinds.lowerEntry(Math.min(last.getKey(), rewind.backTo()));
-        }
-        return false;
-    }
-
-    /** Returns the offset of a savepoint's entry; empty for one of an earlier release or another log. */
-    public Optional<Long> savepoint(long createdMs) {
-        return Optional.ofNullable(savepointsByCreatedMs.get(createdMs));
-    }
-
-    /** Returns the offset of the first entry after a time, by the clocks of the tools. */
-    public long firstOffsetAfter(long timeMs) {
-        Map.Entry<Long, Long> first = firstOffsetsByTimeMs.higherEntry(timeMs);
-        return first == null ? Rewind.NO_ENTRY : first.getValue();
     }
 
     /**
@@ -257,9 +125,10 @@ public final class ReplayLedger {
         long count = copies.stream()
                 .filter(copy -> copy.origin
                         // A call that is pending in the savepoint is repeated although its input is not read again.
-                        .map(origin -> !isInternal(origin)
+                        .map(origin -> !history.isInternal(origin)
                                 && (inputs.repeats(origin, false)
-                                        || (origin.history() > savepoint.orElse(Rewind.NO_ENTRY) && !isUndone(origin))))
+                                        || (origin.history() > savepoint.orElse(Rewind.NO_ENTRY)
+                                                && !history.isUndone(origin))))
                         .orElseGet(() -> inputs.repeatsInternal() && copy.offset >= savepoint.orElse(0L)))
                 .count();
         return refusalFor(count);
@@ -302,17 +171,16 @@ public final class ReplayLedger {
         if (check.presenceOf(ledger) == Preflight.Presence.ABSENT) {
             check.need(ledger, CREATE);
         }
-        if (check.presenceOf(deployment) == Preflight.Presence.HIDDEN) {
-            check.ask(
-                    Preflight.HIDDEN_TOPICS,
-                    "the ACLs hide topic " + deployment
-                            + ", which says where a rescale has moved the keys. Grant READ on it. If the application was never rescaled");
+        check.need(deployment, READ, WRITE);
+        if (check.presenceOf(deployment) == Preflight.Presence.ABSENT) {
+            check.need(deployment, CREATE);
         }
     }
 
     /** Adds the entry of a replayed record to a transaction. */
-    public void appendCopy(TransactionalWriter writer, HashCode inputId, Origin origin) {
-        byte[] suffix = isInternal(origin) && !rewinds.isEmpty() ? Longs.toByteArray(rewinds.lastKey()) : new byte[0];
+    public void appendCopy(TransactionalWriter writer, HashCode inputId, Origin origin, long position) {
+        long lastRewind = history.rewindBefore(position);
+        byte[] suffix = history.isInternal(origin) && lastRewind >= 0 ? Longs.toByteArray(lastRewind) : new byte[0];
         append(
                 writer,
                 applicationId,
@@ -323,43 +191,8 @@ public final class ReplayLedger {
                         origin.partition().partition(),
                         origin.offset(),
                         origin.topicId(),
-                        origin.history()));
-    }
-
-    public static void appendSavepoint(TransactionalWriter writer, StoppedApplication application, long createdMs) {
-        append(writer, application.id(), unusedKey(application), List.of(SAVEPOINT, createdMs));
-    }
-
-    static void appendTopics(TransactionalWriter writer, StoppedApplication application, RecordedTopics topics) {
-        append(writer, application.id(), TOPICS.getBytes(UTF_8), List.of(TOPICS, topics.toText()));
-    }
-
-    static void appendGrowth(TransactionalWriter writer, StoppedApplication application, GrownInput grown) {
-        append(writer, application.id(), toBytes(grown.toFields()), grown.toFields());
-    }
-
-    static void appendIntermediate(TransactionalWriter writer, StoppedApplication application, String topic) {
-        append(writer, application.id(), toBytes(List.of(INTERMEDIATE, topic)), List.of(INTERMEDIATE, topic));
-    }
-
-    /** Notes the deployment topic that a reset is about to delete, if it has an id. */
-    public static void appendReset(TransactionalWriter writer, StoppedApplication application) {
-        String id = application.deploymentId();
-        if (!id.isEmpty()) {
-            append(writer, application.id(), toBytes(List.of(RESETTING, id)), List.of(RESETTING, id));
-        }
-    }
-
-    static void appendGap(TransactionalWriter writer, StoppedApplication application) {
-        append(writer, application.id(), GAP.getBytes(UTF_8), List.of(GAP));
-    }
-
-    public static void appendRewind(TransactionalWriter writer, StoppedApplication application, Rewind rewind) {
-        append(writer, application.id(), unusedKey(application), rewind.toFields());
-    }
-
-    private static byte[] unusedKey(StoppedApplication application) {
-        return Longs.toByteArray(LedgerTopic.endOffset(application.log().topics(), application.id()));
+                        origin.history(),
+                        position));
     }
 
     private static void append(TransactionalWriter writer, String applicationId, byte[] key, List<Object> fields) {
@@ -369,22 +202,5 @@ public final class ReplayLedger {
 
     private static byte[] toBytes(List<Object> fields) {
         return Joiner.on(' ').join(fields).getBytes(UTF_8);
-    }
-
-    /** Creates the ledger if it is missing. Returns false if the cluster refuses that, which must not prevent a savepoint. */
-    public static boolean create(StoppedApplication application, Map<String, String> common) {
-        TopicSpec topic = LedgerTopic.specFor(application.id(), common);
-        try {
-            new TopicCreation(application.log().topics(), common).createIfMissing(topic);
-            return true;
-        } catch (RetriableException outage) {
-            throw outage;
-        } catch (ApiException refused) {
-            LOG.warn(
-                    "topic {} cannot be created, so a replay will not know which dead letters a restore or reset has made void: {}",
-                    topic.name(),
-                    Causes.message(refused));
-            return false;
-        }
     }
 }

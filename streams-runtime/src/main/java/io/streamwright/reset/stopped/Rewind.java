@@ -11,8 +11,8 @@ import org.apache.kafka.common.TopicPartition;
 /**
  * The work that a restore or reset undoes.
  *
- * @param backTo the offset in the {@link ReplayLedger} from which all work is undone; {@link #NO_ENTRY} if there is none
- * @param ranges the records that are read again although they were read before that offset
+ * @param backTo the position in the {@link History} from which all work is undone; {@link #NO_ENTRY} if there is none
+ * @param ranges the records that are read again although they were read before that position
  * @param repeatsInternal whether that also holds for all records of the internal partitions that have no range
  */
 public record Rewind(long backTo, Map<TopicPartition, Range> ranges, boolean repeatsInternal) {

@@ -37,8 +37,6 @@ import org.slf4j.LoggerFactory;
  * application's whole prefix, and so also the topics about which the cluster does not tell.
  */
 public final class TopicTrial {
-    /** Accepts a refusal in the trial, unlike {@link Preflight#UNCHECKED}, which accepts that there was none. */
-    private static final String FAILED = "failed-trial";
 
     private static final Logger LOG = LoggerFactory.getLogger(TopicTrial.class);
     private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -73,8 +71,7 @@ public final class TopicTrial {
                 .filter(acl -> changedTopics.contains(acl.name()))
                 .toList();
         if (!hasPrefix && !unknown.isEmpty()) {
-            check.ask(
-                    Preflight.UNCHECKED, "the cluster does not tell whether this user has " + unknown + ". If it has");
+            check.ask(Question.UNCHECKED, "the cluster does not tell whether this user has " + unknown + ". If it has");
         }
         check.conclude();
     }
@@ -95,7 +92,7 @@ public final class TopicTrial {
             throw outage;
         } catch (ApiException refused) {
             check.ask(
-                    FAILED,
+                    Question.FAILED_TRIAL,
                     "topic " + wanted.name() + " cannot be created: "
                             + Causes.message(refused).replace(name, wanted.name()) + REMEDY);
         }
@@ -117,7 +114,7 @@ public final class TopicTrial {
         } catch (RetriableException outage) {
             throw outage;
         } catch (ApiException refused) {
-            check.ask(FAILED, "a scratch topic cannot be created: " + Causes.message(refused) + REMEDY);
+            check.ask(Question.FAILED_TRIAL, "a scratch topic cannot be created: " + Causes.message(refused) + REMEDY);
             return OptionalInt.empty();
         }
         try {
@@ -153,7 +150,7 @@ public final class TopicTrial {
                     return;
                 } catch (KafkaException refused) {
                     check.ask(
-                            FAILED,
+                            Question.FAILED_TRIAL,
                             "topic " + sample.getKey() + " would refuse its record of "
                                     + Instant.ofEpochMilli(record.timestamp()) + ": "
                                     + Causes.message(Throwables.getRootCause(refused))
@@ -177,14 +174,14 @@ public final class TopicTrial {
             throw outage;
         } catch (ApiException refused) {
             check.ask(
-                    FAILED,
+                    Question.FAILED_TRIAL,
                     "the empty scratch topic " + name + " cannot be deleted: " + Causes.message(refused) + REMEDY);
         }
     }
 
     private void askForAcls(ApiException refused) {
         check.ask(
-                Preflight.UNCHECKED,
+                Question.UNCHECKED,
                 "the changes cannot be tried on a scratch topic, which needs CREATE, WRITE and DELETE: "
                         + Causes.message(refused) + ". To go on without that");
     }

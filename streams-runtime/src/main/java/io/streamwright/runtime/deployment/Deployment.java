@@ -11,9 +11,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.Uuid;
 
 /**
- * The content of a {@link DeploymentTopic}.
+ * The content of a {@link DeploymentTopic}, without the history.
  *
  * <p>The entries about the whole application begin as the description of an orphaned topic does. So an earlier release reads them
  * without complaint, and removes them at its start, before they can become outdated.
@@ -26,7 +27,9 @@ public record Deployment(Map<String, StoreRecord> stores, Map<String, String> ot
     private static final String TOPICS = "application topics";
     private static final String MARK = "application mark";
     private static final String LEDGER = "application ledger";
-    private static final String ORPHAN =
+    private static final String NO_LEDGER = "superseded";
+    static final String HISTORY = "application history ";
+    static final String ORPHAN =
             "shape=repartition topic\ntopic=\ntopic.id=\nwritten.to=\ninputs=\nsources=\norphaned=true\n";
 
     public Deployment {
@@ -35,7 +38,7 @@ public record Deployment(Map<String, StoreRecord> stores, Map<String, String> ot
     }
 
     static boolean isAboutApplication(String key) {
-        return key.equals(TOPICS) || key.equals(MARK) || key.equals(LEDGER);
+        return key.equals(TOPICS) || key.equals(MARK) || key.equals(LEDGER) || key.startsWith(HISTORY);
     }
 
     /** Returns the stores whose forwarded edits have not been orphaned. */
@@ -53,13 +56,16 @@ public record Deployment(Map<String, StoreRecord> stores, Map<String, String> ot
         return entry(MARK).flatMap(RepairMark::parse);
     }
 
-    /** Returns the id that the {@link LedgerTopic} had when it was first seen. */
-    Optional<String> ledgerId() {
-        return entry(LEDGER);
+    /** Returns the id of the {@link LedgerTopic} that release 43e9629b has seen, which is empty on brokers without ids. */
+    public Optional<String> formerLedgerId() {
+        return entry(LEDGER)
+                .filter(id -> !id.equals(NO_LEDGER))
+                .map(id -> id.equals(Uuid.ZERO_UUID.toString()) ? "" : id);
     }
 
-    Deployment withLedgerId(String id) {
-        return with(LEDGER, id);
+    /** Returns a copy that makes the commands of release 43e9629b ask first, since their ledger lacks a rewind. */
+    public Deployment rewound() {
+        return with(LEDGER, NO_LEDGER);
     }
 
     /** A restore by an earlier release rewrites an entry without its content. */

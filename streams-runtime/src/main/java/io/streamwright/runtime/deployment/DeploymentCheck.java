@@ -334,9 +334,6 @@ public final class DeploymentCheck {
                 report);
         planned.ifPresent(entry -> after.put(RecordedFill.NAME, entry.toRecord()));
         var next = new Deployment(after, recorded.others());
-        if (existing.contains(LedgerTopic.of(applicationId).topic())) {
-            next = LedgerId.addTo(next, topics, applicationId);
-        }
         boolean listsTopics =
                 ownTopics.isNeeded() || !after.isEmpty() || recorded.topics().isPresent();
         return new Comparison(

@@ -16,6 +16,7 @@ import io.streamwright.log.WriterOptions;
 import io.streamwright.log.client.CommittedScan;
 import io.streamwright.log.client.TopicCreation;
 import io.streamwright.loop.Clock;
+import io.streamwright.loop.Nonces;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
@@ -37,11 +38,15 @@ import org.slf4j.LoggerFactory;
  * The compacted topic in which an application describes its stores, so that later starts can detect incompatible
  * topology changes. It holds one {@link StoreRecord} per store name, and one per internal topic that none of those
  * accounts for. {@link Deployment} has the other entries. Thread-safe.
+ *
+ * <p>It also holds the history of commands, under keys that are used once. No release can read their values as descriptions, so
+ * none removes them: an earlier one ignores them with a warning.
  */
 public final class DeploymentTopic {
     private static final Logger LOG = LoggerFactory.getLogger(DeploymentTopic.class);
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final String WITNESS = Deployment.HISTORY + "witness";
 
     private final LogClient log;
     private final Clock clock;
@@ -50,11 +55,20 @@ public final class DeploymentTopic {
     DeploymentTopic(LogClient log, String applicationId, Clock clock) {
         this.log = log;
         this.clock = clock;
-        this.partition = new TopicPartition(nameFor(applicationId), 0);
+        this.partition = partitionOf(applicationId);
     }
 
     public static String nameFor(String applicationId) {
         return applicationId + Subscription.DEPLOYMENT_TOPIC_SUFFIX;
+    }
+
+    public static TopicPartition partitionOf(String applicationId) {
+        return new TopicPartition(nameFor(applicationId), 0);
+    }
+
+    /** Like {@link LedgerTopic#highWatermark}, for this topic. */
+    public static long highWatermark(LogTopics topics, String applicationId) {
+        return LedgerTopic.offset(topics, partitionOf(applicationId), topics::endOffsets);
     }
 
     /** Returns what an application has described, by the name of the store. */
@@ -65,6 +79,37 @@ public final class DeploymentTopic {
     /** Returns an application's record, which is empty if its topic is missing or the ACLs hide it. */
     public static Deployment of(LogClient log, String applicationId) {
         return new DeploymentTopic(log, applicationId, Clock.system()).read();
+    }
+
+    /** Returns an application's record, and passes the entries of its history to a visitor. */
+    public static Deployment of(LogClient log, String applicationId, Consumer<LogRecord> history) {
+        return new DeploymentTopic(log, applicationId, Clock.system()).read(history);
+    }
+
+    public static void appendToHistory(TransactionalWriter writer, String applicationId, String entry) {
+        put(writer, applicationId, Deployment.HISTORY + Nonces.next(), entry);
+    }
+
+    /** Adds the one entry of the history that the start of an earlier release removes, which shows that it has run. */
+    public static void appendWitness(TransactionalWriter writer, String applicationId) {
+        put(writer, applicationId, WITNESS, Deployment.ORPHAN + "witness=true");
+    }
+
+    public static boolean isWitness(LogRecord record) {
+        return keyOf(record).equals(WITNESS);
+    }
+
+    private static String keyOf(LogRecord record) {
+        return new String(Objects.requireNonNullElse(record.key(), new byte[0]), StandardCharsets.UTF_8);
+    }
+
+    private static void put(TransactionalWriter writer, String applicationId, String key, String value) {
+        writer.append(
+                partitionOf(applicationId),
+                Clock.system().nowMs(),
+                key.getBytes(StandardCharsets.UTF_8),
+                value.getBytes(StandardCharsets.UTF_8),
+                LogRecord.NO_HEADERS);
     }
 
     /** Adds the changes that lead to another record to an open transaction. */
@@ -78,9 +123,19 @@ public final class DeploymentTopic {
     }
 
     Deployment read() {
+        return read(entry -> {});
+    }
+
+    private Deployment read(Consumer<LogRecord> history) {
         Map<String, StoreRecord> stores = new HashMap<>();
         Map<String, String> others = new HashMap<>();
-        forEach(record -> apply(record, stores, others));
+        forEach(record -> {
+            if (keyOf(record).startsWith(Deployment.HISTORY)) {
+                history.accept(record);
+            } else {
+                apply(record, stores, others);
+            }
+        });
         return new Deployment(stores, others);
     }
 

@@ -12,9 +12,9 @@ import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 
-/** The topic in which tools record an application's replays, savepoints, restores and resets. */
+/** The topic that lists an application's replayed records. Release 43e9629b also kept its history there. */
 public final class LedgerTopic {
-    /** The history of an instance that may not describe the ledger. */
+    /** The end offset of a topic that the ACLs hide. */
     public static final long HIDDEN = -1;
 
     private LedgerTopic() {}
@@ -41,7 +41,7 @@ public final class LedgerTopic {
 
     /** Returns the offset behind the last committed entry; 0 if there is no such topic, or the ACLs hide it. */
     public static long endOffset(LogTopics topics, String applicationId) {
-        return Math.max(0, offset(topics, applicationId, topics::stableOffsets));
+        return Math.max(0, offset(topics, of(applicationId), topics::stableOffsets));
     }
 
     /**
@@ -49,16 +49,17 @@ public final class LedgerTopic {
      * #HIDDEN} if the ACLs do not tell.
      */
     public static long highWatermark(LogTopics topics, String applicationId) {
-        return offset(topics, applicationId, topics::endOffsets);
+        return offset(topics, of(applicationId), topics::endOffsets);
     }
 
-    private static long offset(
-            LogTopics topics, String applicationId, Function<Set<TopicPartition>, Map<TopicPartition, Long>> offsets) {
-        TopicPartition ledger = of(applicationId);
+    static long offset(
+            LogTopics topics,
+            TopicPartition partition,
+            Function<Set<TopicPartition>, Map<TopicPartition, Long>> offsets) {
         try {
-            return topics.partitionCounts(Set.of(ledger.topic())).isEmpty()
+            return topics.partitionCounts(Set.of(partition.topic())).isEmpty()
                     ? 0
-                    : requireNonNull(offsets.apply(Set.of(ledger)).get(ledger));
+                    : requireNonNull(offsets.apply(Set.of(partition)).get(partition));
         } catch (TopicAuthorizationException refused) {
             return HIDDEN;
         }

@@ -28,8 +28,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The ids that an application gives the topics of its tasks on a service without topic ids.
  *
- * <p><b>Invariant:</b> an id does not outlast its topic. The ids are in the {@link DeploymentTopic}, which every reset and
- * restore empties, and savepoints do not copy them. A start removes the id of a missing topic before it creates that topic.
+ * <p><b>Invariant:</b> an id does not outlast its topic. The ids are in the {@link DeploymentTopic}, from which every reset and
+ * restore removes them, and savepoints do not copy them. A start removes the id of a missing topic before it creates that topic.
  *
  * <p>The key of a record is {@value #KEY_PREFIX} and the topic, and its value the lower half of the id, in decimal. Earlier releases
  * ignore such a record with a warning.

@@ -50,7 +50,7 @@ public final class DeadLetterOutput {
 
     /** Creates an instance for processors outside a task, which name no application. */
     public DeadLetterOutput(Output output, Clock clock) {
-        this(output, clock, "", new RunHistory(0, () -> ""), Map.of());
+        this(output, clock, "", new RunHistory(0, 0, () -> ""), Map.of());
     }
 
     /**
@@ -102,6 +102,7 @@ public final class DeadLetterOutput {
         if (history.ledgerOffset() != 0) {
             add(headers, DeadLetterHeaders.HISTORY, history.ledgerOffset());
         }
+        add(headers, DeadLetterHeaders.DEPLOYMENT_OFFSET, history.deploymentOffset());
         String deploymentId = history.deploymentId().get();
         if (!deploymentId.isEmpty()) {
             add(headers, DeadLetterHeaders.DEPLOYMENT, deploymentId);

@@ -14,7 +14,7 @@ import io.streamwright.replay.SimulatedReplay;
 import io.streamwright.reset.ApplicationReset;
 import io.streamwright.reset.DisturbedReset;
 import io.streamwright.reset.StartingPoint;
-import io.streamwright.reset.stopped.Preflight;
+import io.streamwright.reset.stopped.Question;
 import io.streamwright.runtime.SimulatedApp;
 import io.streamwright.runtime.SimulatedInstance;
 import io.streamwright.savepoint.Rescaling;
@@ -223,7 +223,7 @@ final class History {
             RestoreOptions options =
                     RestoreOptions.defaults().overwriting().withIntermediateTopics(answers.intermediate());
             for (String name : answers.accepted()) {
-                options = isWhole || !name.equals(Preflight.HIDDEN_TOPICS) ? options.accepting(name) : options;
+                options = isWhole || !name.equals(Question.HIDDEN_TOPICS.answer()) ? options.accepting(name) : options;
             }
             Savepoints.of(app.settingsOfTools(), log)
                     .restore(Savepoint.open(savepoint), isDryRun ? options.dryRun() : options);

@@ -13,7 +13,7 @@ import io.streamwright.log.LogProvider;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.simulated.Partition;
 import io.streamwright.log.simulated.RestrictedLog;
-import io.streamwright.reset.stopped.Preflight;
+import io.streamwright.reset.stopped.Question;
 import io.streamwright.runtime.SimulatedApp;
 import io.streamwright.runtime.deployment.DeploymentTopic;
 import io.streamwright.runtime.deployment.LedgerTopic;
@@ -135,7 +135,7 @@ final class Operators {
 
     /** The first attempt has shown the ACLs of the topics that it deleted. */
     void finish(RestrictedLog user, Answers answers, Command command) {
-        answers.accepted.add(Preflight.UNCHECKED);
+        answers.accepted.add(Question.UNCHECKED.answer());
         assertThat(answering(user, answers, () -> command.run(user.around(app.logOfTools()), answers, false)))
                 .as("the same user can finish or go back")
                 .isEmpty();
@@ -157,12 +157,15 @@ final class Operators {
                 answers.accepted.add("reread:" + topic);
             }
         });
-        UNCERTAIN.matcher(refusal).results().forEach(found -> answers.accepted.add(found.group(1)));
-        if (refusal.contains(Preflight.HIDDEN_GROUPS)) {
-            answers.accepted.add(Preflight.HIDDEN_GROUPS);
+        UNCERTAIN
+                .matcher(refusal)
+                .results()
+                .forEach(found -> answers.accepted.add(Question.OWN_TOPIC.answerFor(found.group(1))));
+        if (refusal.contains(Question.HIDDEN_GROUPS.answer())) {
+            answers.accepted.add(Question.HIDDEN_GROUPS.answer());
         }
         if (refusal.contains("If this user sees all of its topics") && seesAll(user)) {
-            answers.accepted.add(Preflight.HIDDEN_TOPICS);
+            answers.accepted.add(Question.HIDDEN_TOPICS.answer());
         }
         return !answers.toString().equals(before);
     }
