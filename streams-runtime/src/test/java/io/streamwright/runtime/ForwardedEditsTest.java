@@ -361,6 +361,30 @@ final class ForwardedEditsTest {
     }
 
     @Test
+    void nextDeploymentRebuildsTheTotal_itFollowsTheEditedSource_andItsOwnEditIsDropped() throws InterruptedException {
+        run(totalOfCopy("first"));
+        tool().restore(
+                        forward(save(), edit -> {
+                            edit.put(SUMS, "ann", "900");
+                            edit.put(TOTAL, "all", "5");
+                        }),
+                        OVERWRITING);
+        run(totalOfCopy("second"));
+
+        assertThat(total()).isEqualTo("923");
+    }
+
+    private static Topology totalOfCopy(String copy) {
+        var builder = new StreamsBuilder();
+        addTotal(
+                Table.CACHED
+                        .of(builder.<String, String>stream("in").groupByKey())
+                        .mapValues(sum -> sum, Materialized.as(copy)),
+                () -> {});
+        return builder.build();
+    }
+
+    @Test
     void storeIsRemovedWhileEditsWait_startIsRefused() throws InterruptedException {
         run(totals(Table.CACHED));
         tool().restore(forward(save(), edit -> edit.delete(SUMS, "ann")), OVERWRITING);

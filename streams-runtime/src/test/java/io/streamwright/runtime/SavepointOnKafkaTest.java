@@ -26,6 +26,7 @@ import io.streamwright.testing.InMemorySink;
 import io.streamwright.testing.LongRuns;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Properties;
 import java.util.UUID;
@@ -94,12 +95,32 @@ final class SavepointOnKafkaTest {
             run(kafka, fixed);
         }
 
-        assertThat(database.records().stream()
-                        .collect(Collectors.groupingBy(
-                                Record::key, Collectors.mapping(Record::value, Collectors.toList())))
-                        .values())
-                .hasSize(KEYS)
-                .containsOnly(List.of(500L, 520L, 523L));
+        assertThat(totalsOfEachKey()).hasSize(KEYS).containsOnly(List.of(500L, 520L, 523L));
+    }
+
+    @Test
+    void editIsForwarded_sinkGetsEachUpdateOnceBeforeFurtherInput(@TempDir Path directory) throws InterruptedException {
+        try (var kafka = new AppHarness(
+                directory.resolve("state"),
+                Logs.installed(),
+                KafkaBroker.shared().address())) {
+            kafka.createTopic(input, 3);
+            kafka.createTopic(id + ".dead", 1);
+            Topology topology = sum(Total.class, Total::new, Total::cents, Long::parseLong);
+            pay(kafka, "1000");
+            run(kafka, topology);
+            Savepoints savepoints = Savepoints.of(settings(kafka));
+            try (SavepointEdit edit =
+                    savepoints.create(directory.resolve("before")).edit(directory.resolve("after"))) {
+                edit.forwarding(true).transform(TOTALS, TOTALS.valueSerde(), row -> new Total(900));
+                savepoints.restore(edit.commit(), RestoreOptions.defaults().overwriting());
+            }
+            pay(kafka, "1");
+            run(kafka, topology);
+            run(kafka, topology);
+        }
+
+        assertThat(totalsOfEachKey()).hasSize(KEYS).containsOnly(List.of(1000L, 900L, 901L));
     }
 
     @Test
@@ -122,6 +143,12 @@ final class SavepointOnKafkaTest {
 
             assertThatThrownBy(app::replay).hasMessageContainingAll("failed before topic", "--accept lost-history");
         }
+    }
+
+    private Collection<List<Long>> totalsOfEachKey() {
+        return database.records().stream()
+                .collect(Collectors.groupingBy(Record::key, Collectors.mapping(Record::value, Collectors.toList())))
+                .values();
     }
 
     private void pay(AppHarness log, String amount) {

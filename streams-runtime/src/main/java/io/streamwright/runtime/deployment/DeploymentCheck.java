@@ -316,7 +316,7 @@ public final class DeploymentCheck {
         checkPendingWork(Maps.filterValues(before, old -> old.isStore() && !old.isOrphaned()), after, existing, report);
         after.putAll(describeOtherTopics(before, existing, report));
         Map<String, StoreRecord> edits =
-                new WaitingEdits(pending, acceptedChanges).verify(before, stores.keySet(), existing, report);
+                new WaitingEdits(pending, acceptedChanges, fill).verify(before, stores.keySet(), existing, report);
         edits.forEach((store, record) -> after.put(RowEdits.storeOf(store), record));
         Maps.difference(before, after).entriesOnlyOnLeft().forEach((name, old) -> {
             if (old.isStore()) {

@@ -2,13 +2,14 @@ package io.streamwright.runtime.deployment;
 
 import com.google.common.collect.Sets;
 import io.streamwright.store.RowEdits;
+import io.streamwright.task.fill.Fill;
 import io.streamwright.topology.RowKind;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
 /** Decides for which stores the tasks open a store of {@link RowEdits}. Once that is empty, the next start orphans it. */
-record WaitingEdits(PendingWorkCheck pending, Set<String> acceptedChanges) {
+record WaitingEdits(PendingWorkCheck pending, Set<String> acceptedChanges, Fill fill) {
     /**
      * Returns the descriptions of the stores of edits that are still needed, by the names of the edited stores. An application that may
      * not read its deployment record finds them by their topics.
@@ -30,7 +31,10 @@ record WaitingEdits(PendingWorkCheck pending, Set<String> acceptedChanges) {
             if (edits.isOrphaned() || !pending.hasLiveRows(changelog, RowKind.TABLE)) {
                 continue;
             }
-            if (declared.contains(store)) {
+            if (fill.targets().contains(store)) { // the rows of other tasks would be added to the edited ones
+                report.warning(
+                        "store " + store + " is computed again from its tables, so its forwarded edits are dropped");
+            } else if (declared.contains(store)) {
                 waiting.put(store, edits);
                 report.used("topic " + changelog, true);
             } else if (!acceptedChanges.contains(store)) {
