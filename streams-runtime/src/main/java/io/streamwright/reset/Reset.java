@@ -58,9 +58,11 @@ final class Reset {
         check.needGroup();
         Set<String> named = Sets.union(options.inputTopics().orElse(Set.of()), options.intermediateTopics());
         this.inventory = Inventory.take(check, named);
-        this.repair = new Repair(inventory, inventory.recorded().commonWith(settings));
+        this.repair = new Repair(
+                inventory,
+                inventory.recorded().commonWith(settings),
+                options.inputTopics().isEmpty());
         SortedSet<String> internal = selected(inventory.own());
-        repair.needAllTopics(options.inputTopics().isEmpty());
         repair.needToDelete(internal);
         named.forEach(topic -> check.need(topic, READ));
         check.requireAcls();

@@ -77,8 +77,7 @@ final class RestorePlan {
         Set<String> savedInputs = new TreeSet<>(Lists.transform(manifest.topics(Role.INPUT), SavedTopic::name));
         check.needGroup();
         this.inventory = Inventory.take(check, savedInputs);
-        this.repair = new Repair(inventory, inventory.recorded().commonWith(settings));
-        repair.needAllTopics(true);
+        this.repair = new Repair(inventory, inventory.recorded().commonWith(settings), true);
         planDeletion();
         repair.needToDelete(deletedTopics);
         repair.needToWrite(writtenTopics().keySet());
@@ -158,12 +157,8 @@ final class RestorePlan {
         Optional<String> refusal =
                 own.refusalOf(again, isOwnState() ? Optional.of(positionIn(own.history())) : Optional.empty());
         if (refusal.isEmpty() && isSameLog && !isOwnState()) {
-            Optional<ReplayLedger> ofSavepoint = ReplayLedger.ofOther(target.log(), manifest.applicationId());
-            refusal = ofSavepoint.flatMap(saved -> saved.refusalOf(again, Optional.of(positionIn(saved.history()))));
-            ofSavepoint
-                    .flatMap(saved -> saved.history().gap())
-                    .ifPresent(gap ->
-                            check.ask(Question.LOST_HISTORY, gap + ". If no input is read again that was replayed"));
+            refusal = ReplayLedger.ofOther(target.log(), manifest.applicationId())
+                    .flatMap(saved -> saved.refusalOf(again, Optional.of(positionIn(saved.history()))));
         }
         refusal.or(() -> ReplayLedger.refusalByOthers(target, again)).ifPresent(check::refuse);
     }

@@ -28,6 +28,7 @@ import io.streamwright.reset.DisturbedReset;
 import io.streamwright.reset.StartingPoint;
 import io.streamwright.reset.stopped.ClusterCheck;
 import io.streamwright.reset.stopped.Preflight;
+import io.streamwright.reset.stopped.Question;
 import io.streamwright.reset.stopped.StoppedApplication;
 import io.streamwright.runtime.deployment.Deployment;
 import io.streamwright.runtime.deployment.DeploymentTopic;
@@ -36,6 +37,8 @@ import io.streamwright.savepoint.RestoreOptions;
 import io.streamwright.savepoint.Savepoint;
 import io.streamwright.savepoint.Savepoints;
 import io.streamwright.state.Stores;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
@@ -309,6 +312,45 @@ final class RestrictedRepairTest {
         run(reset().accepting("in"));
         operators = builder -> sum(builder.<String, String>stream("in").repartition());
         assertThat(pay(1_000)).containsOnly(1_111L);
+    }
+
+    @Test
+    void twoQuestionsAboutOneTopic_eachHasItsName_andTheBareNameWarns() throws InterruptedException {
+        pay(1);
+        write("in", 10);
+        Savepoint saved = save();
+        harness.log().topics().delete("in");
+        harness.createTopic("in", 2);
+        RestoreOptions skipping =
+                OVERWRITING.withIntermediateTopics(Set.of("in")).dryRun();
+
+        assertRefused(
+                () -> tool().restore(saved, skipping.accepting("skip:in").accepting("misplaced:in")),
+                "--accept lose-unread:in");
+        assertRefused(() -> tool().restore(saved, skipping.accepting("lose-unread:in")), "--accept skip:in");
+        assertThat(tool().restore(saved, skipping.accepting("skip:in").accepting("lose-unread:in")))
+                .noneMatch(line -> line.contains("--accept"));
+        assertThat(tool().restore(saved, skipping.accepting("in")))
+                .filteredOn(line -> line.startsWith("WARNING: --accept in "))
+                .hasSize(2);
+    }
+
+    @Test
+    void bareNameAnswersARescaleOrReset_warningGivesTheFullName() throws InterruptedException {
+        pay(1);
+        write("in", 10);
+
+        assertThat(tool().rescale(TO_THREE.accepting("in"), directory))
+                .anyMatch(line -> line.matches("WARNING: .* --accept misplaced:in"));
+        assertThat(reset().accepting("in").plan().notes())
+                .anyMatch(line -> line.matches("WARNING: .* --accept misplaced:in"));
+    }
+
+    @Test
+    void eachQuestion_isInTheManual() throws IOException {
+        String manual = Files.readString(Path.of("../docs/repairs.md"));
+
+        assertThat(Question.values()).allMatch(question -> manual.contains("| `" + question.answer()));
     }
 
     @Test

@@ -135,8 +135,7 @@ public record ClusterCheck(
     }
 
     private void needToReset(Inventory inventory) {
-        var repair = new Repair(inventory, inventory.recorded().commonWith(settings));
-        repair.needAllTopics(true);
+        var repair = new Repair(inventory, inventory.recorded().commonWith(settings), true);
         repair.needToDelete(inventory.stateTopics());
     }
 

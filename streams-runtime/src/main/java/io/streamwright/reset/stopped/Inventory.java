@@ -128,25 +128,19 @@ public record Inventory(
      * @param needsAllInputs false if the user has named the inputs that matter
      */
     public Optional<String> doubt(boolean needsAllInputs) {
-        if (check.presenceOf(deploymentTopic()) == Presence.HIDDEN) {
-            return Optional.of("the ACLs hide topic " + deploymentTopic()
-                    + ", which lists the application's topics. Grant READ on it");
-        }
-        if (recorded.isComplete()) {
-            return Optional.empty();
-        }
-        String remedy =
-                ", and the application has not recorded them. Start it once with this version and with access to topic "
-                        + deploymentTopic();
-        if (check.presenceOf(probeTopic()) == Presence.HIDDEN) {
-            return Optional.of("the ACLs may hide internal topics" + remedy);
-        }
-        return needsAllInputs
-                        && recorded.inputs().isEmpty()
-                        && !(stateTopics().isEmpty() && recorded.internal().isEmpty())
-                        && check.presenceOf(PROBE) == Presence.HIDDEN
-                ? Optional.of("the ACLs may hide inputs other than " + inputs() + remedy)
-                : Optional.empty();
+        boolean lacksInputs = needsAllInputs
+                && recorded.inputs().isEmpty()
+                && !(stateTopics().isEmpty() && recorded.internal().isEmpty());
+        boolean seesAll = recorded.isComplete() || !(isHidden(probeTopic()) || (lacksInputs && isHidden(PROBE)));
+        return seesAll && !isHidden(deploymentTopic())
+                ? Optional.empty()
+                : Optional.of("the ACLs may hide topics other than " + Sets.union(inputs(), stateTopics())
+                        + ". Grant CREATE, READ and WRITE on topic " + deploymentTopic()
+                        + ", and start the application once, so that it lists them there");
+    }
+
+    private boolean isHidden(String topic) {
+        return check.presenceOf(topic) == Presence.HIDDEN;
     }
 
     /** Notes the ACLs that a savepoint needs. */

@@ -9,7 +9,6 @@ public enum Question {
     UNCHECKED,
     FAILED_TRIAL,
     LOST_HISTORY,
-    NO_HISTORY,
     PARTIAL_SAVEPOINT,
     OWN_TOPIC,
     REREAD,

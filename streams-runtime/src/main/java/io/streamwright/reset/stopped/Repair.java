@@ -20,8 +20,10 @@ import io.streamwright.runtime.deployment.DeploymentTopic;
 import io.streamwright.runtime.deployment.LedgerTopic;
 import io.streamwright.runtime.deployment.RecordedTopics;
 import io.streamwright.runtime.deployment.RepairMark;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -55,8 +57,9 @@ public final class Repair {
      * Notes what every repair needs. It changes nothing.
      *
      * @param common the {@code topic.} settings for new topics
+     * @param needsAllInputs false if the user has named the inputs that matter
      */
-    public Repair(Inventory before, Map<String, String> common) {
+    public Repair(Inventory before, Map<String, String> common, boolean needsAllInputs) {
         this.before = before;
         this.recorded = before.deployment();
         this.check = before.check();
@@ -70,56 +73,51 @@ public final class Repair {
                     before.deploymentTopic(), READ); // only the ids in it would make instances give up their old disks
         }
         Inventory.topicsOf(before.inputOffsets().keySet()).forEach(input -> check.need(input, READ));
-        this.hasHistory = needHistory();
+        this.hasHistory = needHistory(needsAllInputs);
     }
 
     /** Notes what the restore of a savepoint needs that has the application's present topics. */
     public static void needToRestore(Inventory inventory, StreamsConfig settings) {
-        var repair = new Repair(inventory, inventory.recorded().commonWith(settings));
-        repair.needAllTopics(true);
+        var repair = new Repair(inventory, inventory.recorded().commonWith(settings), true);
         repair.needToDelete(inventory.stateTopics());
         repair.needToWrite(inventory.stateTopics());
     }
 
-    /** Returns whether the deployment topic can be written. If the ACLs hide it, {@link #needAllTopics} asks. */
-    private boolean needHistory() {
+    /** Asks unless this user can read all that the application has recorded, and add to it. Returns whether it can add. */
+    private boolean needHistory(boolean needsAllInputs) {
         String topic = before.deploymentTopic();
         String ledger = LedgerTopic.of(application.id()).topic();
+        List<String> obstacles = new ArrayList<>();
+        before.doubt(needsAllInputs).ifPresent(obstacles::add);
         switch (check.presenceOf(ledger)) {
             case PRESENT -> check.need(ledger, READ);
-            case HIDDEN ->
-                check.ask(
-                        Question.HIDDEN_TOPICS,
-                        "the ACLs hide topic " + ledger
-                                + ", which lists replayed records. Grant READ on it. If it does not exist");
+            case HIDDEN -> obstacles.add("the ACLs hide topic " + ledger + ", if it exists. Grant READ on it");
             case ABSENT -> {}
         }
-        if (check.presenceOf(topic) == Presence.HIDDEN) {
-            return false;
+        Set<String> formerAnswers = obstacles.isEmpty() ? Set.of(topic, ledger) : Set.of();
+        switch (check.presenceOf(topic)) {
+            case PRESENT -> check.need(topic, READ, WRITE);
+            case ABSENT -> planCreation().ifPresent(obstacles::add);
+            case HIDDEN -> {}
         }
-        if (check.presenceOf(topic) == Presence.PRESENT) {
-            check.need(topic, READ, WRITE);
-            return true;
-        }
+        obstacles.forEach(obstacle -> check.ask(
+                Question.HIDDEN_TOPICS.answer(),
+                formerAnswers,
+                obstacle + ". If this user sees all of its topics, and the application needs no others"));
+        return check.presenceOf(topic) == Presence.PRESENT || missingTopic.isPresent();
+    }
+
+    /** Returns why the deployment topic cannot be created. */
+    private Optional<String> planCreation() {
         try {
             missingTopic = Optional.of(creation.accepted(DeploymentTopic.specFor(application.id(), creation.common())));
-            return true;
+            return Optional.empty();
         } catch (RetriableException outage) {
             throw outage;
         } catch (ApiException refused) {
-            check.ask(
-                    Question.NO_HISTORY.answer(),
-                    Set.of(topic, ledger),
-                    "topic " + topic + ", which has the application's history, cannot be created: "
-                            + Causes.message(refused) + ". If later commands need not know of this one");
-            return false;
+            return Optional.of("a later replay would not know of this command, because topic "
+                    + before.deploymentTopic() + " cannot be created: " + Causes.message(refused));
         }
-    }
-
-    /** Asks if the ACLs may hide some of the application's topics. */
-    public void needAllTopics(boolean needsAllInputs) {
-        before.doubt(needsAllInputs)
-                .ifPresent(doubt -> check.ask(Question.HIDDEN_TOPICS, doubt + ". If this user sees all of its topics"));
     }
 
     public void needToDelete(Set<String> topics) {

@@ -164,7 +164,9 @@ final class Operators {
         if (refusal.contains(Question.HIDDEN_GROUPS.answer())) {
             answers.accepted.add(Question.HIDDEN_GROUPS.answer());
         }
-        if (refusal.contains("If this user sees all of its topics") && seesAll(user)) {
+        if (refusal.contains("If this user sees all of its topics")
+                && !refusal.contains("a later replay")
+                && seesAll(user)) {
             answers.accepted.add(Question.HIDDEN_TOPICS.answer());
         }
         return !answers.toString().equals(before);

@@ -1,0 +1,197 @@
+package io.streamwright.released;
+
+import static io.streamwright.replay.DeadLetter.Status.REPLAYED;
+import static io.streamwright.replay.DeadLetter.Status.VOID;
+import static io.streamwright.replay.DeadLetter.Status.WAITING;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.streamwright.log.LogClient;
+import io.streamwright.log.LogRecord;
+import io.streamwright.log.Logs;
+import io.streamwright.log.TransactionalWriter;
+import io.streamwright.log.client.DeadLetterHeaders;
+import io.streamwright.replay.DeadLetter;
+import io.streamwright.replay.DeadLetterQueue;
+import io.streamwright.reset.ApplicationReset;
+import io.streamwright.reset.StartingPoint;
+import io.streamwright.reset.stopped.History;
+import io.streamwright.reset.stopped.StoppedApplication;
+import io.streamwright.runtime.deployment.DeploymentTopic;
+import io.streamwright.runtime.deployment.LedgerTopic;
+import io.streamwright.runtime.deployment.StoreRecord;
+import io.streamwright.savepoint.RestoreOptions;
+import io.streamwright.savepoint.Savepoint;
+import io.streamwright.savepoint.Savepoints;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeader;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Checks that the ledger of release 43e9629b keeps its meaning. That build saved a sum, skipped a record, and restored the savepoint.
+ * It then skipped two records of the input and two behind a repartition, and replayed one of each.
+ */
+class ReleasedHistoryTest {
+    private static final String ID = "released-replay";
+    private static final RestoreOptions OVERWRITING = RestoreOptions.defaults().overwriting();
+
+    @TempDir
+    private Path directory;
+
+    private Map<String, String> settings;
+    private LogClient log;
+
+    @BeforeEach
+    void openArchive() throws IOException {
+        Release.unzip("state-43e9629b-history.zip", directory);
+        String address = "embedded:" + directory.resolve("replay/log");
+        settings = Map.of(
+                "application.id", ID, "bootstrap.servers", address, "errors.dead.letter.queue.topic.name", "dead");
+        log = Logs.open(address, Map.of());
+    }
+
+    @AfterEach
+    void closeLog() {
+        log.close();
+    }
+
+    @Test
+    void commandsRun_ledgerIsImportedOnce_andStatusesStay() {
+        List<DeadLetter.Status> before = statuses();
+        long ledgerEnd = LedgerTopic.endOffset(log.topics(), ID);
+
+        Savepoints.of(settings).restore(save(), OVERWRITING);
+
+        assertThat(statuses()).isEqualTo(before).containsExactlyInAnyOrder(VOID, REPLAYED, REPLAYED, WAITING, WAITING);
+        assertThat(countReplayable()).isEqualTo(2);
+        assertThat(entries())
+                .filteredOn(entry -> entry.matches("former .* rewind .*"))
+                .hasSize(1);
+        assertThat(LedgerTopic.endOffset(log.topics(), ID)).isEqualTo(ledgerEnd);
+    }
+
+    @Test
+    void importedSavepointIsRestored_asksAboutTheCopy_andVoidsLaterDeadLetters() {
+        save();
+        Savepoint released = Savepoint.open(directory.resolve("replay/savepoint"));
+
+        assertThatThrownBy(() -> Savepoints.of(settings).restore(released, OVERWRITING))
+                .hasMessageContaining("--accept-replayed");
+        Savepoints.of(settings).restore(released, OVERWRITING.acceptingReplayed());
+
+        assertThat(statuses()).containsOnly(VOID);
+    }
+
+    @Test
+    void reset_keepsTheHistory_andRemovesTheStores() {
+        save();
+        String id = History.of(log, ID).id();
+        List<String> before = entries();
+
+        reset();
+
+        assertThat(History.of(log, ID).id()).isEqualTo(id);
+        assertThat(entries()).containsSequence(before);
+        assertThat(DeploymentTopic.recordsOf(log, ID)).isEmpty();
+        assertThat(statuses()).containsOnly(VOID);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void ledgerWithCopiesIsDeleted_commandsAsk(boolean isImported) {
+        if (isImported) {
+            save();
+        }
+
+        log.topics().delete(LedgerTopic.of(ID).topic());
+
+        assertThatThrownBy(this::countReplayable).hasMessageContaining("--accept lost-history");
+        assertThatThrownBy(this::reset).hasMessageContaining("--accept lost-history");
+    }
+
+    @Test
+    void releaseRestoresAfterTheImport_replayAsks() {
+        save();
+
+        write(LedgerTopic.of(ID), "any", "rewind 0 false".getBytes(UTF_8));
+
+        assertThatThrownBy(this::countReplayable).hasMessageContaining("--accept lost-history");
+    }
+
+    @Test
+    void releaseStartsAfterAReset_itsDeadLettersAreNotTakenForVoid() {
+        reset();
+        // A start removes every entry that it can read as the description of an unused store.
+        assertThat(entries())
+                .allSatisfy(entry -> assertThatThrownBy(() -> StoreRecord.fromBytes(entry.getBytes(UTF_8)))
+                        .isInstanceOf(IllegalArgumentException.class));
+        write(DeploymentTopic.partitionOf(ID), "application history witness", null);
+
+        write(
+                new TopicPartition("dead", 0),
+                "bob",
+                "7".getBytes(UTF_8),
+                header(DeadLetterHeaders.TOPIC, "payments"),
+                header(DeadLetterHeaders.PARTITION, 0),
+                header(DeadLetterHeaders.OFFSET, 0),
+                header(DeadLetterHeaders.APPLICATION, ID),
+                header(DeadLetterHeaders.HISTORY, LedgerTopic.endOffset(log.topics(), ID)));
+
+        assertThat(statuses()).containsOnlyOnce(WAITING);
+        assertThatThrownBy(this::countReplayable).hasMessageContaining("--accept lost-history");
+    }
+
+    private static Header header(String name, Object value) {
+        return new RecordHeader(name, value.toString().getBytes(UTF_8));
+    }
+
+    private void write(TopicPartition partition, String key, byte[] value, Header... headers) {
+        try (TransactionalWriter writer = new StoppedApplication(ID, log).openWriter()) {
+            writer.begin();
+            writer.append(partition, 1, key.getBytes(UTF_8), value, headers);
+            StoppedApplication.commit(writer);
+        }
+    }
+
+    private Savepoint save() {
+        return Savepoints.of(settings).create(directory.resolve("saved"));
+    }
+
+    private void reset() {
+        ApplicationReset.of(settings)
+                .readingAllInputs(StartingPoint.earliest())
+                .acceptingReplayed()
+                .run();
+    }
+
+    private long countReplayable() {
+        return DeadLetterQueue.of(settings).countReplayable(any -> true);
+    }
+
+    private List<DeadLetter.Status> statuses() {
+        List<DeadLetter.Status> all = new ArrayList<>();
+        DeadLetterQueue.of(settings).forEach(deadLetter -> all.add(deadLetter.status()));
+        return all;
+    }
+
+    private List<String> entries() {
+        List<LogRecord> all = new ArrayList<>();
+        DeploymentTopic.of(log, ID, all::add);
+        return all.stream()
+                .filter(entry -> !DeploymentTopic.isWitness(entry))
+                .map(entry -> new String(entry.value(), UTF_8))
+                .toList();
+    }
+}
