@@ -89,14 +89,21 @@ final class RepeatedCalls {
     }
 
     /**
-     * Throws if a lookup contradicts an earlier call. Kafka Streams gives lookups no access to the stores.
+     * Throws if a lookup contradicts an earlier call and also the next one, which rules out a change by others. Kafka Streams
+     * gives lookups no access to the stores.
      *
      * @param timestamp the row's; negative if unknown
      */
-    void checkLookup(@Nullable Call earlier, @Nullable Object input, long timestamp, @Nullable Object result) {
+    void checkLookup(
+            @Nullable Call earlier,
+            @Nullable Object input,
+            long timestamp,
+            @Nullable Object result,
+            Supplier<? extends @Nullable Object> transform) {
         if (earlier != null
                 && (timestamp < 0 || timestamp == earlier.timestamp)
-                && earlier.contradicts(input, result)) {
+                && earlier.contradicts(input, result)
+                && !Objects.equals(result, transform.get())) {
             throw failure("a join looked it up");
         }
     }

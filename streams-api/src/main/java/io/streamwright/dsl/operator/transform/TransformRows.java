@@ -101,7 +101,7 @@ public final class TransformRows<K extends @Nullable Object, V, VOut> implements
                 }
                 RepeatedCalls.Call earlier = repeats.last(key);
                 VOut value = repeats.call(OperatorNotes.of(context), key, input, timestampMs, transform);
-                repeats.checkLookup(earlier, input, timestampMs, value);
+                repeats.checkLookup(earlier, input, timestampMs, value, transform);
                 return ValueAndTimestamp.make(value, timestampMs);
             }
 

@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringDeserializer;
@@ -191,6 +192,29 @@ final class TransformTest {
             assertThat(out(driver)).containsExactly("a=s+v!@2", "b=s+null@3", "a=s+v!@4");
         }
         assertThat(life).containsExactly("init", "init", "close", "close");
+    }
+
+    @Test
+    void resultChangesForAnotherReasonThanTheWrites_isLookedUp() {
+        var rate = new AtomicInteger(1);
+        builder.addStateStore(counts());
+        lookUp(builder.<String, String>table("in")
+                .transformValues(
+                        () -> new Counting() {
+                            @Override
+                            public String transform(String key, String value) {
+                                return super.transform(key, value) == null ? null : value + rate;
+                            }
+                        },
+                        "counts"));
+        try (TopologyTestDriver driver = driver()) {
+            pipe(driver, "in", "a", "v", 1);
+            rate.set(2);
+
+            pipe(driver, "stream", "a", "s", 2);
+
+            assertThat(out(driver)).containsExactly("a=s+v2@2");
+        }
     }
 
     private void lookUp(KTable<String, String> table) {
