@@ -81,6 +81,9 @@ final class FinalResults<K, S> implements AutoCloseable, UnforwardedUpdates.Emis
             ProcessingContext context, TableRole role, StateStore store, OperatorClock clock, Rows<K, S> rows) {
         FinalResults<K, S> results = new FinalResults<>(OperatorNotes.of(context), store, clock, rows);
         results.reconcile();
+        if (results.rowsDone != OperatorClock.NONE) {
+            results.remaining(results.closedMs()); // before a processor or an edit can delete a row that is counted
+        }
         results.context.forwardsTable(store.name(), results);
         role.unforwarded().ifPresent(unforwarded -> unforwarded.enterEmission(store, results));
         return results;
