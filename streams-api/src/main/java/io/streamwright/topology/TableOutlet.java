@@ -18,7 +18,7 @@ public interface TableOutlet<K, V> {
      * Returns the names of the nodes that a processor's write must not reach.
      *
      * @param writer the processor's name, if it writes because of a record that it has received
-     * @param users the names of all processors that are connected to the store
+     * @param users the names of the processors that have written to the store in response to a record
      */
     default Set<String> excludedFor(Optional<String> writer, Set<String> users) {
         return Set.of();

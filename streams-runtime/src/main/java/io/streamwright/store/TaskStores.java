@@ -298,6 +298,12 @@ public final class TaskStores implements AutoCloseable {
         return named(store).definition().changelog().equals(Optional.of(partition));
     }
 
+    /** Returns whether a store is restored from a source topic, which lacks the task's own writes. */
+    public boolean isRestoredFromInput(String store) {
+        TaskStore definition = named(store).definition();
+        return definition.changelog().isPresent() && !definition.writesChangelog();
+    }
+
     /** Registers a callback that restores a store by processing its changelog records instead of copying them. */
     public void restoreThrough(String store, RestoreThrough through) {
         owner.check();

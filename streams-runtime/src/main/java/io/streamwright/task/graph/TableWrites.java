@@ -1,5 +1,6 @@
 package io.streamwright.task.graph;
 
+import io.streamwright.kstream.Windowed;
 import io.streamwright.processor.api.Record;
 import io.streamwright.state.VersionedKeyValueStore;
 import io.streamwright.store.TypedStore;
@@ -38,6 +39,10 @@ public final class TableWrites {
     private static final Logger LOG = LoggerFactory.getLogger(TableWrites.class);
     private static final int MAX_ROUNDS = 100;
 
+    // After the free rounds, writes that keep multiplying count as endless before they exhaust the heap.
+    private static final int FREE_ROUNDS = 3;
+    private static final int MAX_GROWTH = 64;
+
     private final TaskContext task;
     private final Collection<GraphNode> nodes;
     private final Map<String, Table> tables = new LinkedHashMap<>();
@@ -45,6 +50,11 @@ public final class TableWrites {
 
     /** The names of the nodes that have written in the current round. */
     private final Set<String> writers = new HashSet<>();
+
+    private final Set<String> checkedStores = new HashSet<>();
+
+    /** The number of writes in the current round. */
+    private long writes;
 
     private boolean hasQueued;
     private boolean hasWarned;
@@ -144,10 +154,13 @@ public final class TableWrites {
     private void settle(boolean flushesCaches) {
         Set<String> endless = new TreeSet<>();
         GraphNode caller = task.cursor().node();
+        long maxWrites = 0;
         for (int round = 1; hasQueued || (flushesCaches && isAnyWritten()); round++) {
-            if (round > MAX_ROUNDS) {
+            if (round > MAX_ROUNDS || (round > FREE_ROUNDS && writes > maxWrites)) {
                 endless.addAll(writers);
             }
+            maxWrites = round > FREE_ROUNDS ? maxWrites : Math.max(maxWrites, MAX_GROWTH * writes);
+            writes = 0;
             writers.clear();
             hasQueued = false;
             without(nodes, endless, flushesCaches ? () -> flushWritten(endless) : this::forwardUncached);
@@ -157,11 +170,10 @@ public final class TableWrites {
         if (!endless.isEmpty() && !hasWarned) {
             hasWarned = true;
             LOG.warn(
-                    "task={} processors {} have changed a table's store {} times in a row in response to their own writes,"
+                    "task={} processors {} keep changing a table's store in response to their own writes,"
                             + " and do not receive the last update; write a row only if it needs to change",
                     task.environment().taskId(),
-                    endless,
-                    MAX_ROUNDS);
+                    endless);
         }
     }
 
@@ -232,6 +244,9 @@ public final class TableWrites {
         private final TableOutlet<Object, Object> outlet;
         private final Map<Optional<String>, Set<String>> excludedByWriter = new HashMap<>();
 
+        /** The processors that have written in response to a record. */
+        private final Set<String> responders = new HashSet<>();
+
         /** Whether the outlet may hold a write. */
         private boolean isWritten;
 
@@ -256,27 +271,39 @@ public final class TableWrites {
                 return;
             }
             writers.add(writer.name());
+            writes++;
+            if (checkedStores.add(store) && task.stores().isRestoredFromInput(store)) {
+                LOG.warn(
+                        "task={} processor {} writes to store {}, which is loaded from its source topic. A restore undoes the write, but not its results, so derived tables can become wrong; give the table a changelog of its own",
+                        task.environment().taskId(),
+                        writer.name(),
+                        store);
+            }
             take(change, excludedFor(task.cursor().record() == null ? Optional.empty() : Optional.of(writer.name())));
         }
 
         Set<String> excludedFor(Optional<String> writer) {
-            return excludedByWriter.computeIfAbsent(writer, any -> outlet.excludedFor(writer, users()));
+            if (writer.isPresent() && responders.add(writer.get())) {
+                excludedByWriter.clear();
+            }
+            return excludedByWriter.computeIfAbsent(writer, any -> outlet.excludedFor(writer, responders));
         }
 
-        private Set<String> users() {
-            Set<String> users = new HashSet<>();
-            for (GraphNode other : nodes) {
-                if (other instanceof ProcessorStep step && step.stores().contains(store)) {
-                    users.add(step.name());
-                }
+        /** The wall clock of a punctuation would close windows. Only where Kafka Streams forwards a plain row does it keep that time. */
+        private long timestampOf(RowChange<?, ?> change) {
+            if (change.timestamp() >= 0) {
+                return change.timestamp();
             }
-            return users;
+            long timeMs = task.cursor().timestamp();
+            boolean keepsTime =
+                    task.cursor().record() != null || (outlet.isCached() && !(change.key() instanceof Windowed));
+            return Math.max(0, keepsTime ? timeMs : Math.min(timeMs, task.time().streamTime()));
         }
 
         @SuppressWarnings("unchecked") // as above
         void take(RowChange<?, ?> change, Set<String> excluded) {
             Cursor cursor = task.cursor();
-            long timestamp = change.timestamp() >= 0 ? change.timestamp() : Math.max(0, cursor.timestamp());
+            long timestamp = timestampOf(change);
             outlet.changed(
                     new Record<Object, @Nullable Object>(change.key(), null, timestamp, cursor.headers()),
                     (RowChange<Object, Object>) change,

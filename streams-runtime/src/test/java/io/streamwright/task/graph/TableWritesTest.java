@@ -6,11 +6,15 @@ import io.streamwright.KeyValue;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
 import io.streamwright.errors.LogAndContinueProcessingExceptionHandler;
+import io.streamwright.kstream.Grouped;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Named;
+import io.streamwright.kstream.Suppressed;
+import io.streamwright.kstream.TimeWindows;
 import io.streamwright.kstream.ValueTransformerWithKey;
+import io.streamwright.kstream.Windowed;
 import io.streamwright.processor.PunctuationType;
 import io.streamwright.processor.api.ContextualProcessor;
 import io.streamwright.processor.api.Processor;
@@ -22,12 +26,14 @@ import io.streamwright.state.Stores;
 import io.streamwright.state.TimerStore;
 import io.streamwright.state.ValueAndTimestamp;
 import io.streamwright.state.VersionedKeyValueStore;
+import io.streamwright.state.WindowStore;
 import io.streamwright.testing.TopologyTestDriver;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Properties;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -198,6 +204,64 @@ final class TableWritesTest {
         pipe("in", "bob", 20);
 
         assertThat(values("total")).endsWith(20L);
+    }
+
+    @Test
+    void cachingDisabledAndAProcessorThatOnlyReads_itsTotalFollows() {
+        KTable<String, Long> sums = sums(Kind.CACHING_DISABLED);
+        rewrite(sums.toStream(), value -> 0L);
+        KStream<String, Long> copies =
+                sums.mapValues(sum -> sum, Materialized.as("copy")).toStream();
+        onRecord(copies, (context, record) -> rows(context).get(record.key()));
+        start(sums);
+
+        pipe("in", "ann", 100);
+
+        assertThat(stored("copy", "ann")).isZero();
+    }
+
+    @Test
+    void wallClockPunctuatorDeletesAWindow_closesNoOther() {
+        KTable<Windowed<String>, Long> counts = builder.<String, Long>stream("in")
+                .groupByKey(Grouped.with(Serdes.String(), Serdes.Long()))
+                .windowedBy(TimeWindows.ofSizeWithNoGrace(SECOND))
+                .count(Materialized.as("sums"));
+        counts.suppress(Suppressed.untilWindowCloses(Suppressed.BufferConfig.unbounded()))
+                .toStream((window, count) -> window.key())
+                .to("out");
+        atInit(
+                builder.stream("other"),
+                context -> context.schedule(
+                        Duration.ofDays(1),
+                        PunctuationType.WALL_CLOCK_TIME,
+                        time -> context.<WindowStore<String, ?>>getStateStore("sums")
+                                .put("ann", null, 0)));
+        open(builder.build());
+        pipe("in", "ann", 1);
+        pipe("in", "bob", 1);
+
+        driver.advanceWallClockTime(Duration.ofDays(1));
+        assertThat(values("out")).isEmpty();
+
+        nowMs = 5_000;
+        pipe("in", "cy", 1);
+        assertThat(values("out")).containsExactly(1L);
+    }
+
+    @Test
+    void eachUpdateCausesTwoWrites_taskCommitsATrueTotal() {
+        KTable<String, Long> sums = sums(Kind.LOOKED_UP_BY_A_STREAM);
+        var revision = new AtomicLong();
+        onRecord(sums.toStream(), (context, record) -> {
+            assertThat(revision.get()).isLessThan(100_000);
+            List.of("ann", "bob")
+                    .forEach(key -> rows(context).put(key, ValueAndTimestamp.make(revision.incrementAndGet(), 0)));
+        });
+        start(sums);
+
+        pipe("in", "ann", 0);
+
+        assertThat(values("total")).endsWith(stored("sums", "ann") + stored("sums", "bob"));
     }
 
     @Test
