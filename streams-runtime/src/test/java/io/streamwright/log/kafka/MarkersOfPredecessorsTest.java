@@ -3,8 +3,13 @@ package io.streamwright.log.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.streamwright.StreamsBuilder;
 import io.streamwright.StreamsConfig;
+import io.streamwright.assign.InternalTopicSettings;
+import io.streamwright.assign.LayoutResolver;
+import io.streamwright.assign.TaskLayout;
 import io.streamwright.harness.broker.KafkaBroker;
+import io.streamwright.kstream.Consumed;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogRecord;
@@ -12,9 +17,12 @@ import io.streamwright.log.Logs;
 import io.streamwright.log.TopicWriter;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.WriterOptions;
+import io.streamwright.loop.Clock;
 import io.streamwright.reset.stopped.StoppedApplication;
-import io.streamwright.runtime.deployment.LedgerId;
+import io.streamwright.runtime.deployment.DeploymentCheck;
+import io.streamwright.runtime.topics.TopicSetup;
 import io.streamwright.testing.LongRuns;
+import io.streamwright.topology.Blueprint;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +33,7 @@ import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -82,15 +91,28 @@ final class MarkersOfPredecessorsTest {
                     assertThat(writer.committedPosition()).contains("line 7");
                 }
                 long endOffset = endOfDeployment(log);
-                LedgerId.record(
-                        log, new StreamsConfig(Map.of("application.id", "app", "bootstrap.servers", broker.address())));
+                recordDeployment(log, broker.address());
 
                 assertThat(endOfDeployment(log) - endOffset)
-                        .as("the missing marker, a record and its marker")
-                        .isEqualTo(3);
+                        .as("the missing marker, two records and their marker")
+                        .isEqualTo(4);
                 assertThat(blocked(log)).isEmpty();
             }
         }
+    }
+
+    private static void recordDeployment(LogClient log, String address) {
+        var config = new StreamsConfig(Map.of("application.id", "app", "bootstrap.servers", address));
+        var builder = new StreamsBuilder();
+        builder.stream("in", Consumed.with(Serdes.String(), Serdes.String()))
+                .groupByKey()
+                .count();
+        Blueprint topology = builder.build().blueprint(config);
+        TaskLayout layout = LayoutResolver.resolve(
+                topology, "app", new TopicSetup(log, false, 1), InternalTopicSettings.of(config));
+        var check = new DeploymentCheck(topology, layout, config, log, Clock.system());
+        check.verify();
+        check.record();
     }
 
     private static void send(TransactionalWriter writer, List<String> topics, Optional<String> group) {
