@@ -42,6 +42,9 @@ public final class FillRouter implements Router {
     private final StoreAccess stores;
     private final Set<String> sinks;
 
+    /** The nodes of table operators that follow a source. */
+    private final Set<String> readers = new HashSet<>();
+
     /** By each input topic of table operators, the nodes that are filled through it. */
     private final Map<String, Set<String>> filledThrough = new HashMap<>();
 
@@ -67,9 +70,10 @@ public final class FillRouter implements Router {
         this.sinks = part.sinks().stream().map(SinkNode::name).collect(Collectors.toSet());
         Set<String> own = part.nodes().stream().map(TopologyNode::name).collect(Collectors.toSet());
         for (TableOperator table : plan.tables().all()) {
-            Map<String, String> readers =
+            Map<String, String> byTopic =
                     table.topics().map(TableOperator.Topics::readers).orElse(Map.of());
-            Maps.filterValues(readers, own::contains)
+            readers.addAll(byTopic.values());
+            Maps.filterValues(byTopic, own::contains)
                     .forEach((topic, reader) -> filledThrough
                             .computeIfAbsent(
                                     TopicRef.internal(topic)
@@ -195,6 +199,10 @@ public final class FillRouter implements Router {
         }
         TableOperator table = plan.tables().ofNode(node);
         if (table == null || !way.endsAt(table)) {
+            if (readers.contains(node) && way.isQuiet()) {
+                // A muted response must not stand in for a stale one, whose row is about to subscribe again.
+                along(null, Set.of(), () -> nodes.emitPending(node));
+            }
             process.accept(sinks.contains(node) ? marked(row, way) : row);
             return;
         }

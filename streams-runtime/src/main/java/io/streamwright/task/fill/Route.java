@@ -76,6 +76,10 @@ record Route(Header header, Set<String> nodes, Map<String, Set<String>> mutedBy)
                 .asInt();
     }
 
+    boolean isQuiet() {
+        return !mutedBy.values().stream().allMatch(Set::isEmpty);
+    }
+
     boolean endsAt(TableOperator table) {
         return table.store().isPresent() || mutedBy.containsKey(table.node());
     }

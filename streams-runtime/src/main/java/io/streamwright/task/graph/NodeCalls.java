@@ -52,6 +52,12 @@ public final class NodeCalls {
         task.cursor().moveTo(node(node));
     }
 
+    /** Lets the node that is running emit what it holds for the commit. */
+    public void emitPending(String node) {
+        node(node).emitPending();
+        task.cursor().moveTo(node(node));
+    }
+
     /** Sends all records through a router from now on; null ends that. */
     public void route(@Nullable Router router) {
         nodes.values().forEach(node -> node.router = router);

@@ -50,13 +50,22 @@ public final class SentSubscriptions {
     static final class Recent {
         private final Subscription[] slots = new Subscription[SLOTS];
 
+        /** Whether a slot's subscription has followed one of the same key. A key's first may be a fill's, whose result is not emitted. */
+        private final boolean[] isSuccessor = new boolean[SLOTS];
+
         void add(Subscription subscription) {
-            slots[slotOf(subscription.primaryKey())] = subscription;
+            int slot = slotOf(subscription.primaryKey());
+            isSuccessor[slot] = slots[slot] != null && slots[slot].primaryKey().equals(subscription.primaryKey());
+            slots[slot] = subscription;
         }
 
         boolean isSuperseded(Bytes key, @Nullable RowHash hash) {
-            Subscription latest = slots[slotOf(key)];
-            return latest != null && latest.primaryKey().equals(key) && !Objects.equals(latest.rowHash(), hash);
+            int slot = slotOf(key);
+            Subscription latest = slots[slot];
+            return latest != null
+                    && isSuccessor[slot]
+                    && latest.primaryKey().equals(key)
+                    && !Objects.equals(latest.rowHash(), hash);
         }
 
         private static int slotOf(Bytes key) {
