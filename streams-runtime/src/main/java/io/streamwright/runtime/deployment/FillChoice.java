@@ -84,10 +84,9 @@ final class FillChoice {
             return;
         }
         if (mustStay(table)) {
-            if (isWhole) {
-                refuseRebuild(table, "the tables before it have changed");
-            }
-            return; // MissedInput judges one that returns
+            // Fills, edits and punctuations change tables without any input.
+            refuseRebuild(table, isWhole ? "the tables before it have changed" : "it is used again after a removal");
+            return;
         }
         boolean isQuiet = !isWhole && onlyMaterializes(table, name);
         List<TableOperator> staying = tables.behind(table).stream()
