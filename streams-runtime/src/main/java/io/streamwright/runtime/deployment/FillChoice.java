@@ -139,10 +139,18 @@ final class FillChoice {
                 .map(FillChoice::storeOf)
                 .anyMatch(store -> changes.reachedNoneOf(store, outputs));
         if (!outputs.isEmpty()
-                && (isNew || unfinished.targets().contains(name))
+                && (isNew || awaitsRows(stream))
                 && keptStoresOf(reached).findAny().isEmpty()) {
             targets.add(name);
         }
+    }
+
+    /** Returns whether the unfinished fill owes rows to a stream's outputs, directly or through a store that is now removed. */
+    private boolean awaitsRows(TableOperator stream) {
+        List<String> outputs = topology.outputsOf(flow.from(stream.node()));
+        return Sets.difference(unfinished.targets(), unfinished.quiet()).stream()
+                .anyMatch(target ->
+                        target.equals(FillPlan.nameOfOutputs(outputs)) || changes.removesWriterOf(target, outputs));
     }
 
     /** Returns whether a table has a store that the previous deployment kept up to date. */
@@ -221,6 +229,15 @@ final class FillChoice {
         List<TableOperator> whole =
                 tables.behind(table).stream().filter(this::isWhole).toList();
         if (whole.isEmpty()) {
+            if (tables
+                    .behind(
+                            table,
+                            other -> other.kind() == Kind.TRANSFORMATION
+                                    && other.store().isEmpty())
+                    .stream()
+                    .anyMatch(other -> other.kind() == Kind.TO_STREAM && awaitsRows(other))) {
+                return false;
+            }
             return table.kind() == Kind.FOREIGN_KEY_JOIN
                     ? tables.parentsOf(table).stream().allMatch(this::isWhole)
                     : aloneFeedsWhatExists(table);

@@ -81,6 +81,12 @@ record StoreChanges(
                 .isPresent();
     }
 
+    /** Returns whether this deployment removes a store whose results reached one of some topics. */
+    boolean removesWriterOf(String store, List<String> outputs) {
+        StoreRecord old = removed().get(store);
+        return old != null && !Collections.disjoint(old.outputs(), outputs);
+    }
+
     /** Returns whether a store that this deployment removes may have been the same operator's. */
     boolean mayReplaceAnother(String store, Ancestry ancestry) {
         Set<String> sources = Objects.requireNonNull(now.get(store)).sources();

@@ -73,8 +73,13 @@ public final class FillPlan {
                         .anyMatch(other ->
                                 other.kind() == Kind.JOIN && other.store().isEmpty());
         return isOfJoin
-                ? "output " + String.join(" and ", topology.outputsOf(flow.from(table.node())))
+                ? nameOfOutputs(topology.outputsOf(flow.from(table.node())))
                 : table.store().orElse("");
+    }
+
+    /** Returns the name of a stream that writes these topics. */
+    public static String nameOfOutputs(List<String> topics) {
+        return "output " + String.join(" and ", topics);
     }
 
     private void addStages(TableOperator table, Set<String> fed) {
