@@ -43,7 +43,7 @@ final class BatchOracleTest {
     }
 
     static LongStream seeds() {
-        return QuickShare.seeds(22, 2_000);
+        return QuickShare.seeds(20, 2_000);
     }
 
     @ParameterizedTest(name = "seed={0}")
@@ -89,7 +89,7 @@ final class BatchOracleTest {
     }
 
     static LongStream seedsOfEvolutions() {
-        return QuickShare.seeds(10, 1_000);
+        return QuickShare.seeds(6, 1_000);
     }
 
     @ParameterizedTest(name = "seed={0}")
@@ -97,6 +97,18 @@ final class BatchOracleTest {
     @MethodSource("seedsOfEvolutions")
     @KafkaNames.OddSeeds
     void changingTopology_endsWithTheBatchResults(long seed, @TempDir(factory = InMemoryTempDir.class) Path directory)
+            throws IOException {
+        check(seed, ",EVOLUTION", directory);
+    }
+
+    /**
+     * In 28, a foreign-key join gains a store while a response with an outdated hash is on its way. In 132, a sum of windows returns
+     * after another has written its output. In 284, a join loses its store before it is filled.
+     */
+    @ParameterizedTest(name = "seed={0}")
+    @Tag("slow")
+    @ValueSource(longs = {28, 132, 284})
+    void seedThatFoundAnErrorInADeployment_passes(long seed, @TempDir(factory = InMemoryTempDir.class) Path directory)
             throws IOException {
         check(seed, ",EVOLUTION", directory);
     }

@@ -23,6 +23,9 @@ record Refusals(List<Version> deployed, Version next, BaseTables bases) {
 
     private boolean isJustified(String finding) {
         Version running = Iterables.getLast(deployed);
+        if (finding.startsWith("  topic ")) { // its unread records may be needed by a table that is not rebuilt
+            return next.views().stream().anyMatch(view -> !view.inputs().isEmpty() && wouldLackRows(view, running));
+        }
         return running.views().stream().anyMatch(view -> names(finding, view) && abandonsWork(view))
                 || next.views().stream().anyMatch(view -> names(finding, view) && wouldLackRows(view, running));
     }
@@ -38,7 +41,17 @@ record Refusals(List<Version> deployed, Version next, BaseTables bases) {
         return !next.views().contains(view) && (view.operator() == Operator.SUPPRESS || bases.isEdited(view));
     }
 
+    private boolean followsSourceWithoutStore(View view) {
+        return (view.operator().transforms() || view.operator() == Operator.SUPPRESS)
+                && next.inputsOf(view)
+                        .anyMatch(input -> !input.isStored()
+                                && (input.operator().readsTopic() || followsSourceWithoutStore(input)));
+    }
+
     private boolean wouldLackRows(View view, Version running) {
+        if (view.isStored() && !running.views().contains(view) && followsSourceWithoutStore(view)) {
+            return true;
+        }
         if (deployed.stream().allMatch(version -> version.find(view.name()).isEmpty())) {
             return false;
         }

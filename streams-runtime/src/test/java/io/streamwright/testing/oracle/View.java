@@ -42,6 +42,10 @@ record View(String name, Operator operator, List<String> inputs, int variant, in
             return this == STREAM_SUM || this == WINDOWED_SUM;
         }
 
+        boolean transforms() {
+            return this == FILTER || this == MAP || this == TRANSFORM;
+        }
+
         boolean regroups() {
             return this == SUM || this == COUNT;
         }

@@ -42,6 +42,12 @@ final class ViewAudit {
     /** The tables whose output has been the stream of a table that {@linkplain BaseTables#hidesWrites hides writes}. */
     private final Set<String> lackingWrites = new HashSet<>();
 
+    /** The tables that only gained a store in the last deployment, which does not concern their outputs. */
+    private final Set<String> materialized = new HashSet<>();
+
+    /** The tables whose fill may not have ended. */
+    private final Set<String> filling = new HashSet<>();
+
     private Version version = Version.EMPTY;
     private Set<String> stores = Set.of();
 
@@ -63,17 +69,21 @@ final class ViewAudit {
     void deployed(Version next) {
         Set<String> nextStores = Set.copyOf(app.blueprint().stores().keySet());
         concerned.clear();
+        materialized.clear();
         for (View view : next.views()) {
             if (isChanged(view, nextStores) || view.inputs().stream().anyMatch(concerned::contains)) {
                 concerned.add(view.name());
             }
+            if (view.isStored() && !stores.contains(view.store())) {
+                materialized.add(view.name());
+            }
             outputs.put(view.name(), promise(view, next));
-            boolean onlyPasses = !view.isStored()
-                    && Set.of(Operator.FILTER, Operator.MAP, Operator.TRANSFORM).contains(view.operator());
+            boolean onlyPasses = !view.isStored() && view.operator().transforms();
             if (bases.hidesWrites(view) || (onlyPasses && lackingWrites.containsAll(view.inputs()))) {
                 lackingWrites.add(view.name());
             }
         }
+        filling.addAll(concerned);
         version = next;
         stores = nextStores;
         usedStores.addAll(stores);
@@ -93,12 +103,24 @@ final class ViewAudit {
 
     private Output promise(View view, Version next) {
         Output old = outputs.get(view.name());
+        if (losesItsFill(view, next)) {
+            return new Output(view, outputOf(view).endOffset(), false);
+        }
         if (old != null && (!concerned.contains(view.name()) || view.inputs().isEmpty())) {
             return new Output(view, old.exactFrom, old.hasAllRows);
         }
         boolean keepsStore = old != null && view.isStored() && old.writer.equals(view);
         boolean hasAllRows = version.find(view.name()).isPresent() ? old.hasAllRows : isFilled(view, next);
         return new Output(view, keepsStore ? old.exactFrom : outputOf(view).endOffset(), hasAllRows);
+    }
+
+    /** A filter or mapping is filled only while it has a store. */
+    private boolean losesItsFill(View view, Version next) {
+        return filling.contains(view.name())
+                && !view.isStored()
+                && (view.operator().transforms() || view.operator() == Operator.SUPPRESS)
+                && (version.find(view.name()).filter(View::isStored).isPresent()
+                        || next.inputsOf(view).anyMatch(input -> losesItsFill(input, next)));
     }
 
     private boolean isFilled(View view, Version next) {
@@ -127,7 +149,9 @@ final class ViewAudit {
         Maps.difference(before, countRecords()).entriesDiffering().forEach((topic, counts) -> {
             for (View view : version.views()) {
                 boolean isOwn = topic.equals(view.output())
-                        || (topic.startsWith("app-" + view.name() + "-") && topic.endsWith("-changelog"));
+                        || (topic.startsWith("app-" + view.name() + "-")
+                                && topic.endsWith("-changelog")
+                                && !materialized.contains(view.name()));
                 if (isOwn && !concerned.contains(view.name())) {
                     throw new Violation(
                             NO_EXTRA,
@@ -139,6 +163,7 @@ final class ViewAudit {
 
     /** Compares some tables of a settled application with the batch computation. */
     void compare(Predicate<View> isComplete) {
+        filling.clear();
         Map<String, Map<RowKey, Long>> tables = new HashMap<>();
         for (View view : version.views()) {
             Map<RowKey, Long> rows = view.inputs().isEmpty() ? bases.rowsOf(view) : view.compute(tables);
