@@ -55,6 +55,7 @@ final class OutageWhileLoadingTest extends GlobalStoresFixture {
     private Predicate<String> concerns = any -> true;
     private Supplier<RuntimeException> error = () -> new SerializationException("the registry is down");
     private int failuresLeft;
+    private int handlerCalls;
     private KeyValueBytesStoreSupplier supplier = Stores.inMemoryKeyValueStore("kept");
     private String scope = StreamsConfig.ERRORS_SKIP_SCOPE_STEP;
 
@@ -165,11 +166,16 @@ final class OutageWhileLoadingTest extends GlobalStoresFixture {
                 scope,
                 StreamsConfig.DESERIALIZATION_EXCEPTION_HANDLER_CLASS_CONFIG,
                 (DeserializationExceptionHandler)
-                        (at, record, cause) -> DeserializationExceptionHandler.Response.resume(),
+                        (at, record, cause) -> asked(DeserializationExceptionHandler.Response.resume()),
                 StreamsConfig.PROCESSING_EXCEPTION_HANDLER_CLASS_CONFIG,
-                (ProcessingExceptionHandler) (at, record, cause) -> ProcessingExceptionHandler.Response.resume(),
+                (ProcessingExceptionHandler) (at, record, cause) -> asked(ProcessingExceptionHandler.Response.resume()),
                 StreamsConfig.TRANSACTION_ERROR_CLASSIFIER_CONFIG,
                 ErrorClassifier.standard().withCategory(Classified.class, ErrorCategory.PRODUCER_RETRIABLE));
+    }
+
+    private <R> R asked(R response) {
+        handlerCalls++;
+        return response;
     }
 
     private void addRow(TopologyTestDriver driver, String key, String value) {
@@ -366,6 +372,23 @@ final class OutageWhileLoadingTest extends GlobalStoresFixture {
             }
 
             assertRestoredDespite(0, driver);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = "INIT", mode = EnumSource.Mode.EXCLUDE)
+    void globalStoreIsRestored_handlerIsAskedOnceForEachBadRecord(Step step) {
+        try (TopologyTestDriver driver = start(Kind.GLOBAL_STORE)) {
+            pipe(driver, topic, "first", step.name());
+            addRow(driver, "a", "1");
+            for (int index = 0; index < 12; index++) { // so that the check has to wait for a good record
+                pipe(driver, topic, "k" + index, index % 2 == 0 ? Step.PROCESSOR.name() : step.name());
+            }
+            assertThat(handlerCalls).isEqualTo(13);
+
+            assertRestoredDespite(0, driver);
+
+            assertThat(handlerCalls).isEqualTo(26);
         }
     }
 

@@ -12,10 +12,13 @@ import io.streamwright.task.output.Output;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.DisconnectException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +28,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Adapts the application's exception handlers to global and restoring stores. Dead letters are discarded, since every
  * restore and every instance would write them again. A skip can be held back until the record is known to be at fault.
+ * The record may run many times meanwhile, but a handler is asked again only about another type of error.
  *
  * <p>Confined to the thread that owns the store.
  */
@@ -34,6 +38,9 @@ public final class FeedHandlers {
 
     private final RecordHandlers given;
     private final RecordFaults faults;
+
+    /** The failures that a handler would skip, until their store has passed the record. */
+    private final Set<Failure> skippable = new HashSet<>();
 
     private Mode mode = Mode.OBEY;
     private @Nullable Exception held;
@@ -75,20 +82,42 @@ public final class FeedHandlers {
         }
     }
 
-    private boolean resumes(Exception error, BooleanSupplier handlerResumes) {
+    /** Forgets the handlers' decisions on the records before an offset. */
+    public void passed(TopicPartition partition, long offset) {
+        skippable.removeIf(failure -> failure.offset < offset && failure.partition.equals(partition));
+    }
+
+    /** Forgets all decisions, because the same offsets may now have other records. */
+    public void forget() {
+        skippable.clear();
+    }
+
+    private boolean resumes(ErrorHandlerContext at, Exception error, BooleanSupplier handler) {
         return switch (mode) {
-            case OBEY -> handlerResumes.getAsBoolean();
+            case OBEY -> handler.getAsBoolean();
             case ASK -> {
-                boolean skips = handlerResumes.getAsBoolean();
+                boolean skips = askOnce(at, error, handler);
                 held = skips && isOfNetwork(error) ? error : null;
                 yield skips && held == null;
             }
             case SKIP -> true;
             case ASK_AND_HOLD, HOLD -> {
-                held = mode == Mode.HOLD || handlerResumes.getAsBoolean() ? error : null;
+                held = mode == Mode.HOLD || askOnce(at, error, handler) ? error : null;
                 yield false;
             }
         };
+    }
+
+    private boolean askOnce(ErrorHandlerContext at, Exception error, BooleanSupplier handler) {
+        if (at.topic() == null) { // a derived result, such as an expired row
+            return handler.getAsBoolean();
+        }
+        var failure = new Failure(
+                new TopicPartition(at.topic(), at.partition()),
+                at.offset(),
+                at.processorNodeId(),
+                Causes.of(error).<Class<?>>map(Throwable::getClass).toList());
+        return skippable.contains(failure) || (handler.getAsBoolean() && skippable.add(failure));
     }
 
     /** Returns whether an error comes from the network. Another record proves nothing then, since its schema may be cached. */
@@ -122,6 +151,8 @@ public final class FeedHandlers {
         }
     }
 
+    private record Failure(TopicPartition partition, long offset, String node, List<Class<?>> causes) {}
+
     /** The treatment of an error that has no category. */
     public enum Mode {
         /** The handler decides. */
@@ -144,7 +175,7 @@ public final class FeedHandlers {
         @Override
         public DeserializationExceptionHandler.Response handleError(
                 ErrorHandlerContext context, ConsumerRecord<byte[], byte[]> record, Exception exception) {
-            boolean skips = resumes(exception, () -> {
+            boolean skips = resumes(context, exception, () -> {
                 DeserializationExceptionHandler.Response response =
                         requireNonNull(delegate().handleError(context, record, exception), NO_RESPONSE);
                 discard(context, response.deadLetterQueueRecords());
@@ -164,7 +195,7 @@ public final class FeedHandlers {
         @Override
         public ProcessingExceptionHandler.Response handleError(
                 ErrorHandlerContext context, @Nullable Record<?, ?> record, Exception exception) {
-            boolean skips = resumes(exception, () -> {
+            boolean skips = resumes(context, exception, () -> {
                 ProcessingExceptionHandler.Response response =
                         requireNonNull(delegate().handleError(context, record, exception), NO_RESPONSE);
                 discard(context, response.deadLetterQueueRecords());

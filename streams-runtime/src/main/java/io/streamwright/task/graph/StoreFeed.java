@@ -65,9 +65,6 @@ public final class StoreFeed {
     /** The result of the last {@link #decode}; null if the record was dropped or has failed. */
     private @Nullable Record<@Nullable Object, @Nullable Object> decoded;
 
-    /** The record before which the last batch ended, because the handler would skip it. */
-    private @Nullable LogRecord postponed;
-
     /**
      * Builds the source and processor nodes that maintain a store. The processor instance is created later, by {@link
      * #open()}.
@@ -145,6 +142,7 @@ public final class StoreFeed {
     public void emptied() {
         isResumed = false;
         partitionTimes.clear();
+        handlers.forget();
     }
 
     private void closeAfter(Throwable failure) {
@@ -173,6 +171,8 @@ public final class StoreFeed {
         TopicPartition partition = fetched.partition();
         List<LogRecord> batch = fetched.records();
         partitionTime = partitionTimes.getOrDefault(partition, TaskTime.UNKNOWN);
+        handlers.passed(
+                partition, batch.isEmpty() ? fetched.nextOffset() : batch.get(0).offset());
         int done = 0;
         while (done < Math.min(batch.size(), maxRecords)) {
             LogRecord raw = batch.get(done);
@@ -181,7 +181,6 @@ public final class StoreFeed {
                 // The check rolls back its trials, so the earlier records must be committed first.
                 rollBack();
                 if (done > 0) {
-                    postponed = raw;
                     return process(fetched, done, NO_DEADLINE);
                 }
                 skipInProcessor(fetched, raw, held);
@@ -217,11 +216,7 @@ public final class StoreFeed {
         return held;
     }
 
-    @SuppressWarnings("ReferenceEquality") // the rest of a batch is passed again
     private Mode modeOfProcessor(LogRecord raw) {
-        if (raw == postponed) {
-            return Mode.HOLD;
-        }
         boolean checks = history.wasAccepted(raw.offset())
                 || ((mayTryProcessor() || skipsWholeRecords)
                         && !context.stores().isCustom(store));
