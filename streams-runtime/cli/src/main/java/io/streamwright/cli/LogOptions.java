@@ -1,7 +1,12 @@
 package io.streamwright.cli;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Suppliers;
+import com.google.common.base.Utf8;
 import com.google.common.collect.Maps;
 import io.streamwright.StreamsConfig;
 import io.streamwright.cli.launch.Explanation;
@@ -51,7 +56,7 @@ final class LogOptions {
         Properties loaded = new Properties();
         configFile.ifPresent(file -> {
             try {
-                loaded.load(new StringReader(CharMatcher.is('\uFEFF').trimLeadingFrom(Files.readString(file))));
+                loaded.load(new StringReader(decode(Files.readAllBytes(file))));
             } catch (IOException | IllegalArgumentException failure) {
                 throw new UsageException("cannot read --config-file " + file + ": " + Explanation.of(failure));
             }
@@ -60,6 +65,17 @@ final class LogOptions {
         resolve(StreamsConfig.BOOTSTRAP_SERVERS_CONFIG, loaded);
         resolve(StreamsConfig.APPLICATION_ID_CONFIG, loaded);
         return loaded;
+    }
+
+    /** Reads UTF-8, UTF-16 with a byte order mark, or else the classic encoding of properties files. */
+    private static String decode(byte[] content) {
+        String classic = new String(content, ISO_8859_1);
+        if (classic.startsWith("\u00FE\u00FF") || classic.startsWith("\u00FF\u00FE")) {
+            return new String(content, UTF_16);
+        }
+        return Utf8.isWellFormed(content)
+                ? CharMatcher.is('\uFEFF').trimLeadingFrom(new String(content, UTF_8))
+                : classic;
     }
 
     /** Replaces the variables in a setting that commands read themselves. Other settings may name secrets that only the application has. */

@@ -159,7 +159,7 @@ final class SavepointCommand {
                 (savepoint, edit) -> putAll(savepoint, edit, store, isByKey, rows -> rows.accept(key, value)));
     }
 
-    private static Map<String, Long> putAll(
+    private Map<String, Long> putAll(
             Savepoint savepoint,
             SavepointEdit edit,
             StoreOptions store,
@@ -169,7 +169,7 @@ final class SavepointCommand {
         if (isByKey || store.serdes.keyClass.isEmpty()) {
             edit.byKey(store.name, key -> key);
         }
-        return Map.of(store.name, edit.putAll(store.forWriting(savepoint), rows));
+        return Map.of(store.name, edit.putAll(store.forWriting(savepoint, this::warn), rows));
     }
 
     @Command(header = "Deletes a key from one store, with all its windows, versions or timers.")

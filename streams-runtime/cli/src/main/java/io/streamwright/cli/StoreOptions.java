@@ -1,6 +1,7 @@
 package io.streamwright.cli;
 
 import com.google.common.base.Suppliers;
+import io.streamwright.cli.input.Numbers;
 import io.streamwright.cli.launch.UsageException;
 import io.streamwright.savepoint.SavedStore;
 import io.streamwright.savepoint.Savepoint;
@@ -9,6 +10,8 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
 import org.jspecify.annotations.Nullable;
@@ -72,13 +75,18 @@ final class StoreOptions {
                         "store " + name + " has no row that shows its class and schema; use SavepointEdit from Java"));
     }
 
-    /** Like {@link #in}, but refuses to write text among binary keys or values of an unknown type. */
-    SavedStore<String, String> forWriting(Savepoint savepoint) {
+    /**
+     * Like {@link #in}, but refuses to write text among binary keys or values of an unknown type. If no row shows the type
+     * either, it warns of numbers.
+     */
+    SavedStore<String, String> forWriting(Savepoint savepoint, Consumer<String> warnings) {
+        var hasRows = new AtomicBoolean();
         boolean guessesKeys = serdes.keyClass.isEmpty() && resolve(keyType, savepoint.keyType(name)) == DataType.AUTO;
         boolean guessesValues =
                 serdes.valueClass.isEmpty() && resolve(valueType, savepoint.valueType(name)) == DataType.AUTO;
         if (savepoint.storeNames().contains(name) && (guessesKeys || guessesValues)) {
             savepoint.forEach(new SavedStore<>(name, Serdes.ByteArray(), Serdes.ByteArray()), row -> {
+                hasRows.set(true);
                 if ((guessesKeys && !isText(row.key())) || (guessesValues && !isText(row.value()))) {
                     throw new UsageException(
                             "store " + name
@@ -86,7 +94,28 @@ final class StoreOptions {
                 }
             });
         }
-        return in(savepoint);
+        SavedStore<String, String> store = in(savepoint);
+        return hasRows.get()
+                ? store
+                : new SavedStore<>(
+                        name,
+                        guessesKeys ? warningOfNumbers("key", warnings) : store.keySerde(),
+                        guessesValues ? warningOfNumbers("value", warnings) : store.valueSerde());
+    }
+
+    private Serde<String> warningOfNumbers(String part, Consumer<String> warnings) {
+        var hasWarned = new AtomicBoolean();
+        return Serdes.serdeFrom(
+                (topic, text) -> {
+                    if (Numbers.isNumber(text) && !hasWarned.getAndSet(true)) {
+                        warnings.accept(
+                                "the " + part + " " + text + " is stored as text, because the types of store " + name
+                                        + " are unknown. If the application reads a number, repeat this with --" + part
+                                        + "-type long, int or double");
+                    }
+                    return DataType.AUTO.parse(text);
+                },
+                serde(DataType.AUTO).deserializer());
     }
 
     private static boolean isText(byte @Nullable [] bytes) {

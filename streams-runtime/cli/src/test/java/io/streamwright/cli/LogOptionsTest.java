@@ -8,8 +8,20 @@ import java.nio.file.Path;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class LogOptionsTest {
+    @ParameterizedTest
+    @ValueSource(strings = {"ISO-8859-1", "UTF-8", "UTF-16", "x-UTF-16LE-BOM"})
+    void configFileInACommonEncoding_isRead(String encoding, @TempDir Path directory) throws IOException {
+        var options = new LogOptions();
+        options.configFile = Optional.of(
+                Files.write(directory.resolve("app.properties"), "client.rack=Zürich\r\n# Zürich".getBytes(encoding)));
+
+        assertThat(options.settings()).hasSize(1).containsEntry("client.rack", "Zürich");
+    }
+
     @Test
     void variablesInTheConfigFile_areResolvedInAddressAndId(@TempDir Path directory) throws IOException {
         Path values = Files.writeString(directory.resolve("values"), "address=memory:shop\nid=orders\n");

@@ -42,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 final class StateCommandsTest {
     private final Properties settings = new Properties();
+    private final ByteArrayOutputStream err = new ByteArrayOutputStream();
 
     @TempDir
     private Path directory;
@@ -172,6 +173,27 @@ final class StateCommandsTest {
         succeed("savepoint fill ./a totals ./rows.csv --key name -o ./b");
     }
 
+    @Test
+    void numbersForAStoreOfUnknownTypes_areWarnedOf() throws IOException {
+        Files.writeString(directory.resolve("rows.csv"), "id,n\n1,5\n2,6");
+        String rows = " ./rows.csv --key id --value n -o ./b --dry-run";
+
+        succeed("savepoint fill ./a added" + rows + " --partitions 2");
+        assertThat(err.toString(UTF_8)).containsOnlyOnce("--key-type long").containsOnlyOnce("--value-type long");
+        succeed("savepoint fill ./a added" + rows + " --partitions 2 --key-type string --value-type long");
+        assertThat(err.toString(UTF_8)).doesNotContain("as text");
+        succeed("savepoint fill ./a counts" + rows);
+        assertThat(err.toString(UTF_8)).doesNotContain("as text");
+    }
+
+    @Test
+    void checkOfANewApplication_asksOnlyForTopicsThatWereNotNamed() {
+        String check = "check SHOP --application-id new --input-topics in";
+
+        assertThat(succeed(check)).contains("--output-topics").doesNotContain("--input-topics");
+        assertThat(succeed(check + " --output-topics dead")).doesNotContain("put-topics");
+    }
+
     private String refusalToFill(String arguments, String content) throws IOException {
         Files.writeString(directory.resolve("rows.csv"), content);
         return execute("savepoint fill ./a " + arguments + " -o ./b", 2);
@@ -289,7 +311,7 @@ final class StateCommandsTest {
     /** Returns the standard output of a command that succeeds, and the standard error of any other. */
     private String execute(String command, int expectedExitCode) {
         var out = new ByteArrayOutputStream();
-        var err = new ByteArrayOutputStream();
+        err.reset();
         String[] arguments = Splitter.on(' ')
                 .splitToStream(command.replace("SHOP", "--config-file ./shop.properties"))
                 .map(argument -> argument.replace("./", directory + "/"))

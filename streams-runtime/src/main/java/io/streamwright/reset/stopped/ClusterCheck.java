@@ -76,8 +76,10 @@ public record ClusterCheck(
             }
         }
         if (!recorded.isComplete()) {
-            unknown.add(
-                    "topics that the application has not recorded. Name its inputs and outputs with --input-topics and --output-topics");
+            unknown.add("topics that the application has not recorded"
+                    + (inputs.isEmpty() && outputs.isEmpty() ? "" : ", other than those that you have named")
+                    + (inputs.isEmpty() ? ". Name its inputs with --input-topics" : "")
+                    + (outputs.isEmpty() ? ". Name its outputs with --output-topics" : ""));
             inventory
                     .filter(found -> found.offsets().isEmpty()
                             && recorded.internal().isEmpty()

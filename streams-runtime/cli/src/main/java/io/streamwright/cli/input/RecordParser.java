@@ -21,6 +21,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -132,7 +133,14 @@ public final class RecordParser {
                 warnings.accept(text.atLine(doubt));
             }
         };
+        var hasOddKey = new AtomicBoolean();
         Consumer<InputRecord> consumer = record -> {
+            Optional.ofNullable(record.key())
+                    .flatMap(Numbers::wholeInOtherForm)
+                    .filter(whole -> !hasOddKey.getAndSet(true))
+                    .ifPresent(whole ->
+                            warnings.accept(text.atLine("as text, the key " + record.key() + " differs from the key "
+                                    + whole + "; if such keys are ids, export them as whole numbers")));
             Optional.ofNullable(record.key())
                     .flatMap(key -> StrayRows.doubtAbout(key, chosen == Format.CSV || chosen == Format.LINES))
                     .ifPresent(doubts);
