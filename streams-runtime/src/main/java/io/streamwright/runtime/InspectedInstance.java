@@ -44,6 +44,11 @@ record InspectedInstance(
     }
 
     @Override
+    public int applicationTasks() {
+        return running.get().map(RunningApp::applicationTasks).orElse(0);
+    }
+
+    @Override
     public SortedMap<String, String> settings() {
         return config.displayedSettings();
     }

@@ -89,6 +89,11 @@ public interface Inspector extends AutoCloseable {
             return List.of();
         }
 
+        /** Returns the number of the application's active tasks on all instances; 0 unless this instance runs. */
+        default int applicationTasks() {
+            return 0;
+        }
+
         /** Responds to a routed query from a holder of {@code query.secret}. The thread must not be interrupted. */
         default byte[] serveQuery(byte[] request) {
             throw new UnsupportedOperationException("this instance serves no routed queries");

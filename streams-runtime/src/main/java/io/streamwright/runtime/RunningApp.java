@@ -476,6 +476,10 @@ final class RunningApp {
         return membership;
     }
 
+    int applicationTasks() {
+        return workers.applicationTasks();
+    }
+
     LogClient log() {
         return log;
     }

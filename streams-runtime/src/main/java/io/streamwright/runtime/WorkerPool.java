@@ -131,6 +131,11 @@ final class WorkerPool implements TaskHolder {
         }
     }
 
+    /** Returns the number of tasks on all instances. Thread-safe. */
+    int applicationTasks() {
+        return layout.tasks().size();
+    }
+
     /** Adds a worker, and starts it if the pool has started. */
     private void admit(Worker worker) {
         workers = ImmutableList.<Worker>builder().addAll(workers).add(worker).build();

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
 import io.streamwright.examples.Terminal;
+import io.streamwright.harness.broker.KafkaBroker;
 import io.streamwright.kstream.EmitStrategy;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.Materialized;
@@ -22,6 +23,7 @@ import io.streamwright.state.Stores;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -183,6 +185,30 @@ final class InspectorPageTest {
             browser.screenshot("large-tasks");
             browser.find("#task-filter").sendKeys("3_");
             assertThat(browser.texts("#tasks tbody tr")).hasSize(20).allMatch(row -> row.startsWith("3_"));
+            assertThat(browser.consoleErrors()).isEmpty();
+        }
+    }
+
+    @Test
+    void twoInstances_pageShowsItsShare_andEachSentenceOnce() throws IOException {
+        Topology copy = new Topology().addSource("read", "in").addSink("write", "out", "read");
+        try (KafkaBroker broker = KafkaBroker.start(Map.of());
+                SampleApp one = new SampleApp(copy, broker.address(), 8, directory.resolve("one"), Map.of());
+                SampleApp other = new SampleApp(copy, broker.address(), 8, directory.resolve("other"), Map.of())) {
+            for (SampleApp instance : List.of(one, other)) {
+                browser.open(instance.url() + "#tasks");
+
+                eventually(() -> {
+                    assertThat(browser.texts("#task-count")).containsExactly("4 of 8");
+                    assertThat(browser.find("#peers").getText()).contains("other instances");
+                    assertThat(browser.texts("#tasks tbody tr"))
+                            .hasSize(4)
+                            .allMatch(row -> row.contains("New input"))
+                            .filteredOn(row -> row.contains("Waits for new records"))
+                            .hasSize(1);
+                });
+            }
+            browser.screenshot("two-instances");
             assertThat(browser.consoleErrors()).isEmpty();
         }
     }

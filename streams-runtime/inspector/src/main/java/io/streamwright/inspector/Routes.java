@@ -49,6 +49,7 @@ final class Routes implements AutoCloseable {
                         parameters.number("after", 0, Long.MAX_VALUE).orElse(0L)));
             case "/api/operators" -> views.call(() -> Response.json(OperatorCounts.of(instance.metrics())));
             case "/api/peers" -> Response.json(instance.peers());
+            case "/api/task-count" -> Response.json(instance.applicationTasks());
             case "/api/settings" -> Response.json(instance.settings());
             case "/api/topology" -> views.call(() -> Response.json(topology.get()));
             case "/api/topology.mmd" -> Response.text(instance.topology().toMermaid());

@@ -6,7 +6,7 @@
 //   refresh(status)   called at every poll while it is visible
 
 import {get} from './api.js';
-import {byId, element, patch, pill, setText} from './dom.js';
+import {byId, element, muted, patch, pill, setText} from './dom.js';
 import {clock} from './format.js';
 import * as data from './views/data.js';
 import * as errors from './views/errors.js';
@@ -51,11 +51,9 @@ async function poll() {
   try {
     lastStatus = await get('status');
     showHeader(lastStatus);
+    showShare(lastStatus.tasks, ...await Promise.all([get('task-count'), get('peers')]));
     VIEWS.forEach(each => each.observe?.(lastStatus));
     await view.refresh?.(lastStatus);
-    if (view === tasks) {
-      showPeers(await get('peers'));
-    }
     showBanner(problemOf(lastStatus), false);
   } catch (error) {
     const since = lastStatus ? ` since ${clock(lastStatus.timeMs)}` : '';
@@ -72,19 +70,24 @@ function problemOf({liveness, readiness, errors}) {
   return readiness.ok ? '' : `Not ready. ${readiness.reason}`;
 }
 
-function showHeader({applicationId, state, liveness, readiness, tasks, errors}) {
+function showHeader({applicationId, state, liveness, readiness, errors}) {
   document.title = `${applicationId} · Streamwright`;
   setText(byId('application'), applicationId);
-  setText(byId('task-count'), String(tasks.length));
   setText(byId('error-count'), errors.length > 0 ? String(errors.length) : '');
   const check = (name, {ok, reason}) => Object.assign(pill(ok ? 'good' : 'bad', ok ? name : `not ${name}`), {title: reason});
   patch(byId('health'), [pill(STATE_TONES[state] ?? 'warn', state), check('live', liveness), check('ready', readiness)]);
 }
 
-function showPeers(hosts) {
+/** Says which part of the application the page shows. Only instances with routed queries know each other's address. */
+function showShare(localTasks, total, hosts) {
+  const active = localTasks.filter(task => task.role === 'ACTIVE').length;
+  setText(byId('task-count'), active < total ? `${active} of ${total}` : String(localTasks.length));
+  const share = active < total
+    ? `This page shows one instance, with ${active} of the application's ${total} tasks. The rest are on other instances, or are being assigned.`
+    : '';
   const links = hosts.map(host => element('span', {}, ' ', element('a', {href: `http://${host}/#tasks`}, host)));
-  byId('peers').hidden = hosts.length === 0;
-  patch(byId('peers'), [element('span', {class: 'muted'}, 'Other instances:'), ...links]);
+  byId('peers').hidden = share === '' && hosts.length === 0;
+  patch(byId('peers'), [muted(hosts.length > 0 ? `${share} Other instances:` : share), ...links]);
 }
 
 function showBanner(text, isStale) {

@@ -1,7 +1,7 @@
 import {element, patch} from './dom.js';
 
 /**
- * A table that is updated in place. A column has a `title`, a `cell` function that returns a row's content, and
+ * A table that is updated in place. A column has a `title`, a `cell` function that returns a row's content given the row and all rows, and
  * optionally a CSS class `style` and a `sortBy` function that returns a number.
  */
 export class Table {
@@ -53,7 +53,7 @@ export class Table {
       const {key, sign} = this.#sorting;
       rows.sort((one, other) => sign * (key(one) - key(other)));
     }
-    const cells = row => this.#columns.map(column => element('td', {class: column.style ?? ''}, column.cell(row)));
+    const cells = row => this.#columns.map(column => element('td', {class: column.style ?? ''}, column.cell(row, rows)));
     patch(this.#body, rows.map(row => element('tr', {}, cells(row))));
   }
 }

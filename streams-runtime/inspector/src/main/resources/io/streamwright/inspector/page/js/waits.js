@@ -40,3 +40,18 @@ export function groupByWait(tasks) {
     .map(kind => ({...describeWait(kind), tasks: tasks.filter(task => task.waitingFor.kind === kind)}))
     .sort((one, other) => one.rank - other.rank);
 }
+
+const gists = new WeakMap();
+
+/** Returns the first of the tasks whose sentence says the same. Unless a task is in trouble, its numbers may differ. */
+export function firstAlike(task, tasks) {
+  return tasks.find(other => gistOf(other.waitingFor) === gistOf(task.waitingFor));
+}
+
+function gistOf(wait) {
+  if (!gists.has(wait)) {
+    const isTrouble = ['bad', 'warn'].includes(describeWait(wait.kind).tone);
+    gists.set(wait, isTrouble ? wait.sentence : wait.sentence.replace(/\d+/g, '0'));
+  }
+  return gists.get(wait);
+}

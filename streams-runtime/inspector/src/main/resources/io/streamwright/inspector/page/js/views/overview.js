@@ -8,7 +8,7 @@ import {Graph} from '../graph.js';
 import {Plot} from '../plot.js';
 import {loadTopology, refreshCounts} from '../topology.js';
 import {Viewport} from '../viewport.js';
-import {groupByWait} from '../waits.js';
+import {firstAlike, groupByWait} from '../waits.js';
 
 const HISTORY_MS = 15 * 60_000;
 const SENTENCES_PER_CAUSE = 2;
@@ -61,7 +61,7 @@ function showWaits(tasks) {
   const sentence = task => element('p', {}, element('strong', {}, `${task.id} `), task.waitingFor.sentence);
   const groups = groupByWait(tasks).map(({kind, label, tone, tasks: waiting}) => element('li', {},
     link('tasks', {kind}, {}, pill(tone, label), format.counted(waiting.length, 'task')),
-    waiting.slice(0, SENTENCES_PER_CAUSE).map(sentence)));
+    waiting.filter(task => firstAlike(task, waiting) === task).slice(0, SENTENCES_PER_CAUSE).map(sentence)));
   patch(byId('waits'), groups.length > 0 ? groups : [element('li', {}, muted('This instance has no tasks.'))]);
 }
 

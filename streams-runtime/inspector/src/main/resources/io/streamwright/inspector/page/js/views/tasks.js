@@ -4,7 +4,7 @@ import {byId, element, link, matches, patch, pill} from '../dom.js';
 import * as format from '../format.js';
 import {Rates} from '../rates.js';
 import {Table} from '../table.js';
-import {describeWait, groupByWait} from '../waits.js';
+import {describeWait, firstAlike, groupByWait} from '../waits.js';
 
 const rates = new Rates();
 const filter = byId('task-filter');
@@ -12,9 +12,10 @@ let status;
 let shownKind;
 
 const small = text => element('small', {}, text);
+const nameOf = task => (task.role === 'GLOBAL' ? 'global' : task.id);
 
 const table = new Table(byId('tasks'), [
-  {title: 'Task', cell: task => [element('strong', {}, task.role === 'GLOBAL' ? 'global' : task.id), small(threadOf(task))]},
+  {title: 'Task', cell: task => [element('strong', {}, nameOf(task)), small(threadOf(task))]},
   {title: 'State', cell: task => [format.words(task.state), task.role === 'STANDBY' ? small('standby') : null]},
   {
     title: 'Records',
@@ -80,9 +81,12 @@ function lastCommit({lastCommit: commit}) {
     : 'none';
 }
 
-function wait(task) {
+function wait(task, shown) {
   const {label, tone} = describeWait(task.waitingFor.kind);
-  return [pill(tone, label), task.waitingFor.sentence, ...task.restores.map(restore)];
+  const {sentence} = task.waitingFor;
+  const first = firstAlike(task, shown);
+  const text = first === task ? sentence : element('span', {class: 'muted', title: sentence}, `like ${nameOf(first)}`);
+  return [pill(tone, label), text, ...task.restores.map(restore)];
 }
 
 function restore({store, fraction, remainingMs}) {
