@@ -65,8 +65,22 @@ public interface OperatorWork {
         return Kind.CALL;
     }
 
+    /** Returns whether a step of the open transaction would not come again at once after a rewind. This holds only once for a step. */
+    default boolean isDelayedByRewind() {
+        return false;
+    }
+
     /** Called when the processor closes. */
     default void close() {}
+
+    /** State that passes to the next processor when the task rewinds for a skipped record. */
+    interface Lasting {
+        /** Called when the processor closes for such a rewind. */
+        void rewound();
+
+        /** Called when the processor closes for any other reason, or the task closes. */
+        void close();
+    }
 
     /** What work waits for, most telling last. */
     enum Kind {
@@ -147,6 +161,9 @@ public interface OperatorWork {
 
         /** Returns the object that this processor shares with its counterparts in the other tasks of the instance. */
         <T> T shared(Class<T> type, Supplier<T> factory);
+
+        /** Returns the state that the previous processor has left, or else a new one. */
+        <T extends Lasting> T lasting(Class<T> type, Supplier<T> factory);
 
         /** Returns the executor for blocking user code. The test driver runs that on the calling thread. */
         Executor blockingCalls();

@@ -420,7 +420,8 @@ final class RecordPipeline implements TransactionParticipant {
 
     /** Prepares the rewind that undoes a skipped record. */
     void rewindingToSkip() {
-        if (context.setbacks().rewindingToSkip(isInRecord)) {
+        context.work().rewindingToSkip(true);
+        if (context.setbacks().rewindingToSkip(isInRecord, context.work().isDelayedByRewind())) {
             budget.size.halve();
         }
         long maxBytes = budget.maxKeptInputBytes() / queues.all().size();

@@ -106,5 +106,11 @@ final class StepsBetweenRecords implements TransactionalState {
     @Override
     public void rewound() {
         uncommitted.clear();
+        work.rewindingToSkip(false);
+    }
+
+    @Override
+    public void closed() {
+        work.close();
     }
 }

@@ -326,11 +326,8 @@ public final class Task {
         Optional<RuntimeException> restart = RestartRequests.in(error);
         try {
             if (error instanceof RecordSkippedException) {
-                try {
-                    pipeline.rewindingToSkip();
-                } finally {
-                    transaction.abort(error, nowMs);
-                }
+                pipeline.rewindingToSkip();
+                transaction.abort(error, nowMs);
             } else if (Causes.of(error).anyMatch(RewindException.class::isInstance)) {
                 transaction.repeat(error, nowMs);
             } else if (call != null) {

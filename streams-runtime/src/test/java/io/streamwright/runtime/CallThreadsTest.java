@@ -3,8 +3,11 @@ package io.streamwright.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.base.Preconditions;
 import io.streamwright.StreamsBuilder;
+import io.streamwright.errors.LogAndContinueProcessingExceptionHandler;
 import io.streamwright.kstream.Async;
+import io.streamwright.kstream.KStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -49,6 +52,38 @@ final class CallThreadsTest {
 
             assertThat(app.awaitCaughtUp(AppHarness.LONG)).isTrue();
             assertThat(harness.read("out")).hasSize(20);
+        }
+    }
+
+    @Test
+    void recordsAreSkippedWhileBlockingCallsRun_onlyTheShutdownInterruptsThem() {
+        var interrupts = new AtomicInteger();
+        KStream<String, String> orders = builder.stream("in");
+        orders.to("out");
+        orders.peek((key, value) -> Preconditions.checkArgument(!key.endsWith("5")))
+                .mapValuesBlocking(
+                        (key, value) -> {
+                            calls.incrementAndGet();
+                            try {
+                                return new CompletableFuture<String>().get();
+                            } finally {
+                                interrupts.incrementAndGet();
+                            }
+                        },
+                        Async.<String, String>as("read"));
+        try (AppHarness harness = withInput(20)) {
+            var settings = harness.settings();
+            settings.put("errors.skip.scope", "record");
+            settings.put("processing.exception.handler", LogAndContinueProcessingExceptionHandler.class);
+            try (StreamsApp app = harness.app(builder.build(), settings)) {
+                app.start();
+                await().atMost(AppHarness.LONG)
+                        .until(() -> calls.get() >= 18 && harness.read("out").size() == 18);
+
+                assertThat(calls).hasValue(18);
+                assertThat(interrupts).hasValue(0);
+            }
+            await().atMost(AppHarness.LONG).until(() -> interrupts.get() == 18);
         }
     }
 

@@ -1,10 +1,11 @@
 package io.streamwright.task.fault;
 
 import com.google.common.base.Throwables;
-import io.streamwright.errors.StreamsException;
 import io.streamwright.processor.TaskId;
 import io.streamwright.task.rollback.TransactionalState;
 import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * What a task remembers of failed units of work, so that it gets past them when it repeats its transactions. A task has none
@@ -14,12 +15,17 @@ import org.apache.kafka.common.errors.RecordTooLargeException;
  * enough for input records, so none runs more than twice. Several results of one record or cache can fail with no commit
  * between them, and then the task's transactions shrink.
  *
+ * <p>A rewind is futile if the repetition fails again without being shorter or leaving more out, as when the failing result
+ * depends on the wall clock. After a few of those in a row, the transaction skips only the failing steps of its results.
+ *
  * <p>Confined to the task's thread.
  */
 public final class Setbacks implements TransactionalState {
     private static final int REWINDS_BEFORE_SHRINKING = 3;
-    private static final int MAX_FUTILE_REWINDS = 1_000;
+    private static final int MAX_FUTILE_REWINDS = 3;
+    private static final Logger LOG = LoggerFactory.getLogger(Setbacks.class);
 
+    private final TaskId task;
     private final Verdicts verdicts = new Verdicts();
     private final LargestWrite largestWrite = new LargestWrite();
     private final PoisonSearch search;
@@ -28,13 +34,21 @@ public final class Setbacks implements TransactionalState {
     private long finished;
 
     private long commitAt = Long.MAX_VALUE;
-    private int rewindsSinceCommit;
+
+    // These describe the rewinds for skips since the last commit.
+    private int usefulRewinds;
+    private int futileRewinds;
+    private long leastDone = Long.MAX_VALUE;
+    private int mostLeftOut;
+
+    private boolean hasWarned;
 
     /** Whether the timers before a record are firing. They count as part of it, so that no commit comes between. */
     private boolean isApproaching;
 
     /** Starts in a transaction that has finished this many input records. */
     public Setbacks(TaskId task, long finishedRecords) {
+        this.task = task;
         this.search = new PoisonSearch(task, verdicts);
         this.finished = finishedRecords;
     }
@@ -87,18 +101,30 @@ public final class Setbacks implements TransactionalState {
      *
      * @param isInRecord whether an input record was running. Otherwise the commit comes after the same work as now, so
      *     that the caches have the same updates, and a timer keeps its name
+     * @param delaysWork whether the repetition will lack some of the work, so that other units may fail in its place
      * @return whether the repetition should also be smaller
-     * @throws StreamsException if the units that fail never come again
      */
-    public boolean rewindingToSkip(boolean isInRecord) {
+    public boolean rewindingToSkip(boolean isInRecord, boolean delaysWork) {
         commitAt = Math.max(1, isInRecord ? done() + 1 : done());
-        if (++rewindsSinceCommit - verdicts.appliedCount() > MAX_FUTILE_REWINDS) {
-            rewindsSinceCommit = 0;
-            throw new StreamsException(
-                    "a failing result cannot be skipped, because it is another one after each rewind."
-                            + " Make the steps before it deterministic, or set errors.skip.scope to step");
+        if (delaysWork || done() < leastDone || verdicts.appliedCount() > mostLeftOut) {
+            leastDone = Math.min(leastDone, done());
+            mostLeftOut = verdicts.appliedCount();
+            futileRewinds = 0;
+            return ++usefulRewinds > REWINDS_BEFORE_SHRINKING;
         }
-        return rewindsSinceCommit > REWINDS_BEFORE_SHRINKING;
+        if (++futileRewinds == MAX_FUTILE_REWINDS && !hasWarned) {
+            hasWarned = true;
+            LOG.warn(
+                    "task {} skips only the failing step of a result, because the result differs after each rewind."
+                            + " To skip it whole, make the steps before it deterministic (logged once)",
+                    task);
+        }
+        return false;
+    }
+
+    /** Returns whether a rewind can be expected to undo a failing result or timer. */
+    public boolean canUndoResults() {
+        return futileRewinds < MAX_FUTILE_REWINDS;
     }
 
     /** Notes that the log has rejected the transaction, and returns whether the next attempt will differ. */
@@ -112,7 +138,9 @@ public final class Setbacks implements TransactionalState {
     @Override
     public void sealed() {
         commitAt = commitAt > done() ? commitAt - done() : Long.MAX_VALUE;
-        rewindsSinceCommit = 0;
+        usefulRewinds = 0;
+        futileRewinds = 0;
+        leastDone = Long.MAX_VALUE;
         finished = 0;
         isApproaching = false;
         verdicts.sealed();

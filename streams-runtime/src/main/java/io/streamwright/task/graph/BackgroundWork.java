@@ -4,13 +4,16 @@ import io.streamwright.task.time.NodeTime;
 import io.streamwright.topology.OperatorWork;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
 
@@ -21,6 +24,7 @@ import java.util.function.UnaryOperator;
  */
 public final class BackgroundWork {
     private final List<Registered> all = new ArrayList<>();
+    private final Map<GraphNode, OperatorWork.Lasting> lasting = new HashMap<>();
     private final AtomicBoolean isWaking = new AtomicBoolean();
 
     private SharedWork shared = new SharedWork(Runnable::run);
@@ -28,6 +32,7 @@ public final class BackgroundWork {
     private Function<NodeTime, LongPredicate> catchUps = node -> wallClockMs -> true;
     private Runnable onAdd = () -> {};
     private long results;
+    private boolean isRewindingToSkip;
 
     /**
      * Connects the work to its instance, before any processor is initialized.
@@ -73,6 +78,33 @@ public final class BackgroundWork {
 
     void remove(GraphNode node) {
         all.removeIf(registered -> registered.node.equals(node));
+        OperatorWork.Lasting state = lasting.get(node);
+        if (state != null && isRewindingToSkip) {
+            state.rewound();
+        } else if (state != null) {
+            lasting.remove(node);
+            state.close();
+        }
+    }
+
+    OperatorWork.Lasting lasting(GraphNode node, Supplier<? extends OperatorWork.Lasting> factory) {
+        return lasting.computeIfAbsent(node, any -> factory.get());
+    }
+
+    /** Sets whether processors that close leave their {@link OperatorWork.Lasting} state to the next ones. */
+    public void rewindingToSkip(boolean isRewinding) {
+        isRewindingToSkip = isRewinding;
+    }
+
+    /** See {@link OperatorWork#isDelayedByRewind}. */
+    public boolean isDelayedByRewind() {
+        return all.stream().anyMatch(registered -> registered.work.isDelayedByRewind());
+    }
+
+    /** Closes the state that is left if the task closes during a rewind. */
+    public void close() {
+        lasting.values().forEach(OperatorWork.Lasting::close);
+        lasting.clear();
     }
 
     /** Returns how many steps have continued an input record, as the results of calls do. */

@@ -203,6 +203,11 @@ final class WorkHost implements SinkDelivery.Services, StoredTimers.Times {
     }
 
     @Override
+    public <T extends OperatorWork.Lasting> T lasting(Class<T> type, Supplier<T> factory) {
+        return type.cast(task.work().lasting(node, factory));
+    }
+
+    @Override
     public Executor blockingCalls() {
         return task.work().shared().blockingCalls();
     }

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Invariant with {@code errors.skip.scope=record}: no transaction commits an effect of a skipped unit.</b> If the unit
  * has had none, only its advance of time is undone. Otherwise the task rewinds, and leaves the unit out when it comes again.
- * So no operator needs an undo of its own. {@link Cursor#effects} says what counts as an effect.
+ * So no operator needs an undo of its own. {@link Cursor#effects} says what counts as an effect. A result that
+ * {@linkplain Setbacks#canUndoResults never comes again} cannot be left out, so only its failing step is skipped.
  *
  * <p>Confined to the task's thread.
  */
@@ -94,7 +95,8 @@ public final class WorkUnits {
             return;
         }
         int largestBefore = setbacks == null ? 0 : setbacks.largestWrite().sizeBytes();
-        run(id, EarlierEffects.LASTING, maySkipWhole && faults.skipsWholeRecords(), () -> {
+        boolean isWhole = maySkipWhole && faults.skipsWholeRecords() && (setbacks == null || setbacks.canUndoResults());
+        run(id, EarlierEffects.LASTING, isWhole, () -> {
             try {
                 work.run();
             } catch (Exception e) { // also checked ones, which other languages throw undeclared

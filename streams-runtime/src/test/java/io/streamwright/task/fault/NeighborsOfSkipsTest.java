@@ -11,11 +11,13 @@ import com.google.common.reflect.Reflection;
 import io.streamwright.KeyValue;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.kstream.Async;
+import io.streamwright.kstream.Consumed;
 import io.streamwright.kstream.Delayed;
 import io.streamwright.kstream.EmitStrategy;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Materialized;
+import io.streamwright.kstream.SessionWindows;
 import io.streamwright.kstream.Suppressed;
 import io.streamwright.kstream.TimeWindows;
 import io.streamwright.kstream.Windowed;
@@ -28,6 +30,7 @@ import io.streamwright.state.Stores;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -36,6 +39,8 @@ import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.common.utils.Bytes;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** What is skipped changes nothing for the records and results around it. */
 class NeighborsOfSkipsTest {
@@ -98,6 +103,59 @@ class NeighborsOfSkipsTest {
                 .toStream());
 
         assertThat(outputWithOneDeadLetter("ann=bad@0", "bob=1@5000")).isEmpty();
+    }
+
+    @Test
+    void sessionHasAnotherTimeAfterEachRewind_onlyItsFailingStepIsSkipped() {
+        failAfterOutput(
+                builder.stream("clicks", Consumed.<String, String>with((record, time) -> runs.incrementAndGet()))
+                        .groupByKey()
+                        .windowedBy(SessionWindows.ofInactivityGapWithNoGrace(ofSeconds(1)))
+                        .reduce(SkippingApp::sum)
+                        .toStream((window, value) -> window.key()));
+
+        try (var app = new SkippingApp(builder, "record")) {
+            var clicks = app.driver.createInputTopic("clicks", new StringSerializer(), new StringSerializer());
+            clicks.pipeInput("ann", "bad");
+            clicks.pipeInput("bob", "1");
+
+            assertThat(app.read("out")).containsExactly("ann=bad", "bob=1");
+            assertThat(app.deadLetters()).containsExactly("ann=bad derived kept -");
+            assertThat(app.handlerCalls).isEqualTo(5);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void resultsHaveOtherKeysAfterEachRewind_taskGoesOn(Holder holder) {
+        failAfterOutput(holder.behind(in, builder));
+        List<String> input = List.of("ann=bad@0", "bob=2@0", "cat=bad@1", "end=0@5000");
+
+        try (var app = new SkippingApp(builder, "record", Map.of("default.key.serde", NumberedKeys.class))) {
+            app.driver.commitByHand();
+            input.forEach(app::pipe);
+            for (int commit = 0; commit < 5; commit++) { // a call starts after one, and its result needs another
+                app.driver.commit();
+            }
+
+            assertThat(app.deadLetters()).hasSize(2);
+            assertThat(app.read("out"))
+                    .filteredOn(result -> result.startsWith("bob"))
+                    .hasSize(1);
+            assertThat(app.handlerCalls).isLessThan(20);
+        }
+    }
+
+    /** Reads another key from the input each time. */
+    public static final class NumberedKeys extends Serdes.WrapperSerde<String> {
+        private static final AtomicInteger READS = new AtomicInteger();
+
+        public NumberedKeys() {
+            super(
+                    new StringSerializer(),
+                    (topic, bytes) ->
+                            new String(bytes, UTF_8) + (topic.equals("in") ? "-" + READS.incrementAndGet() : ""));
+        }
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.streamwright.dsl.operator.async;
 import com.google.common.base.Ascii;
 import com.google.common.base.Throwables;
 import com.google.common.primitives.Longs;
+import io.streamwright.dsl.operator.async.Attempts.Stage;
 import io.streamwright.dsl.operator.async.PendingRecords.Entry;
 import io.streamwright.errors.ErrorCategory;
 import io.streamwright.errors.StreamsException;
@@ -18,6 +19,7 @@ import io.streamwright.topology.RawInput;
 import io.streamwright.topology.Tracer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
@@ -56,13 +58,15 @@ final class CallScheduler<K extends @Nullable Object, V extends @Nullable Object
     private final PendingRecords pending;
     private final CommitGate gate;
     private final CallLimits limits;
-    private final CallLimits.Account account;
-    private final RunningCalls running;
+    private final TaskCalls calls;
 
-    private final Deque<Entry> ready = new ArrayDeque<>();
-    private final Queue<Entry> inBackoff =
+    private final Deque<Attempts> ready = new ArrayDeque<>();
+    private final Queue<Attempts> inBackoff =
             new PriorityQueue<>((one, other) -> Long.signum(one.readyNanos - other.readyNanos));
-    private final Deque<Entry> finished = new ArrayDeque<>();
+
+    /** Records that have lost a result come first and commit together, so that further skips cannot starve them. */
+    private final Queue<Attempts> finished = new PriorityQueue<>(
+            Comparator.comparing((Attempts one) -> !one.hasLostResult).thenComparingLong(one -> one.finishOrder));
 
     private long nextWarningNanos;
 
@@ -72,16 +76,17 @@ final class CallScheduler<K extends @Nullable Object, V extends @Nullable Object
         this.context = context;
         this.host = OperatorNotes.of(context).host();
         this.codec = new RecordCodec<>(context, operator);
-        this.pending = new PendingRecords(context.getStateStore(operator.store()));
+        this.pending = new PendingRecords(
+                context.getStateStore(operator.store()),
+                row -> host.skipsWholeRecords() ? row.callId(options.hasIdempotencyKey()) : null);
         long nowNanos = host.nanoTime();
         List<Entry> stored = pending.load(nowNanos);
         this.gate = new CommitGate(pending.nextSequence());
-        stored.forEach(first -> becomeReady(first, nowNanos));
         this.limits =
                 host.shared(CallLimits.class, () -> new CallLimits(options.concurrency(), options.rate(), nowNanos));
-        this.account = limits.open(host::wake);
-        this.running = new RunningCalls(limits, host::wake, options.timeout());
+        this.calls = host.lasting(TaskCalls.class, () -> new TaskCalls(limits, host::wake, options.timeout()));
         this.nextWarningNanos = nowNanos;
+        stored.forEach(first -> becomeReady(first, nowNanos));
     }
 
     void add(Record<K, V> record) {
@@ -94,8 +99,17 @@ final class CallScheduler<K extends @Nullable Object, V extends @Nullable Object
 
     private void becomeReady(@Nullable Entry entry, long nowNanos) {
         if (entry != null && !(options.hasIdempotencyKey() && gate.hold(entry))) {
-            entry.readyNanos = nowNanos;
-            ready.add(entry);
+            entry.attempts = calls.claim(entry, gate.isCommitted(entry), nowNanos);
+            enqueue(entry.attempts);
+        }
+    }
+
+    private void enqueue(Attempts attempts) {
+        switch (attempts.stage) {
+            case READY -> ready.add(attempts);
+            case BACKOFF -> inBackoff.add(attempts);
+            case FINISHED -> finished.add(attempts);
+            case RUNNING, SPENT -> {}
         }
     }
 
@@ -109,15 +123,15 @@ final class CallScheduler<K extends @Nullable Object, V extends @Nullable Object
 
     @Override
     public long untilDueMs() {
-        if (pending.size() == 0) {
+        if (pending.size() == 0 && calls.running.isEmpty()) {
             return NEVER;
         }
         long nowNanos = host.nanoTime();
         long nanos = Longs.min(
-                finished.isEmpty() ? running.untilEndNanos(nowNanos) : 0,
+                finished.isEmpty() ? calls.running.untilEndNanos(nowNanos) : 0,
                 inBackoff.isEmpty() ? NEVER : inBackoff.element().readyNanos - nowNanos,
                 untilCommitRequestNanos(nowNanos),
-                Math.max(untilBatchNanos(nowNanos), account.untilStartNanos(nowNanos)));
+                Math.max(untilBatchNanos(nowNanos), calls.account.untilStartNanos(nowNanos)));
         return nanos == NEVER ? NEVER : nanos <= 0 ? 0 : TimeUnit.NANOSECONDS.toMillis(nanos - 1) + 1;
     }
 
@@ -127,7 +141,7 @@ final class CallScheduler<K extends @Nullable Object, V extends @Nullable Object
 
     /** Returns when the next batch is full, can grow no more, or has waited long enough. */
     private long untilBatchNanos(long nowNanos) {
-        Entry first = ready.peek();
+        Attempts first = ready.peek();
         if (first == null) {
             return NEVER;
         }
@@ -138,10 +152,11 @@ final class CallScheduler<K extends @Nullable Object, V extends @Nullable Object
     @Override
     public @Nullable Step poll() {
         long nowNanos = host.nanoTime();
-        for (var call = running.poll(nowNanos); call != null; call = running.poll(nowNanos)) {
+        for (var call = calls.running.poll(nowNanos); call != null; call = calls.running.poll(nowNanos)) {
             ended(call, nowNanos);
         }
         while (!inBackoff.isEmpty() && inBackoff.element().readyNanos - nowNanos <= 0) {
+            inBackoff.element().stage = Stage.READY;
             ready.add(inBackoff.remove());
         }
         if (untilCommitRequestNanos(nowNanos) <= 0) {
@@ -149,28 +164,29 @@ final class CallScheduler<K extends @Nullable Object, V extends @Nullable Object
             context.commit();
         }
         startCalls(nowNanos);
-        Entry next = finished.poll();
+        Attempts next = finished.poll();
         return next == null ? null : finish(next, nowNanos);
     }
 
     private void startCalls(long nowNanos) {
         while (untilBatchNanos(nowNanos) <= 0) {
-            if (!account.tryStart(Math.max(1, ready.size() / operator.batchSize()), nowNanos)) {
+            if (!calls.account.tryStart(Math.max(1, ready.size() / operator.batchSize()), nowNanos)) {
                 return;
             }
-            List<Entry> batch = new ArrayList<>();
+            List<Attempts> batch = new ArrayList<>();
             int size = operator.batchSize();
             while (!ready.isEmpty() && batch.size() < Math.min(size, ready.element().maxBatch)) {
                 size = Math.min(size, ready.element().maxBatch);
-                ready.element().attempts++;
+                ready.element().count++;
+                ready.element().stage = Stage.RUNNING;
                 batch.add(ready.remove());
             }
             start(batch, nowNanos);
         }
-        account.giveUp();
+        calls.account.giveUp();
     }
 
-    private void start(List<Entry> batch, long nowNanos) {
+    private void start(List<Attempts> batch, long nowNanos) {
         Call.Starter starter;
         try {
             starter = starterOf(batch);
@@ -178,17 +194,18 @@ final class CallScheduler<K extends @Nullable Object, V extends @Nullable Object
             limits.release();
             throw e;
         }
-        running.start(batch, nowNanos, starter);
+        calls.running.start(batch, nowNanos, starter);
     }
 
     /** A failure of the store or an outage of a serde is thrown: it concerns the task, and must not use up the call's attempts. */
-    private Call.Starter starterOf(List<Entry> batch) {
-        List<PendingRow> rows = batch.stream().map(pending::read).toList();
+    private Call.Starter starterOf(List<Attempts> batch) {
+        List<PendingRow> rows =
+                batch.stream().map(one -> pending.read(one.entry)).toList();
         try {
-            List<AsyncCall<K, V>> calls = IntStream.range(0, rows.size())
-                    .mapToObj(index -> codec.call(rows.get(index), batch.get(index).attempts))
+            List<AsyncCall<K, V>> arguments = IntStream.range(0, rows.size())
+                    .mapToObj(index -> codec.call(rows.get(index), batch.get(index).count))
                     .toList();
-            return outcome -> callerFor(rows).start(calls, host.blockingCalls(), outcome);
+            return outcome -> callerFor(rows).start(arguments, host.blockingCalls(), outcome);
         } catch (Exception unreadable) { // also checked ones, which other languages throw undeclared
             if (ownCategory(unreadable)
                     .filter(category -> category != ErrorCategory.ABORTABLE)
@@ -212,22 +229,26 @@ final class CallScheduler<K extends @Nullable Object, V extends @Nullable Object
     }
 
     private void ended(RunningCalls.Ended call, long nowNanos) {
-        List<Entry> records = call.records();
+        List<Attempts> records = call.records();
         Throwable failure = call.failure();
         boolean repeats = failure != null && isRetriable(failure);
         for (int index = 0; index < records.size(); index++) {
-            Entry entry = records.get(index);
-            entry.failure = failure;
+            Attempts attempts = records.get(index);
+            attempts.failure = failure;
             if (failure == null) {
-                entry.result = call.results().get(index);
-                finished.add(entry);
-            } else if (repeats && entry.attempts < options.maxAttempts()) {
-                retry(entry, failure, nowNanos);
+                attempts.result = call.results().get(index);
+                calls.finished(attempts);
+            } else if (repeats && attempts.count < options.maxAttempts()) {
+                backOff(attempts, failure, nowNanos);
             } else if (!repeats && records.size() > 1) {
-                entry.maxBatch = records.size() / 2; // until the record that causes it is alone
-                becomeReady(entry, nowNanos);
+                attempts.maxBatch = records.size() / 2; // until the record that causes it is alone
+                attempts.readyNanos = nowNanos;
+                attempts.stage = Stage.READY;
             } else {
-                finished.add(entry);
+                calls.finished(attempts);
+            }
+            if (!attempts.isUnclaimed) {
+                enqueue(attempts);
             }
         }
     }
@@ -245,30 +266,36 @@ final class CallScheduler<K extends @Nullable Object, V extends @Nullable Object
                 .findFirst();
     }
 
-    private void retry(Entry entry, Throwable failure, long nowNanos) {
-        long backoffNanos = options.backoff(entry.attempts).toNanos();
+    private void backOff(Attempts attempts, Throwable failure, long nowNanos) {
+        long backoffNanos = options.backoff(attempts.count).toNanos();
         // Up to a fifth less, so that the calls that failed together are not repeated together.
-        entry.readyNanos = nowNanos + backoffNanos - backoffNanos / 80 * (entry.sequence % 17);
-        inBackoff.add(entry);
+        attempts.readyNanos = nowNanos + backoffNanos - backoffNanos / 80 * (attempts.entry.sequence % 17);
+        attempts.stage = Stage.BACKOFF;
         if (nowNanos - nextWarningNanos >= 0) {
             nextWarningNanos = nowNanos + WARNING_INTERVAL_NANOS;
             LOG.warn(
                     "task {} repeats a call of operator {} after attempt {}; pending={} (logged once a minute): {}",
                     context.taskId(),
                     operator.name(),
-                    entry.attempts,
+                    attempts.count,
                     pending.size(),
                     failure.toString());
         }
     }
 
-    private Step finish(Entry entry, long nowNanos) {
+    private Step finish(Attempts attempts, long nowNanos) {
+        Entry entry = attempts.entry;
         PendingRow row = pending.read(entry);
         RawInput input = pending.inputOf(row);
         Derivation derivation = row.derivationOfResult(operator.store());
         becomeReady(pending.remove(entry), nowNanos);
-        Throwable failure = entry.failure;
-        Runnable action = () -> forward(row, entry.result);
+        Throwable failure = attempts.failure;
+        Object result = attempts.result;
+        Runnable action = () -> forward(row, result);
+        calls.forwarded(attempts);
+        if (calls.isFull() || (attempts.hasLostResult && (finished.isEmpty() || !finished.element().hasLostResult))) {
+            context.commit();
+        }
         if (failure == null) {
             return new Step(row.identity(), row.timestamp(), input, null, action, null, derivation, null);
         }
@@ -330,11 +357,13 @@ final class CallScheduler<K extends @Nullable Object, V extends @Nullable Object
     public void beforeCommit() {
         pending.inputs().deleteUnused(host::expectsRecordsOf);
         pending.storeAll();
+        calls.sealed();
         gate.sealed(pending.nextSequence());
     }
 
     @Override
     public void afterCommit() {
+        calls.committed();
         gate.committed(entry -> becomeReady(entry, entry.sinceNanos)); // that wait counts towards the wait of a batch
     }
 
@@ -356,7 +385,9 @@ final class CallScheduler<K extends @Nullable Object, V extends @Nullable Object
                 .map(oldest -> "has " + pending.size() + " pending " + (pending.size() == 1 ? "call" : "calls")
                         + (takesInput() ? "" : " and takes no more input") + "; key " + keyOf(oldest) + " has waited "
                         + TimeUnit.NANOSECONDS.toMillis(nowNanos - oldest.sinceNanos) + " ms"
-                        + (oldest.failure == null ? "" : ", and its last attempt ended with " + oldest.failure)
+                        + (oldest.attempts == null || oldest.attempts.failure == null
+                                ? ""
+                                : ", and its last attempt ended with " + oldest.attempts.failure)
                         + describeAbandoned());
     }
 
@@ -378,8 +409,7 @@ final class CallScheduler<K extends @Nullable Object, V extends @Nullable Object
     }
 
     @Override
-    public void close() {
-        account.close();
-        running.close();
+    public boolean isDelayedByRewind() {
+        return calls.wouldLoseResult(gate::isCommitted);
     }
 }

@@ -35,7 +35,11 @@ final class CommitGate {
 
     /** Holds a record unless it is committed, and returns whether it did. */
     boolean hold(Entry entry) {
-        return entry.sequence >= committedEnd && held.add(entry);
+        return !isCommitted(entry) && held.add(entry);
+    }
+
+    boolean isCommitted(Entry entry) {
+        return entry.sequence < committedEnd;
     }
 
     /** Returns when to request a commit. An operator that is full gains nothing by waiting, unless it has calls to make. */

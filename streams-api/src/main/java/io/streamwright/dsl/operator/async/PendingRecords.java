@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.ObjIntConsumer;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,7 @@ final class PendingRecords {
     private static final long MAX_UNSTORED_BYTES = 1 << 20;
 
     private final KeyValueStore<Integer, byte[]> store;
+    private final Function<PendingRow, @Nullable Object> callIds;
     private final NumberedRows rows;
     private final PendingInputs inputs;
     private final Set<Entry> all = new LinkedHashSet<>();
@@ -43,7 +45,8 @@ final class PendingRecords {
     private long nextSequence;
     private long unstoredBytes;
 
-    PendingRecords(KeyValueStore<Integer, byte[]> store) {
+    PendingRecords(KeyValueStore<Integer, byte[]> store, Function<PendingRow, @Nullable Object> callIds) {
+        this.callIds = callIds;
         this.store = store;
         this.rows = new NumberedRows(store::get, store::put);
         this.inputs = new PendingInputs(rows);
@@ -57,7 +60,7 @@ final class PendingRecords {
                 inputs.load(row, number);
             } else {
                 PendingRow record = PendingRow.decode(row);
-                var entry = new Entry(record, record.input() == null, nowNanos);
+                var entry = new Entry(record, callIds.apply(record), record.input() == null, nowNanos);
                 entry.number = number;
                 stored.add(entry);
             }
@@ -86,7 +89,7 @@ final class PendingRecords {
     /** Adds a record, and returns it if it is the first of its key; otherwise null. */
     @Nullable
     Entry add(PendingRow row, long nowNanos) {
-        var entry = new Entry(row, row.keepsInputApart(), nowNanos);
+        var entry = new Entry(row, callIds.apply(row), row.keepsInputApart(), nowNanos);
         if (entry.inputApart != null) {
             inputs.addIfAbsent(entry.inputApart, requireNonNull(row.input()));
         }
@@ -137,6 +140,7 @@ final class PendingRecords {
         if (entry.bytes != null) {
             unstored.remove(entry);
             unstoredBytes -= entry.bytes.length;
+            entry.bytes = null;
         } else {
             rows.remove(entry.number);
         }
@@ -174,25 +178,21 @@ final class PendingRecords {
                 : timestamps.elementSet().first();
     }
 
-    /** A pending record, with the state of its attempts. */
+    /** A pending record. */
     static final class Entry {
         final long sequence;
-        final long sinceNanos;
+        final @Nullable Bytes key;
 
-        int attempts;
-        /** When the record became ready for a call, or will after its backoff. */
-        long readyNanos;
-        /** The largest batch that it may be part of. */
-        int maxBatch = Integer.MAX_VALUE;
+        /** See {@link PendingRow#callId}; null if the task does not rewind for skips. */
+        final @Nullable Object callId;
 
+        long sinceNanos;
+
+        /** Null until the record may be called. */
         @Nullable
-        Object result;
-
-        @Nullable
-        Throwable failure;
+        Attempts attempts;
 
         private final long timestamp;
-        private final @Nullable Bytes key;
         /** Null if the record's own row has its input. */
         private final @Nullable InputId inputApart;
         /** Null once it is stored under its number. */
@@ -201,7 +201,8 @@ final class PendingRecords {
         private int number;
         private @Nullable Entry next;
 
-        private Entry(PendingRow row, boolean keepsInputApart, long nowNanos) {
+        private Entry(PendingRow row, @Nullable Object callId, boolean keepsInputApart, long nowNanos) {
+            this.callId = callId;
             this.sequence = row.sequence();
             this.timestamp = row.timestamp();
             byte[] keyBytes = row.content().key();

@@ -169,6 +169,18 @@ record PendingRow(
                 inputId.partition(), inputId.offset(), path, ordinal, timestamp, Bytes.wrap(content.key()));
     }
 
+    /** Returns a hash of the record's origin and of all that its function sees, by which it finds its call after a rollback. */
+    Object callId(boolean hasIdempotencyKey) {
+        ByteArrayDataOutput out = ByteStreams.newDataOutput(64 + content.sizeBytes());
+        writePosition(out, inputId);
+        out.writeLong(inputId.offset() < 0 ? timestamp : 0);
+        out.writeLong(derivation == null ? sequence : derivation.path());
+        out.writeInt(ordinal);
+        out.writeLong(hasIdempotencyKey ? sequence : 0); // such a record is committed before its call
+        content.withHeaders(serdeHeaders).write(out);
+        return Hashing.murmur3_128().hashBytes(out.toByteArray());
+    }
+
     /** Returns the derivation of the record's result; null if the record has none to continue. */
     @Nullable
     Derivation derivationOfResult(String operator) {

@@ -2,7 +2,6 @@ package io.streamwright.dsl.operator.async;
 
 import static java.util.Objects.requireNonNull;
 
-import io.streamwright.dsl.operator.async.PendingRecords.Entry;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -12,6 +11,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +25,7 @@ final class RunningCalls {
     private final Duration timeout;
 
     /** In the order of their deadlines. */
-    private final Map<Call, List<Entry>> running = new LinkedHashMap<>();
+    private final Map<Call, List<Attempts>> running = new LinkedHashMap<>();
 
     private final Queue<Ended> ended = new ConcurrentLinkedQueue<>();
 
@@ -36,7 +36,7 @@ final class RunningCalls {
     }
 
     /** Starts a call, for which the task has taken a permit. */
-    void start(List<Entry> records, long nowNanos, Call.Starter starter) {
+    void start(List<Attempts> records, long nowNanos, Call.Starter starter) {
         var call = new Call(limits, nowNanos + timeout.toNanos());
         running.put(call, records);
         call.start(starter, (results, failure) -> {
@@ -47,7 +47,7 @@ final class RunningCalls {
     }
 
     private static @Nullable Throwable failureOf(
-            List<Entry> records, @Nullable List<?> results, @Nullable Throwable failure) {
+            List<Attempts> records, @Nullable List<?> results, @Nullable Throwable failure) {
         Throwable cause = failure;
         while ((cause instanceof CompletionException || cause instanceof ExecutionException)
                 && cause.getCause() != null) {
@@ -90,14 +90,21 @@ final class RunningCalls {
         return new Ended(call, requireNonNull(running.remove(call)), List.of(), failure);
     }
 
-    void close() {
-        running.keySet().forEach(Call::abandon);
+    boolean isEmpty() {
+        return running.isEmpty();
+    }
+
+    /** Stops waiting for some calls. One that is just ending is still reported. */
+    void abandonIf(Predicate<List<Attempts>> isNeedless) {
+        running.entrySet()
+                .removeIf(call ->
+                        isNeedless.test(call.getValue()) && call.getKey().abandon());
     }
 
     /** The end of a call, which has either one result for each record or a failure. */
     record Ended(
             Call call,
-            List<Entry> records,
+            List<Attempts> records,
             List<?> results,
             @Nullable Throwable failure) {}
 }
