@@ -280,8 +280,13 @@ final class Disturbances {
         after(downMs, () -> start(instance));
     }
 
+    /** A real start repeats its lookups in the application's own topics, so this one waits for them. */
     private void start(SimulatedInstance instance) {
-        if (!instance.isUp()) {
+        if (cluster.partitions().stream()
+                .anyMatch(
+                        partition -> partition.name().topic().contains("-streamwright-") && !partition.isWritable())) {
+            after(250, () -> start(instance));
+        } else if (!instance.isUp()) {
             note(instance + " starts");
             instance.start();
         }
