@@ -18,6 +18,7 @@ import io.streamwright.reset.stopped.GrownInput;
 import io.streamwright.reset.stopped.History;
 import io.streamwright.reset.stopped.Origin;
 import io.streamwright.reset.stopped.Preflight;
+import io.streamwright.reset.stopped.Question;
 import io.streamwright.reset.stopped.ReplayLedger;
 import io.streamwright.reset.stopped.StoppedApplication;
 import io.streamwright.runtime.deployment.DeploymentTopic;
@@ -159,13 +160,16 @@ public final class DeadLetterQueue {
         if (total == 0) {
             return 0;
         }
-        new TopicCreation(application.log().topics(), settings.topicSettings())
-                .createIfMissing(LedgerTopic.specFor(application.id(), settings.topicSettings()));
+        Map<String, String> common = DeploymentTopic.of(application.log(), application.id())
+                .topics()
+                .map(recorded -> recorded.commonWith(settings))
+                .orElse(settings.topicSettings());
+        new TopicCreation(application.log().topics(), common)
+                .createIfMissing(LedgerTopic.specFor(application.id(), common));
         if (!scan.ledger().isCurrent(application.log().topics())) {
             throw new ProducerFencedException("the replay ledger has entries that were not read");
         }
-        long position = History.noteLedger(writer, application, settings.topicSettings())
-                .end();
+        long position = History.noteLedger(writer, application, common).end();
         var batch = new Batch(
                 writer,
                 scan.ledger(),
@@ -224,6 +228,12 @@ public final class DeadLetterQueue {
 
         if (!topics.isEmpty()) {
             ReplayLedger.needToReplay(check, topics);
+            topics.stream()
+                    .flatMap(source -> scan.otherApplications(source).stream())
+                    .distinct()
+                    .flatMap(other -> History.ifAllowed(application.log(), other).flatMap(History::gap).stream())
+                    .forEach(gap ->
+                            check.ask(Question.LOST_HISTORY, gap + ". If it has replayed none of these records"));
         }
         check.conclude();
         Set<TopicPartition> missing = Sets.difference(sources.elementSet(), application.partitionsOf(topics));

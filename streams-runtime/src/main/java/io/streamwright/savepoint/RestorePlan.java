@@ -157,8 +157,12 @@ final class RestorePlan {
         Optional<String> refusal =
                 own.refusalOf(again, isOwnState() ? Optional.of(positionIn(own.history())) : Optional.empty());
         if (refusal.isEmpty() && isSameLog && !isOwnState()) {
-            refusal = ReplayLedger.ofOther(target.log(), manifest.applicationId())
-                    .flatMap(saved -> saved.refusalOf(again, Optional.of(positionIn(saved.history()))));
+            Optional<ReplayLedger> ofSavepoint = ReplayLedger.ofOther(target.log(), manifest.applicationId());
+            refusal = ofSavepoint.flatMap(saved -> saved.refusalOf(again, Optional.of(positionIn(saved.history()))));
+            ofSavepoint
+                    .flatMap(saved -> saved.history().gap())
+                    .ifPresent(gap ->
+                            check.ask(Question.LOST_HISTORY, gap + ". If no input is read again that was replayed"));
         }
         refusal.or(() -> ReplayLedger.refusalByOthers(target, again)).ifPresent(check::refuse);
     }

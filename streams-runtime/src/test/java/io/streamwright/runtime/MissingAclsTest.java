@@ -34,6 +34,7 @@ import io.streamwright.log.simulated.RestrictedLog;
 import io.streamwright.replay.DeadLetterQueue;
 import io.streamwright.reset.ApplicationReset;
 import io.streamwright.reset.StartingPoint;
+import io.streamwright.runtime.deployment.LedgerTopic;
 import io.streamwright.savepoint.Rescaling;
 import io.streamwright.savepoint.RestoreOptions;
 import io.streamwright.savepoint.Savepoint;
@@ -260,6 +261,8 @@ final class MissingAclsTest {
                     new AppHarness(home, Logs.installed(), broker.broker().address())) {
                 harness = opened;
                 Stream.of("in-", "out-", "dead-").forEach(kind -> harness.createTopic(kind + id, 1));
+                // The ACLs of a topic cannot be read before it exists.
+                harness.log().topics().create(LedgerTopic.specFor(id, Map.of()));
                 write("100"); // become dead letters
                 Throwable refusal = catchThrowable(() -> addOneAndCheck(user()));
                 if (refusal != null) {

@@ -174,6 +174,15 @@ final class ReplayHistoryTest {
     }
 
     @Test
+    void ledgerOfAnotherApplicationIsDeleted_itsCopyIsNotRepeated() throws InterruptedException {
+        play(false, "save fail replay forgetLedger");
+        var other = new SummingApp(harness, "other", "in", "dead", false);
+
+        assertThatThrownBy(() -> Savepoints.of(other.settings).restore(saved(1), RestoreOptions.defaults()))
+                .hasMessageContainingAll(LEDGER, "--accept lost-history");
+    }
+
+    @Test
     void recordFailsOnlyInAnotherApplication_isLeftOutWithTheReason() throws InterruptedException {
         play(false, "fix fail");
         new SummingApp(harness, "other", "in", "dead", false).run();

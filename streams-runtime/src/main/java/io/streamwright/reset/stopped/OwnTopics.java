@@ -59,7 +59,10 @@ public record OwnTopics(
             Set<String> inputs) {
         String id = application.id();
         var others = new Others(application.log(), id);
-        boolean hasRun = !consumed.isEmpty() || others.topics.contains(DeploymentTopic.nameFor(id));
+        boolean hasRun = !consumed.isEmpty()
+                || recorded.isComplete()
+                || !recorded.internal().isEmpty()
+                || !deployment.stores().isEmpty();
         boolean listsChangelogs =
                 recorded.isComplete() || deployment.stores().values().stream().anyMatch(StoreRecord::hasOwnChangelog);
         var found = new OwnTopics(new TreeSet<>(), new TreeSet<>(), new TreeMap<>(), new TreeMap<>());
