@@ -12,9 +12,11 @@ import io.streamwright.log.LogRecord;
 import io.streamwright.log.Logs;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.client.DeadLetterHeaders;
+import io.streamwright.log.simulated.RestrictedLog;
 import io.streamwright.replay.DeadLetter;
 import io.streamwright.replay.DeadLetterQueue;
 import io.streamwright.reset.ApplicationReset;
+import io.streamwright.reset.DisturbedReset;
 import io.streamwright.reset.StartingPoint;
 import io.streamwright.reset.stopped.History;
 import io.streamwright.reset.stopped.StoppedApplication;
@@ -29,7 +31,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
+import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.junit.jupiter.api.AfterEach;
@@ -151,6 +156,18 @@ class ReleasedHistoryTest {
 
         assertThat(statuses()).containsOnlyOnce(WAITING);
         assertThatThrownBy(this::countReplayable).hasMessageContaining("--accept lost-history");
+    }
+
+    @Test
+    void otherApplicationMayReadOnlyTheLedger_itsResetAsksAboutTheCopy() {
+        var other = new Properties();
+        other.putAll(settings);
+        other.put("application.id", "other");
+        var user = new RestrictedLog().without(DeploymentTopic.nameFor(ID)::equals, AclOperation.READ);
+        ApplicationReset reset = ApplicationReset.of(other).reading(Set.of("payments"), StartingPoint.earliest());
+
+        assertThatThrownBy(() -> DisturbedReset.run(reset, other, user.around(Logs.installed()), true))
+                .hasMessageContaining("--accept-replayed");
     }
 
     private static Header header(String name, Object value) {

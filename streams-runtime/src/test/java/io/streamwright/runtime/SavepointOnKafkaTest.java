@@ -124,7 +124,7 @@ final class SavepointOnKafkaTest {
     }
 
     @Test
-    void ledgerIsDeletedAfterAReset_replayIsRefused(@TempDir Path directory) throws InterruptedException {
+    void historyIsDeletedAfterAReset_replayIsRefused(@TempDir Path directory) throws InterruptedException {
         try (var kafka =
                 new AppHarness(directory, Logs.installed(), KafkaBroker.shared().address())) {
             kafka.createTopic(input, PARTITIONS);

@@ -109,6 +109,14 @@ public final class History {
         }
     }
 
+    /** Creates an empty history, in place of one that this user may not read. */
+    History(StoppedApplication application) {
+        this.application = application;
+        this.intermediate = Set.of();
+        this.id = "";
+        this.end = FIRST_POSITION;
+    }
+
     /** Reads an application's history, which is empty if it is missing or the ACLs hide it. */
     public static History of(LogClient log, String applicationId) {
         return new History(new StoppedApplication(applicationId, log), Set.of());
@@ -225,13 +233,13 @@ public final class History {
     }
 
     /** Returns a finding unless this is the history that a dead letter names, and it is whole. */
-    public Optional<String> doubtAbout(DeadLetterHeaders letter) {
-        long formerReset = resetsByFormerId.getOrDefault(letter.text(DeadLetterHeaders.DEPLOYMENT), Rewind.NO_ENTRY);
-        if (!isNamedBy(letter) && rewinds.higherKey(formerReset) == null) {
+    public Optional<String> doubtAbout(DeadLetterHeaders headers) {
+        long formerReset = resetsByFormerId.getOrDefault(headers.text(DeadLetterHeaders.DEPLOYMENT), Rewind.NO_ENTRY);
+        if (!isNamedBy(headers) && rewinds.higherKey(formerReset) == null) {
             return Optional.of("some records failed before topic " + topic()
                     + " was deleted with the history in it, as by Kafka's reset tool");
         }
-        return gap().or(() -> isOrdered(letter)
+        return gap().or(() -> isOrdered(headers)
                 ? Optional.empty()
                 : Optional.of(
                         "some dead letters do not show whether they precede a restore or reset: an earlier release"
@@ -240,43 +248,43 @@ public final class History {
     }
 
     /** Asks before the replay of a dead letter that is {@linkplain #doubtAbout in doubt}. */
-    public void askAbout(DeadLetterHeaders letter, Preflight check) {
-        doubtAbout(letter)
+    public void askAbout(DeadLetterHeaders headers, Preflight check) {
+        doubtAbout(headers)
                 .ifPresent(
                         doubt -> check.ask(
                                 Question.LOST_HISTORY.answer(),
-                                hasGap || isOrdered(letter) ? Set.of() : Set.of("unknown-history"),
+                                hasGap || isOrdered(headers) ? Set.of() : Set.of("unknown-history"),
                                 doubt
                                         + ". Select only records that were neither replayed nor processed again, for example with --since. Then"));
     }
 
-    private boolean isNamedBy(DeadLetterHeaders letter) {
-        String named = letter.text(DeadLetterHeaders.DEPLOYMENT);
+    private boolean isNamedBy(DeadLetterHeaders headers) {
+        String named = headers.text(DeadLetterHeaders.DEPLOYMENT);
         return (named.isEmpty() || named.equals(id))
-                && FIRST_POSITION + number(letter, DeadLetterHeaders.DEPLOYMENT_OFFSET) <= end;
+                && FIRST_POSITION + number(headers, DeadLetterHeaders.DEPLOYMENT_OFFSET) <= end;
     }
 
     /** Returns the position of a dead letter; the earliest possible one unless it {@link #isOrdered}. */
-    public long positionOf(DeadLetterHeaders letter) {
-        long position = FIRST_POSITION + number(letter, DeadLetterHeaders.DEPLOYMENT_OFFSET);
-        return isNamedBy(letter) && position > begin ? position : number(letter, DeadLetterHeaders.HISTORY);
+    public long positionOf(DeadLetterHeaders headers) {
+        long position = FIRST_POSITION + number(headers, DeadLetterHeaders.DEPLOYMENT_OFFSET);
+        return isNamedBy(headers) && position > begin ? position : number(headers, DeadLetterHeaders.HISTORY);
     }
 
     /** Returns false if a dead letter may be from before or after a rewind. */
-    public boolean isOrdered(DeadLetterHeaders letter) {
-        long position = positionOf(letter);
-        boolean isHidden = number(letter, DeadLetterHeaders.DEPLOYMENT_OFFSET) == LedgerTopic.HIDDEN
+    public boolean isOrdered(DeadLetterHeaders headers) {
+        long position = positionOf(headers);
+        boolean isHidden = number(headers, DeadLetterHeaders.DEPLOYMENT_OFFSET) == LedgerTopic.HIDDEN
                 || (position == LedgerTopic.HIDDEN && formerEnd > 0);
         // Release 43e9629b names only an offset of the ledger, which has stood still since the import.
         boolean mayBeLater = !hasWitness
-                && letter.text(DeadLetterHeaders.DEPLOYMENT_OFFSET).isEmpty()
-                && !letter.text(DeadLetterHeaders.APPLICATION).isEmpty()
+                && headers.text(DeadLetterHeaders.DEPLOYMENT_OFFSET).isEmpty()
+                && !headers.text(DeadLetterHeaders.APPLICATION).isEmpty()
                 && Math.max(0, position) >= formerEnd;
         return rewinds.ceilingKey(position) == null || !(isHidden || mayBeLater);
     }
 
-    private static long number(DeadLetterHeaders letter, String name) {
-        return requireNonNullElse(Longs.tryParse(letter.text(name)), 0L);
+    private static long number(DeadLetterHeaders headers, String name) {
+        return requireNonNullElse(Longs.tryParse(headers.text(name)), 0L);
     }
 
     Optional<RecordedTopics> topics() {

@@ -68,7 +68,9 @@ public final class ReplayLedger {
     /** Reads the ledger of another application, as far as the ACLs allow. */
     public static Optional<ReplayLedger> ofOther(LogClient log, String applicationId) {
         try {
-            return Optional.of(new ReplayLedger(log, applicationId));
+            History history = History.ifAllowed(log, applicationId)
+                    .orElseGet(() -> new History(new StoppedApplication(applicationId, log)));
+            return Optional.of(new ReplayLedger(log, applicationId, history));
         } catch (AuthorizationException refused) {
             return Optional.empty();
         }
