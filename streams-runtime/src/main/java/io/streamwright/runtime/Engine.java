@@ -6,6 +6,7 @@ import io.streamwright.assign.TaskLayout;
 import io.streamwright.assign.TaskSpec;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogClient;
+import io.streamwright.log.LogRecord;
 import io.streamwright.log.client.PartitionLookups;
 import io.streamwright.loop.Clock;
 import io.streamwright.processor.TaskId;
@@ -30,14 +31,18 @@ import io.streamwright.task.input.MetadataLimit;
 import io.streamwright.task.input.TaskInput;
 import io.streamwright.task.time.TimeSettings;
 import io.streamwright.task.time.UpstreamMonitor;
+import io.streamwright.transaction.RowPicker;
 import io.streamwright.transaction.TransactionEvent;
 import io.streamwright.transaction.TransactionResources;
 import io.streamwright.transaction.committer.Loops;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -66,6 +71,9 @@ final class Engine {
     private final Optional<Snapshots> snapshots;
     private final Optional<GlobalLoop> globalLoop;
     private final AtomicLong commits = new AtomicLong();
+
+    /** Set before the workers start. */
+    private Map<String, ObjLongConsumer<List<LogRecord>>> rowReaders = Map.of();
 
     /**
      * Starts the committers and opens the global stores, if the topology has any. The caller must run or close the {@code
@@ -208,6 +216,7 @@ final class Engine {
         TaskId id = spec.id();
         var resources = new TransactionResources(
                 id, log, writers.writerFor(spec), restorer, settings.workers().errors(), commits);
+        resources.writer().offerRowsTo(new RowPicker(rowReaders));
         Task task = new TaskAssembly(settings.task().sharedBy(initialTasks), forTasks, input, topics.outputLookup())
                 .build(definitions.definition(spec, globalStores()), definitions.environment(id), resources, events);
         if (queriesAwaitWrites() && !task.view().stores().isEmpty()) {
@@ -219,6 +228,11 @@ final class Engine {
             task.view().awaitInQueries(new PendingWrites(Clock.system(), () -> events.accept(commit)));
         }
         return task;
+    }
+
+    /** Passes a few of the rows that tasks write to the readers of their topics. */
+    void showRowsTo(Map<String, ObjLongConsumer<List<LogRecord>>> readers) {
+        rowReaders = readers;
     }
 
     private boolean queriesAwaitWrites() {

@@ -27,6 +27,7 @@ import io.streamwright.runtime.deployment.DeploymentCheck;
 import io.streamwright.runtime.deployment.DeploymentTopic;
 import io.streamwright.runtime.deployment.FillEnd;
 import io.streamwright.runtime.deployment.LedgerTopic;
+import io.streamwright.runtime.deployment.Readings;
 import io.streamwright.runtime.deployment.RecordedIds;
 import io.streamwright.runtime.deployment.RepairMark;
 import io.streamwright.runtime.disk.ReplacedState;
@@ -171,6 +172,8 @@ final class RunningApp {
 
         var background = new BlockingCalls(threadName("background"));
         cleanup.add(background::close);
+        deployment.readings().start(background);
+        cleanup.add(deployment.readings()::close);
         var loops = new ThreadedLoops(settings.workers().namePrefix(), services.clock(), services.supervisor()::fatal);
         cleanup.add(loops::close);
         RunHistory history = call(
@@ -191,6 +194,7 @@ final class RunningApp {
                 new Engine.Threads(loops, background, SharedWork.withThreads()),
                 history,
                 cleanup);
+        engine.showRowsTo(deployment.rowReaders());
         // After joining, because Kafka Streams would not purge them.
         var changelogs = new WindowChangelogs(log.forBookkeeping().topics(), settings.extraRetentionMs());
         engine.purge()
@@ -242,13 +246,14 @@ final class RunningApp {
                 services.statusSources(),
                 log.forBookkeeping(),
                 summaryMs,
-                () -> everySecond(diskSpace, fillEnd, background))::close);
+                () -> everySecond(diskSpace, fillEnd, deployment.readings(), background))::close);
         logStart(config, layout.current());
         this.limitations =
                 isRemote ? () -> logLimitations(config, layout.current(), member.failoverTimeoutMs() > 0) : () -> {};
     }
 
-    private void everySecond(DiskSpaceWait diskSpace, FillEnd fillEnd, Executor background) {
+    private void everySecond(DiskSpaceWait diskSpace, FillEnd fillEnd, Readings readings, Executor background) {
+        readings.poll();
         fillEnd.poll(background);
         diskSpace.checkBlockedWrites();
         workers.isolateSlowTasks(background);

@@ -3,11 +3,9 @@ package io.streamwright.savepoint;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Iterables;
-import io.streamwright.errors.ErrorClassifier;
 import io.streamwright.log.LogRecord;
 import io.streamwright.rows.ObjectFields;
 import io.streamwright.rows.RegistryPrefix;
-import io.streamwright.rows.SerdeFailure;
 import io.streamwright.rows.StoredSerde;
 import io.streamwright.topology.WindowSuffix;
 import java.util.Arrays;
@@ -15,11 +13,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeaders;
-import org.apache.kafka.common.serialization.Deserializer;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.Serializer;
@@ -51,31 +47,6 @@ interface KeyMatch {
                                         && content.equals(ObjectFields.of(read).content()));
             });
         };
-    }
-
-    /** For all stores. Keys of other types do not match, but a failure that may be an outage ends the search. */
-    static <K> KeyMatch deserializing(Deserializer<K> deserializer, Predicate<? super K> isWanted) {
-        Serde<K> serde = new Serdes.WrapperSerde<>(null, deserializer);
-        return (image, row) -> image.reading(row, () -> {
-            StoredSerde<K> keys = image.keys(serde, row);
-            Header[] headers = image.format().keyHeadersOf(row);
-            byte[] stored = image.recordKeyOf(row);
-            if (stored == null) {
-                return false;
-            }
-            K read;
-            try {
-                read = keys.read(stored, headers);
-            } catch (RuntimeException e) {
-                if (image.hasPlainKey(row)
-                        || SerdeFailure.of(e, keys.mayNeedServer(stored, headers), ErrorClassifier.standard())
-                                == SerdeFailure.MISMATCH) {
-                    return false;
-                }
-                throw e;
-            }
-            return read != null && isWanted.test(read);
-        });
     }
 
     /** For all stores. Once the key has turned out to have an id, it is serialized only for topics that have it behind some id. */

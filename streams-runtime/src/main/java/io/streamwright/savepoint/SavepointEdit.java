@@ -308,7 +308,10 @@ public final class SavepointEdit implements AutoCloseable {
      * @throws SavepointException if the deserializer fails in a way that may be an outage
      */
     public Map<String, Long> eraseIf(Deserializer<?> keys, Predicate<Object> isErased) {
-        return step(() -> erase(KeyMatch.deserializing(keys, isErased)));
+        return step(() -> erase(new ReadableKeys<>(
+                keys,
+                isErased,
+                StoreImage.topicsIn(manifest).keySet().stream().map(this::image).toList())));
     }
 
     private Map<String, Long> erase(KeyMatch key) {

@@ -31,6 +31,9 @@ public interface TaskWriter {
     /** Sets whether {@link #append} may be called, which requires an open transaction. */
     void takeRecords(boolean takes);
 
+    /** Offers further records to a picker, which delivers its choice when a transaction is sealed. */
+    void offerRowsTo(RowPicker picker);
+
     /**
      * Copies a record.
      *

@@ -7,10 +7,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.collect.Iterables;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.StreamsConfig;
 import io.streamwright.Topology;
+import io.streamwright.assign.InternalTopicSettings;
+import io.streamwright.assign.LayoutResolver;
+import io.streamwright.assign.TaskLayout;
+import io.streamwright.errors.ErrorCategory;
+import io.streamwright.errors.ErrorClassifier;
 import io.streamwright.errors.IncompatibleDeploymentException;
 import io.streamwright.errors.LogAndContinueExceptionHandler;
 import io.streamwright.json.JsonSerde;
@@ -24,18 +32,27 @@ import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Produced;
 import io.streamwright.kstream.TimeWindows;
+import io.streamwright.loop.Clock;
+import io.streamwright.runtime.deployment.DeploymentCheck;
+import io.streamwright.runtime.deployment.DeploymentReport;
 import io.streamwright.runtime.deployment.DeploymentTopic;
+import io.streamwright.runtime.topics.TopicSetup;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.Stores;
 import io.streamwright.testing.SchemaIds;
+import io.streamwright.testing.Warnings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Date;
 import java.util.List;
+import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongFunction;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.header.Headers;
@@ -180,11 +197,11 @@ final class SerdeChangeTest {
                 Serdes.serdeFrom(new JsonSerde<>(Total.class).serializer(), (topic, bytes) -> null),
                 Total::new,
                 Total::cents);
-        assertRefused(lenient, "returned null");
+        assertRefusedAfterWaiting(lenient, "returned null");
         harness.runToEnd(lenient, StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG, "totals");
         harness.runToEnd(totals());
 
-        assertRefused(lenient, "returned null");
+        assertRefusedAfterWaiting(lenient, "returned null");
     }
 
     @Test
@@ -194,7 +211,7 @@ final class SerdeChangeTest {
         assertRefused(
                 sum(Serdes.Double(), cents -> (double) cents, Double::longValue),
                 "written as Long and would be read as Double");
-        assertRefused(totals(), "cannot read the stored values");
+        assertRefusedAfterWaiting(totals(), "cannot read the stored values");
     }
 
     @Test
@@ -241,6 +258,68 @@ final class SerdeChangeTest {
         harness.runToEnd(versioned);
 
         assertThat(lastTotal()).isEqualTo("520");
+    }
+
+    @Test
+    void envelopeHasAnUnreadField_onlyARenameIsReported() throws InterruptedException {
+        Topology first = sum(inEnvelope(Extended.class), cents -> new Extended(cents, null), Extended::cents);
+        harness.runToEnd(first);
+
+        assertThat(warningsOf(first, harness.settings())).isEmpty();
+        assertThat(warningsOf(
+                        sum(inEnvelope(Dated.class), cents -> new Dated(cents, null), Dated::cents),
+                        harness.settings()))
+                .isEmpty();
+        assertRefused(sum(inEnvelope(Renamed.class), Renamed::new, Renamed::totalCents), "field data.cents");
+    }
+
+    @Test
+    void mapperOmitsNulls_renameIsRefusedWhileTheFirstRunLasts() {
+        try (StreamsApp app = harness.app(
+                sum(withoutNulls(Extended.class), cents -> new Extended(cents, "EUR"), Extended::cents),
+                harness.settings())) {
+            app.start();
+
+            await().atMost(AppHarness.LONG)
+                    .untilAsserted(() -> assertRefused(
+                            sum(withoutNulls(Dated.class), cents -> new Dated(cents, null), Dated::cents),
+                            "field currency",
+                            "[day]"));
+        }
+    }
+
+    @Test
+    void keyServiceFailsForTwoSeconds_unchangedApplicationStarts() throws InterruptedException {
+        var failures = new AtomicInteger();
+        Topology totals = failingFor(new JsonSerde<>(Total.class), any -> failures.getAndDecrement() > 0);
+        harness.runToEnd(totals);
+        failures.set(2);
+
+        assertThat(warningsOf(totals, harness.settings())).isEmpty();
+    }
+
+    @Test
+    void oneRowHasBecomeUnreadable_warns() throws InterruptedException {
+        harness.write("in", "bob", "20");
+        harness.runToEnd(totals());
+
+        assertThat(warningsOf(
+                        failingFor(new JsonSerde<>(Total.class), total -> total.cents() == 500), harness.settings()))
+                .singleElement()
+                .asString()
+                .contains("cannot read some");
+    }
+
+    @Test
+    void rowsWithSchemaIdsKeepFailing_theUsersClassifierDecides() throws InterruptedException {
+        harness.runToEnd(failingFor(withPrefix(Total.class), any -> false));
+        Topology failing = failingFor(withPrefix(Total.class), any -> true);
+
+        for (Properties settings : List.of(harness.settings(), retrying(IllegalStateException.class))) {
+            assertThat(warningsOf(failing, settings)).singleElement().asString().contains("cannot tell");
+        }
+        assertThatThrownBy(() -> warningsOf(failing, retrying(ArithmeticException.class)))
+                .isInstanceOf(IncompatibleDeploymentException.class);
     }
 
     @Test
@@ -315,8 +394,8 @@ final class SerdeChangeTest {
         harness.runToEnd(totals());
         String topic = DeploymentTopic.nameFor("app");
         harness.read(topic, new StringDeserializer())
-                .forEach(store ->
-                        harness.write(topic, store.key(), store.value().replaceAll("(key|value|serdes)\\..*\n", "")));
+                .forEach(store -> harness.write(
+                        topic, store.key(), store.value().replaceAll("(key|value|serdes|note)\\..*\n", "")));
         harness.write("in", "bob", "20");
 
         harness.runToEnd(sum(new JsonSerde<>(Renamed.class), Renamed::new, Renamed::totalCents));
@@ -332,6 +411,47 @@ final class SerdeChangeTest {
                 (topic, value) ->
                         ("\0\0\0\0\7" + new String(json.serializer().serialize(topic, value), UTF_8)).getBytes(UTF_8),
                 (topic, bytes) -> json.deserializer().deserialize(topic, Arrays.copyOfRange(bytes, 5, bytes.length)));
+    }
+
+    private static <T> Serde<T> withoutNulls(Class<T> type) {
+        return new JsonSerde<>(
+                type,
+                new ObjectMapper()
+                        .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+                        .setDefaultPropertyInclusion(JsonInclude.Include.NON_NULL));
+    }
+
+    private static <T> Serde<T> inEnvelope(Class<T> type) {
+        Serde<T> json = withoutNulls(type);
+        return Serdes.serdeFrom(
+                (topic, value) -> ("{\"source\":\"shop\",\"data\":"
+                                + new String(json.serializer().serialize(topic, value), UTF_8) + "}")
+                        .getBytes(UTF_8),
+                (topic, bytes) -> json.deserializer()
+                        .deserialize(
+                                topic,
+                                new String(bytes, UTF_8)
+                                        .replaceFirst(".*?,.*?:(.*)}", "$1")
+                                        .getBytes(UTF_8)));
+    }
+
+    private static Topology failingFor(Serde<Total> serde, Predicate<Total> fails) {
+        Deserializer<Total> failing = (topic, bytes) -> {
+            Total total = serde.deserializer().deserialize(topic, bytes);
+            if (fails.test(total)) {
+                throw new IllegalStateException("status 503");
+            }
+            return total;
+        };
+        return sum(Serdes.serdeFrom(serde.serializer(), failing), Total::new, Total::cents);
+    }
+
+    private Properties retrying(Class<? extends Exception> type) {
+        Properties settings = harness.settings();
+        settings.put(
+                StreamsConfig.TRANSACTION_ERROR_CLASSIFIER_CONFIG,
+                ErrorClassifier.standard().withCategory(type, ErrorCategory.PRODUCER_RETRIABLE));
+        return settings;
     }
 
     private static Topology totals() {
@@ -371,6 +491,34 @@ final class SerdeChangeTest {
 
     private String lastTotal() {
         return Iterables.getLast(harness.read("out", new StringDeserializer())).value();
+    }
+
+    /** Runs the check alone, with a clock by which each failed attempt takes two seconds. */
+    private List<String> warningsOf(Topology topology, Properties settings) {
+        var config = new StreamsConfig(settings);
+        TaskLayout layout = LayoutResolver.resolve(
+                topology.blueprint(), "app", new TopicSetup(harness.log(), false, 1), InternalTopicSettings.of(config));
+        var seconds = new AtomicInteger();
+        var clock = new Clock() {
+            @Override
+            public long nowMs() {
+                return 0;
+            }
+
+            @Override
+            public long nanoTime() {
+                return TimeUnit.SECONDS.toNanos(seconds.addAndGet(2));
+            }
+        };
+        DeploymentReport report =
+                new DeploymentCheck(topology.blueprint(), layout, config, harness.log(), clock).verify();
+        return Warnings.of(DeploymentReport.class, report::log);
+    }
+
+    private void assertRefusedAfterWaiting(Topology topology, String reason) {
+        assertThatThrownBy(() -> warningsOf(topology, harness.settings()))
+                .isInstanceOf(IncompatibleDeploymentException.class)
+                .hasMessageContaining(reason);
     }
 
     private void assertRefused(Topology topology, String... reasons) {

@@ -48,6 +48,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -351,12 +352,13 @@ final class WaitingResultsTest {
         return builder.build();
     }
 
-    /** Returns a serde that leaves the records of one topic unread. */
+    /** Returns a serde that leaves the records of one topic unread, after the trial by the task that writes them. */
     private static <T extends Amount> Serde<Amount> serde(Class<T> type, String unread) {
         var json = new JsonSerde<>(type);
+        var isTried = new AtomicBoolean();
         return Serdes.serdeFrom(
                 (topic, value) -> json.serializer().serialize(topic, type.cast(value)), (topic, bytes) -> {
-                    if (topic.equals(unread)) {
+                    if (topic.equals(unread) && isTried.getAndSet(true)) {
                         throw new ProducerRetriableTransactionException("not yet");
                     }
                     return json.deserializer().deserialize(topic, bytes);

@@ -11,6 +11,7 @@ import io.streamwright.assign.TaskLayout;
 import io.streamwright.errors.IncompatibleDeploymentException;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogErrors;
+import io.streamwright.log.LogRecord;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.OutputPartitioner;
 import io.streamwright.log.TopicSpec;
@@ -30,6 +31,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -71,6 +73,7 @@ public final class DeploymentCheck {
     private final DeploymentTopic deploymentTopic;
     private final MergedInputsCheck mergedInputs;
     private final PendingWorkCheck pending;
+    private final Readings readings;
     private final SerdeCheck serdes;
     private final Clock clock;
     private final Fills fills;
@@ -98,7 +101,8 @@ public final class DeploymentCheck {
         this.deploymentTopic = new DeploymentTopic(log, applicationId, clock);
         this.mergedInputs = new MergedInputsCheck(topology, layout, topics, applicationId);
         this.pending = new PendingWorkCheck(log, applicationId);
-        this.serdes = new SerdeCheck(log, config);
+        this.readings = new Readings(deploymentTopic);
+        this.serdes = new SerdeCheck(log, config, readings, clock);
         this.config = config;
         this.clock = clock;
         this.fills = new Fills(topology);
@@ -277,11 +281,10 @@ public final class DeploymentCheck {
             StoreRecord old = before.get(name);
             StoreRecord now = Objects.requireNonNull(after.get(name));
             Optional<String> conflict = compatibility.conflict(store, old, now);
+            StoreRecord ofRows = now.topic().isEmpty() || existing.contains(now.topic()) ? old : null;
             SerdeCheck.Result read = serdes.check(
-                    store,
-                    now.topic().isEmpty() || existing.contains(now.topic()) ? old : null,
-                    conflict.isEmpty() && now.hasOwnChangelog() && existing.contains(now.topic()));
-            after.put(name, now.following(old, read.serdes()));
+                    store, ofRows, conflict.isEmpty() && now.hasOwnChangelog() && existing.contains(now.topic()));
+            after.put(name, readings.addTo(now.following(old, read.serdes()), ofRows));
             read.warnings().forEach(warning -> report.warning("store " + name + ": " + warning));
             boolean returnsAsItWas =
                     old != null && old.isOrphaned() && !fill.targets().contains(name);
@@ -404,6 +407,16 @@ public final class DeploymentCheck {
     /** Returns the watches that continue the check while keys are processed. */
     public synchronized Map<String, KeyWatch> keyWatches() {
         return serdes.keyWatches(topology.stores().values());
+    }
+
+    /** Returns, by topic, the readers that try the serdes on the rows which tasks write. */
+    public synchronized Map<String, ObjLongConsumer<List<LogRecord>>> rowReaders() {
+        return serdes.rowReaders(
+                layout.internalTopics().stream().map(TopicSpec::name).collect(Collectors.toSet()));
+    }
+
+    public Readings readings() {
+        return readings;
     }
 
     private void reportTopics(

@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.TopicConfig;
@@ -212,6 +213,22 @@ public final class DeploymentTopic {
             throw writeFailure(Objects.requireNonNull(failure.getCause()));
         } catch (KafkaException failure) {
             throw writeFailure(failure);
+        }
+    }
+
+    /** Changes the record, if that makes a difference. It is read after fencing, so no other instance's change is lost. */
+    void update(UnaryOperator<Deployment> change) {
+        Deployment seen = read();
+        if (change.apply(seen).equals(seen)) {
+            return;
+        }
+        try (TransactionalWriter writer = openWriter()) {
+            Deployment before = read();
+            writer.begin();
+            append(before, change.apply(before), writer);
+            writer.commit().join();
+        } catch (CompletionException failure) {
+            throw writeFailure(Objects.requireNonNull(failure.getCause()));
         }
     }
 

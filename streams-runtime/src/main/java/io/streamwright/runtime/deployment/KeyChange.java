@@ -3,6 +3,9 @@ package io.streamwright.runtime.deployment;
 import io.streamwright.errors.IncompatibleDeploymentException;
 import io.streamwright.errors.UnusableSerdeException;
 import java.math.BigInteger;
+import java.util.Arrays;
+import org.apache.kafka.common.header.internals.RecordHeaders;
+import org.apache.kafka.common.serialization.Serializer;
 import org.apache.kafka.common.utils.Bytes;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,6 +21,20 @@ record KeyChange(String store, boolean stops) {
     static String ofId(Bytes id, Bytes former) {
         return "writes schema id " + new BigInteger(id.get()) + " into keys that were stored with id "
                 + new BigInteger(former.get());
+    }
+
+    /** Returns whether a serializer writes a key as it just did. Otherwise, other bytes show no change. */
+    @SuppressWarnings("unchecked") // it has just written this key
+    static boolean isRepeatable(Object key, byte[] bytes, Serializer<?> serializer, String topic, boolean hasHeaders) {
+        var writer = (Serializer<Object>) serializer;
+        try {
+            return Arrays.equals(
+                    bytes.clone(),
+                    hasHeaders ? writer.serialize(topic, new RecordHeaders(), key) : writer.serialize(topic, key));
+        } catch (RuntimeException e) {
+            LOG.warn("a key of {} cannot be written for comparison: {}", topic, e.toString());
+            return false;
+        }
     }
 
     /** Throws or warns. The acceptance tells how to go on in spite of the exception. */

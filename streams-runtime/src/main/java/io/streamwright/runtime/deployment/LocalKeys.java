@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * must not be stored under another id, if its serde can read it. A restore is exempt, because the past of a topic may have rows that were
  * deleted since.
  *
- * <p>The store is read once for each new id, and for the first keys without a schema. No serializer is called. Thread-safe: one lock,
+ * <p>The store is read once for each new id, and for the first keys without a schema. Thread-safe: one lock,
  * which a known id does not take.
  */
 final class LocalKeys implements KeyWatch {
@@ -65,18 +65,21 @@ final class LocalKeys implements KeyWatch {
     public boolean observe(Object key, byte[] bytes, Serializer<?> serializer) {
         return ids.contains(bytes)
                 || rows.filter(local -> local.isRestoring().getAsBoolean()).isPresent()
-                || compare(key, bytes);
+                || compare(key, bytes, serializer);
     }
 
-    private synchronized boolean compare(Object key, byte[] bytes) {
+    private synchronized boolean compare(Object key, byte[] bytes, Serializer<?> serializer) {
         Bytes id = RegistryPrefix.of(bytes);
         Optional<KeySchema> schema = KeySchema.withId(key, bytes);
         Optional<Bytes> former = schema.isPresent()
-                ? storedId(id, Bytes.EMPTY, schema.get()::isVersionOfKey).or(() -> ids.claim(id, schema.get()))
-                : storedId(id, RegistryPrefix.bodyOf(bytes), stored -> ObjectFields.haveSameContent(key, stored));
-        if (schema.isEmpty() && former.isPresent() && !isReadable(bytes)) {
-            return false; // the serde may only write keys, and these may begin with a number that is no id
-        }
+                ? storedId(bytes, Bytes.EMPTY, schema.get()::isVersionOfKey).or(() -> ids.claim(id, schema.get()))
+                : storedId(bytes, RegistryPrefix.bodyOf(bytes), stored -> ObjectFields.haveSameContent(key, stored))
+                        .filter(any -> KeyChange.isRepeatable(
+                                key,
+                                bytes,
+                                serializer,
+                                rows.orElseThrow().topic(),
+                                rows.orElseThrow().hasHeaders()));
         former.ifPresent(other -> change.report(
                 KeyChange.ofId(id, other),
                 "Give all of its keys and lookups one schema, and delete the rows with the other id."
@@ -91,7 +94,8 @@ final class LocalKeys implements KeyWatch {
     }
 
     /** Returns another id behind which a key that begins with some bytes passes a test. */
-    private Optional<Bytes> storedId(Bytes id, byte[] start, Predicate<Object> isSame) {
+    private Optional<Bytes> storedId(byte[] key, byte[] start, Predicate<Object> isSame) {
+        Bytes id = RegistryPrefix.of(key);
         if (rows.isEmpty() || id.get().length == 0) {
             return Optional.empty();
         }
@@ -101,8 +105,12 @@ final class LocalKeys implements KeyWatch {
                 .filter(other -> !other.equals(id))
                 .filter(other -> local.first()
                         .apply(KeyRange.ofPrefix(Bytes.wrap(concat(other.get(), start))))
-                        // A key that cannot be read may be of any schema.
-                        .filter(row -> read(local, row).map(isSame::test).orElse(!stored.contains(id)))
+                        // A key that cannot be read, before and after the new one can, may be of any schema.
+                        .filter(row -> read(local, row)
+                                .map(isSame::test)
+                                .orElseGet(() -> !stored.contains(id)
+                                        && isReadable(key)
+                                        && read(local, row).isEmpty()))
                         .isPresent())
                 .findFirst();
     }
@@ -131,7 +139,7 @@ final class LocalKeys implements KeyWatch {
         try {
             return Optional.ofNullable(serdeOf(local).read(requireNonNull(row.key()), row.headers()));
         } catch (RuntimeException e) {
-            LOG.warn("a key of store {} cannot be read for comparison: {}", change.store(), e.toString());
+            LOG.debug("a key of store {} cannot be read for comparison: {}", change.store(), e.toString());
             return Optional.empty();
         }
     }

@@ -112,7 +112,8 @@ final class RowSample {
         return isExhaustive;
     }
 
-    private List<Row> whole(Collection<Row> rows) {
+    /** Joins the records over which calls are spread, and leaves out incomplete ones. */
+    List<Row> whole(Collection<Row> rows) {
         if (kind != RowKind.CALLS) {
             return List.copyOf(rows);
         }

@@ -1,24 +1,27 @@
 package io.streamwright.runtime.deployment;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.base.Suppliers;
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Lists;
-import com.google.common.hash.Hashing;
+import com.google.common.collect.Maps;
+import com.google.common.util.concurrent.MoreExecutors;
 import io.streamwright.DslStoreFormat;
 import io.streamwright.StreamsConfig;
 import io.streamwright.Strictness;
 import io.streamwright.errors.ErrorClassifier;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogRecord;
+import io.streamwright.loop.Clock;
 import io.streamwright.rows.HeldValue;
 import io.streamwright.rows.RowFormat;
 import io.streamwright.rows.StoredSerde;
 import io.streamwright.runtime.deployment.RowSample.Row;
 import io.streamwright.runtime.deployment.TrialReads.Finding;
 import io.streamwright.runtime.deployment.TrialReads.Side;
-import io.streamwright.runtime.deployment.TrialReads.Verdict;
+import io.streamwright.runtime.deployment.TrialReads.Stored;
 import io.streamwright.state.SpecifiedStoreBuilder;
 import io.streamwright.store.KeyWatch;
 import io.streamwright.topology.HeldData;
@@ -28,7 +31,7 @@ import io.streamwright.topology.WindowSuffix;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -36,51 +39,63 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Checks that the serdes of a store or repartition topic read its rows as they were meant. Kafka's own serdes are compared by type, since
  * most of them read any bytes. All others make {@link TrialReads} of a sample, whose keys become the {@link StoredKeys}.
  *
- * <p>Only the deployment that causes a finding is refused. Old rows stay, so the findings with which the application has
- * run are recorded. Confined to the lock of the {@link DeploymentCheck}.
+ * <p>Only the deployment that causes a finding is refused. So a running instance makes the same trials with a few rows that it writes,
+ * and records the outcome as its {@link Readings}. Confined to the lock of the {@link DeploymentCheck}, except for those trials.
  */
 final class SerdeCheck {
+    private static final Logger LOG = LoggerFactory.getLogger(SerdeCheck.class);
     private static final Set<String> TEXT_TYPES = Set.of("String", "UUID");
     private static final int WIDENING = 32;
     private static final int MAX_OFFSETS_OF_TABLES = 100_000;
-
-    /** Begins the recorded id of a finding that names no field. */
-    private static final String OF_CHANGE = "#";
+    private static final int MAX_FACTS_AT_START = 128;
+    private static final int MAX_FACTS = 512;
 
     private final LogClient log;
     private final String applicationId;
     private final Set<String> acceptedChanges;
     private final boolean isStrict;
     private final Supplier<ErrorClassifier> classifier;
-    private final Supplier<@Nullable Serde<?>> defaultKeys;
-    private final Supplier<@Nullable Serde<?>> defaultValues;
-    private final TrialReads.Outage outage = new TrialReads.Outage();
+    private final StreamsConfig config;
+    private final Clock clock;
+    private final Supplier<Outage> outage;
+    private final Readings readings;
+    private final Map<String, ObjLongConsumer<List<LogRecord>>> rowReaders = new HashMap<>();
     private final Map<String, Sampled> sampled = new HashMap<>();
     private final Map<String, KeyWatch> watches = new HashMap<>();
+
+    // By topic, because different threads make their trials.
+    private final Map<String, Serde<?>> defaultKeys = new HashMap<>();
+    private final Map<String, Serde<?>> defaultValues = new HashMap<>();
 
     /** What to record if the application starts, and what to report. */
     record Result(RecordedSerdes serdes, Optional<String> conflict, List<String> warnings) {}
 
     private record Sampled(boolean hasRows, List<Row> latest, TrialReads reads) {}
 
-    SerdeCheck(LogClient log, StreamsConfig config) {
+    SerdeCheck(LogClient log, StreamsConfig config, Readings readings, Clock clock) {
         this.log = log;
         this.applicationId = config.getString(StreamsConfig.APPLICATION_ID_CONFIG);
         this.acceptedChanges = Set.copyOf(config.getList(StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG));
         this.isStrict = Strictness.of(config.originals()) != Strictness.LENIENT;
         this.classifier = Suppliers.memoize(config::errorClassifier);
-        this.defaultKeys = Suppliers.<@Nullable Serde<?>>memoize(config::defaultKeySerde);
-        this.defaultValues = Suppliers.<@Nullable Serde<?>>memoize(config::defaultValueSerde);
+        this.config = config;
+        this.clock = clock;
+        this.outage = Suppliers.memoize(() -> new Outage(classifier.get(), clock));
+        this.readings = readings;
     }
 
     /**
@@ -90,14 +105,17 @@ final class SerdeCheck {
      * @param hasChangelog whether a changelog of its own exists, with rows of this kind of store
      */
     Result check(DeclaredStore store, @Nullable StoreRecord before, boolean hasChangelog) {
-        var place =
-                new Place(store.topic(), store.role().data(), store.spec().format() == DslStoreFormat.HEADERS, before);
+        var place = new Place(
+                store.topic(),
+                store.role().data(),
+                store.spec().format() == DslStoreFormat.HEADERS,
+                before,
+                isStrict && !acceptedChanges.contains(store.spec().name()));
         // An edit may have converted only some of the rows in a savepoint.
         boolean isRestored = before != null && before.topicId().isEmpty();
         Sampled found = place.sample(hasChangelog, () -> place.readChangelog(isRestored));
         watchKeys(store, place, found);
-        // Without a record, the application may have run with a finding for years.
-        return place.judge(found, place.old.accepted().isPresent());
+        return place.judge(found);
     }
 
     /** Checks the unread records of a repartition topic, and returns its record. */
@@ -108,14 +126,13 @@ final class SerdeCheck {
             @Nullable StoreRecord before,
             boolean exists,
             DeploymentReport report) {
-        var place = new Place(topic, data, false, before);
-        Result result = place.judge(
-                place.sample(
-                        exists,
-                        () -> place.read(RowSample.unread(
-                                        log, topic, data.kind(), log.topics().lastCommittedOffsets(applicationId))
-                                .live())),
-                true);
+        // A record that cannot be read may be the only one, and goes to the deserialization handler.
+        var place = new Place(topic, data, false, before, false);
+        Result result = place.judge(place.sample(
+                exists,
+                () -> place.read(
+                        RowSample.unread(log, topic, data.kind(), log.topics().lastCommittedOffsets(applicationId))
+                                .live())));
         Consumer<String> warn = text -> report.warning("topic " + topic + ": " + text);
         result.warnings.forEach(warn);
         result.conflict.ifPresent(
@@ -123,7 +140,11 @@ final class SerdeCheck {
                         ? warn
                         : text -> report.misread(
                                 topic, text + ". Or run the previous version until the topic's lag is 0"));
-        return now.following(before, result.serdes);
+        return readings.addTo(now.following(before, result.serdes), before);
+    }
+
+    Map<String, ObjLongConsumer<List<LogRecord>>> rowReaders(Set<String> internalTopics) {
+        return Map.copyOf(Maps.filterKeys(rowReaders, internalTopics::contains));
     }
 
     /**
@@ -169,28 +190,26 @@ final class SerdeCheck {
                 .toList();
         boolean isAccepted = acceptedChanges.contains(store.spec().name())
                 || (place.old.accepted().isEmpty() && !rows.isEmpty())
-                || place.accepted.contains(idOf("keys"));
+                || place.accepted.remove(Readings.idOf("keys"));
         if (isAccepted) {
             // These rows may have former keys for good. Those written from now on show the next change.
             rows.forEach(row -> place.accepted.add(idOf(row)));
         }
         var reporting = new KeyChange(store.spec().name(), isStrict && !isAccepted);
-        watches.putAll(new StoredKeys<>(store, keys, rows, reporting).watches());
+        boolean wasPlain = !Place.isAnyBytes(place.old.type(RecordedSerdes.keyField(place.kind, HeldData.WHOLE)));
+        watches.putAll(new StoredKeys<>(
+                        store,
+                        keys,
+                        rows,
+                        reporting,
+                        wasPlain ? Set.of(StoredKeys.FAITHFUL) : place.facts,
+                        isStrict ? readings : null)
+                .watches());
     }
 
     private static String idOf(Row row) {
-        return idOf(Bytes.wrap(row.record().key()) + " " + row.record().timestamp() + " "
+        return Readings.idOf(Bytes.wrap(row.record().key()) + " " + row.record().timestamp() + " "
                 + Arrays.hashCode(row.record().value()));
-    }
-
-    private static String idOf(Finding finding) {
-        return finding.change().isEmpty()
-                ? idOf(finding.subject())
-                : OF_CHANGE + idOf(finding.subject() + finding.change());
-    }
-
-    private static String idOf(String subject) {
-        return Hashing.crc32c().hashString(subject, UTF_8).toString();
     }
 
     /** One store or topic. */
@@ -201,6 +220,8 @@ final class SerdeCheck {
         private final boolean hasHeaders;
         private final RecordedSerdes old;
         private final Set<String> accepted;
+        private final Set<String> facts;
+        private final boolean failureCounts;
 
         /** By their fields in the {@link RecordedSerdes}. */
         private final Map<String, Side<?>> sides = new TreeMap<>();
@@ -211,7 +232,12 @@ final class SerdeCheck {
         /** Set for a table with windowed keys, which may come from another application. */
         private @Nullable StoredSerde<?> windowedKeys;
 
-        Place(String topic, HeldData data, boolean hasHeaders, @Nullable StoreRecord before) {
+        /** Tasks number their rows alike, so only the one that is furthest causes trials. */
+        private long nextRow;
+
+        Place(String topic, HeldData data, boolean hasHeaders, @Nullable StoreRecord before, boolean failureCounts) {
+            this.facts = Readings.in(before);
+            this.failureCounts = failureCounts;
             this.topic = topic;
             this.kind = data.kind();
             this.format = new RowFormat(kind);
@@ -219,7 +245,9 @@ final class SerdeCheck {
             this.old = before == null ? RecordedSerdes.UNKNOWN : before.serdes();
             this.accepted = new HashSet<>(old.accepted().orElse(Set.of()));
             data.parts().forEach((part, serdes) -> {
-                Serde<?> keys = serdes.keys() == null ? defaultKeys.get() : serdes.keys();
+                Serde<?> keys = serdes.keys() == null
+                        ? defaultKeys.computeIfAbsent(topic, any -> config.defaultKeySerde())
+                        : serdes.keys();
                 int window = keys == null ? 0 : WindowSuffix.of(keys.serializer());
                 windowBytes.put(RecordedSerdes.windowField(kind == RowKind.SINKS ? part : HeldData.WHOLE), window);
                 if (keys != null && window > 0 && kind.pendingWork().isEmpty()) {
@@ -228,7 +256,9 @@ final class SerdeCheck {
                 // A windowed key is read in the store of its aggregation.
                 add(window == 0 ? keys : null, true, part, format.keyTopic(applicationId, topic, part));
                 add(
-                        serdes.values() == null ? defaultValues.get() : serdes.values(),
+                        serdes.values() == null
+                                ? defaultValues.computeIfAbsent(topic, any -> config.defaultValueSerde())
+                                : serdes.values(),
                         false,
                         part,
                         format.valueTopic(applicationId, topic, part, data.aggregation()));
@@ -284,56 +314,84 @@ final class SerdeCheck {
         }
 
         Sampled read(List<Row> rows) {
-            var reads = new TrialReads(classifier.get(), outage);
+            return read(rows, new TrialReads(facts, outage.get()), true);
+        }
+
+        private Sampled read(List<Row> rows, TrialReads reads, boolean isStart) {
+            ListMultimap<String, Stored> bySide = ArrayListMultimap.create();
             boolean hasRows = false;
             for (Row row : rows) {
                 LogRecord record = row.record();
-                Side<?> keys = sides.get(RecordedSerdes.keyField(kind, format.partOf(record)));
-                Side<?> values = sides.get(RecordedSerdes.valueField(format.partOf(record)));
                 byte[] key = format.keyOf(record);
-                if (keys != null && key != null) {
-                    reads.read(keys, key, format.keyHeadersOf(record));
+                if (key != null) {
+                    bySide.put(
+                            RecordedSerdes.keyField(kind, format.partOf(record)),
+                            new Stored(Bytes.wrap(key), List.of(format.keyHeadersOf(record))));
                 }
                 for (HeldValue value : format.valuesOf(record)) {
                     hasRows = true;
-                    if (values != null && value.bytes() != null) {
-                        reads.read(values, value.bytes(), value.headers());
+                    if (value.bytes() != null) {
+                        bySide.put(
+                                RecordedSerdes.valueField(format.partOf(record)),
+                                new Stored(Bytes.wrap(value.bytes()), List.of(value.headers())));
                     }
                 }
             }
+            types.forEach((field, type) -> {
+                if (type.isEmpty() || (isStart && !type.equals(old.type(field)))) {
+                    reads.read(requireNonNull(sides.get(field)), bySide.get(field), isStart && failureCounts);
+                }
+            });
             return new Sampled(
                     hasRows,
                     Lists.reverse(rows).stream().limit(StoredKeys.MAX_ROWS).toList(),
                     reads);
         }
 
+        private void readWritten(List<LogRecord> rows, long number) {
+            try {
+                if (number >= nextRow) {
+                    nextRow = number + 1;
+                    var reads = new TrialReads(Set.of(), new Outage(classifier.get(), clock));
+                    read(new RowSample(kind).whole(Lists.transform(rows, row -> new Row(0, row))), reads, false);
+                    readings.learn(topic, reads.held(), reads.findings().keySet(), MAX_FACTS);
+                }
+            } catch (RuntimeException e) { // a trial must not fail the commit
+                LOG.warn("the serdes of {} are not tried on a row in an unexpected format", topic, e);
+            }
+        }
+
         private boolean isRefused(Sampled found) {
             return !changedTypes(found).isEmpty()
-                    || found.reads.findings().stream()
-                            .anyMatch(finding -> finding.verdict() == Verdict.INCOMPATIBLE && isNew(finding));
+                    || found.reads.findings().values().stream()
+                            .anyMatch(finding -> finding.isChange() && isNew(finding));
         }
 
-        /** Earlier releases recorded only the subject. */
+        /** Old rows keep an ignored field, which is reported only once. */
         private boolean isNew(Finding finding) {
-            return Collections.disjoint(
-                    old.accepted().orElse(Set.of()), List.of(idOf(finding), idOf(finding.subject())));
+            String id = Readings.idOf(finding.field());
+            return !accepted.contains(id) && !facts.contains(id);
         }
 
-        Result judge(Sampled found, boolean refuses) {
+        Result judge(Sampled found) {
             List<String> conflicts = changedTypes(found);
             List<String> warnings = new ArrayList<>();
-            List<Finding> findings = found.reads.findings();
-            if (found.reads.isComplete()) {
-                accepted.removeAll(Set.of(idOf("keys"), idOf("values")));
-                // These name no field, so an old one could hide the next.
-                accepted.removeIf(id -> findings.isEmpty() && id.startsWith(OF_CHANGE));
+            for (Finding finding : found.reads.findings().values().stream()
+                    .sorted(Comparator.comparing(any -> !any.isChange()))
+                    .toList()) {
+                if (isNew(finding)) {
+                    (finding.isChange() ? conflicts : warnings).add(finding.text());
+                }
+                if (!finding.field().isEmpty()) {
+                    accepted.add(Readings.idOf(finding.field()));
+                }
             }
-            for (Finding finding : findings) {
-                // A record of a topic that cannot be read may be the only one, and goes to the deserialization handler.
-                if (finding.verdict() == Verdict.CANNOT_TELL || (kind.isTopic() && found.reads.isFailure(finding))) {
-                    warnings.add(finding.text());
-                } else if (accepted.add(idOf(finding)) && isNew(finding)) {
-                    (finding.verdict() == Verdict.INCOMPATIBLE && refuses ? conflicts : warnings).add(finding.text());
+            if (types.containsValue("")) {
+                readings.learn(topic, found.reads.held(), found.reads.findings().keySet(), MAX_FACTS_AT_START);
+                if (isStrict) {
+                    // One trial at a time, and no task waits for that of another.
+                    Executor trials = MoreExecutors.newSequentialExecutor(Runnable::run);
+                    rowReaders.put(topic, (rows, number) -> trials.execute(() -> readWritten(rows, number)));
                 }
             }
             return new Result(

@@ -29,6 +29,7 @@ import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.Serializer;
 import org.apache.kafka.common.utils.Bytes;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,6 +43,9 @@ import org.slf4j.LoggerFactory;
  *       class, and never for a key that brings its own schema.
  * </ul>
  *
+ * <p>The last two also hold for unchanged code whose serde loses information or encrypts at random. So each run records whether its
+ * first keys come back from their bytes. Unless they did, or only an id differs, the change is a warning.
+ *
  * <p>After the first keys, only ids are compared. Thread-safe: one lock, which a task then takes only for a new id.
  */
 final class StoredKeys<K> {
@@ -49,12 +53,18 @@ final class StoredKeys<K> {
     static final String REMEDY =
             "Keep the former serde, or rewrite the keys of each store that has them with SavepointEdit.rekey";
 
+    static final String COMES_BACK = "comes back";
+    static final String FAITHFUL = Readings.idOf("key " + COMES_BACK);
+
+    private static final String LOSSY = Readings.idOf("key loses information");
     private static final Logger LOG = LoggerFactory.getLogger(StoredKeys.class);
     private static final int WATCHED_KEYS = 1_000;
 
     private final DeclaredStore store;
     private final StoredSerde<K> serde;
     private final KeyChange reporting;
+    private final Set<String> former;
+    private final @Nullable Readings readings;
     private final Map<Bytes, Stored> keys = new LinkedHashMap<>();
     private final Set<Bytes> prefixes = new HashSet<>();
 
@@ -63,11 +73,23 @@ final class StoredKeys<K> {
 
     private final Map<Stored, K> objects = new LinkedHashMap<>();
     private boolean isRead;
+    private boolean triesKeys = true;
     private final Set<String> rewrittenFor = new HashSet<>();
 
     private record Stored(Bytes bytes, int partition, List<Header> headers) {}
 
-    StoredKeys(DeclaredStore store, StoredSerde<K> serde, List<Row> rows, KeyChange reporting) {
+    private record Change(String text, boolean isOfId) {}
+
+    /** Takes the facts of the former deployment, and where to record those of this one, if at all. */
+    StoredKeys(
+            DeclaredStore store,
+            StoredSerde<K> serde,
+            List<Row> rows,
+            KeyChange reporting,
+            Set<String> former,
+            @Nullable Readings readings) {
+        this.former = former;
+        this.readings = readings;
         this.store = store;
         this.serde = serde;
         this.reporting = reporting;
@@ -89,7 +111,7 @@ final class StoredKeys<K> {
     Map<String, KeyWatch> watches() {
         Map<String, KeyWatch> all = new HashMap<>();
         Partitioning rows = store.partitioning();
-        all.put(store.topic(), new Watch(true, this::changeInStore));
+        all.put(store.topic(), new Watch(store.topic(), true, this::changeInStore));
         if (!keys.isEmpty()
                 && rows.owner() == Partitioning.Owner.KEY
                 && rows.kind().pendingWork().isEmpty()
@@ -105,6 +127,7 @@ final class StoredKeys<K> {
                 all.put(
                         topic,
                         new Watch(
+                                topic,
                                 hasStoredBytes,
                                 (key, bytes, serializer) -> changeOfPartition(key, bytes, partitions)
                                         .or(() -> hasStoredBytes
@@ -115,8 +138,14 @@ final class StoredKeys<K> {
         return all;
     }
 
-    private Optional<String> changeInStore(Object key, byte[] bytes, Serializer<?> serializer) {
-        if (keys.containsKey(Bytes.wrap(bytes))) {
+    private Optional<Change> changeInStore(Object key, byte[] bytes, Serializer<?> serializer) {
+        if (readings != null && triesKeys) {
+            Optional<Boolean> comesBack = read(bytes, List.of()).map(read -> ObjectFields.haveSameContent(key, read));
+            comesBack.ifPresent(is -> readings.learn(
+                    store.topic(), Set.of(is ? FAITHFUL : LOSSY), is ? Set.of() : Set.of(FAITHFUL), Integer.MAX_VALUE));
+            triesKeys = comesBack.orElse(false);
+        }
+        if (keys.isEmpty() || keys.containsKey(Bytes.wrap(bytes))) {
             return Optional.empty();
         }
         // With a known id, an equal key under another one is left from an earlier change.
@@ -127,12 +156,13 @@ final class StoredKeys<K> {
                 .or(() -> changeOfAll(key, bytes, serializer, serde.topic()));
     }
 
-    private Optional<String> changeOfPartition(Object key, byte[] bytes, int partitions) {
+    private Optional<Change> changeOfPartition(Object key, byte[] bytes, int partitions) {
         int partition = KeyPartitioner.partition(bytes, partitions);
         return equalTo(key)
                 .filter(any -> byContent.get(ObjectFields.of(key).content().orElseThrow()).stream()
                         .noneMatch(stored -> stored.partition == partition))
-                .map(any -> "sends a stored key to another partition");
+                .map(stored -> new Change(
+                        "sends a stored key to another partition", describe(bytes, stored.bytes.get()).isOfId));
     }
 
     private Optional<Stored> equalTo(Object key) {
@@ -146,7 +176,7 @@ final class StoredKeys<K> {
         if (!isRead) {
             isRead = true;
             for (Stored stored : keys.values()) {
-                Optional<K> read = read(stored.bytes.get(), stored);
+                Optional<K> read = read(stored.bytes.get(), stored.headers);
                 if (read.isEmpty()) {
                     LOG.warn(
                             "cannot tell whether the keys of store {} keep their bytes, because a stored one cannot be read",
@@ -159,14 +189,16 @@ final class StoredKeys<K> {
         }
     }
 
-    /** Returns the id with which a version of a schema is stored. Keys that cannot be read may be of any schema. */
-    private Optional<Bytes> storedIdOf(KeySchema schema) {
+    /** Returns the id with which a version of a schema is stored. Keys that cannot be read, while a new one can, may be of any schema. */
+    private Optional<Bytes> storedIdOf(KeySchema schema, byte[] newKey) {
+        boolean isRegistryUp = !keys.isEmpty() && read(newKey, List.of()).isPresent();
+        isRead &= !objects.isEmpty();
         readAll();
         List<Stored> withIds = keys.values().stream()
                 .filter(stored -> RegistryPrefix.lengthIn(stored.bytes.get()) > 0)
                 .toList();
         Optional<Bytes> id = withIds.stream()
-                .filter(stored -> objects.isEmpty()
+                .filter(stored -> (objects.isEmpty() && isRegistryUp)
                         || Optional.<Object>ofNullable(objects.get(stored))
                                 .filter(schema::isVersionOfKey)
                                 .isPresent())
@@ -183,17 +215,17 @@ final class StoredKeys<K> {
     }
 
     /** Describes how the bytes of one key differ. */
-    private static String describe(byte[] now, byte[] stored) {
+    private static Change describe(byte[] now, byte[] stored) {
         return RegistryPrefix.lengthIn(now) > 0
                         && RegistryPrefix.lengthIn(stored) > 0
                         && Arrays.equals(RegistryPrefix.bodyOf(now), RegistryPrefix.bodyOf(stored))
-                ? KeyChange.ofId(RegistryPrefix.of(now), RegistryPrefix.of(stored))
-                : "writes stored keys as other bytes";
+                ? new Change(KeyChange.ofId(RegistryPrefix.of(now), RegistryPrefix.of(stored)), true)
+                : new Change("writes stored keys as other bytes", false);
     }
 
     /** Serializes the stored keys again, once for each topic. */
     @SuppressWarnings("unchecked") // it has just written a key of the same class
-    private Optional<String> changeOfAll(Object key, byte[] bytes, Serializer<?> serializer, String topic) {
+    private Optional<Change> changeOfAll(Object key, byte[] bytes, Serializer<?> serializer, String topic) {
         // In a store with headers, bytes without an id may depend on those.
         if (objects.isEmpty()
                 || !rewrittenFor.add(topic)
@@ -214,7 +246,7 @@ final class StoredKeys<K> {
                             .noneMatch(stored -> comesBack.test(
                                     stored.getValue(), stored.getKey().bytes.get()))
                     // A deserializer that loses information shows nothing.
-                    && read(bytes, first.getKey())
+                    && read(bytes, first.getKey().headers)
                             .filter(read -> comesBack.test(read, bytes))
                             .isPresent();
             return differs
@@ -230,9 +262,9 @@ final class StoredKeys<K> {
         }
     }
 
-    private Optional<K> read(byte[] bytes, Stored like) {
+    private Optional<K> read(byte[] bytes, List<Header> headers) {
         try {
-            return Optional.ofNullable(serde.read(bytes, like.headers.toArray(Header[]::new)));
+            return Optional.ofNullable(serde.read(bytes, headers.toArray(Header[]::new)));
         } catch (Throwable e) { // as in the check at the start, which reports a serde that cannot read
             Throwables.throwIfInstanceOf(e, VirtualMachineError.class);
             LOG.debug(
@@ -244,10 +276,11 @@ final class StoredKeys<K> {
     }
 
     private interface Comparison {
-        Optional<String> change(Object key, byte[] bytes, Serializer<?> serializer);
+        Optional<Change> change(Object key, byte[] bytes, Serializer<?> serializer);
     }
 
     private final class Watch implements KeyWatch {
+        private final String topic;
         private final boolean hasStoredBytes;
         private final Comparison comparison;
         private final KeyIds ids = new KeyIds();
@@ -255,11 +288,11 @@ final class StoredKeys<K> {
         private boolean hasWarned;
 
         // Volatile: tasks read it without the lock. Of a windowed key, only the id is compared.
-        private volatile int keysLeft =
-                keys.isEmpty() || WindowSuffix.of(serde.serde().serializer()) > 0 ? 0 : WATCHED_KEYS;
+        private volatile int keysLeft = WindowSuffix.of(serde.serde().serializer()) > 0 ? 0 : WATCHED_KEYS;
 
         /** Without {@code hasStoredBytes}, the ids in its topic may differ from the stored ones. */
-        Watch(boolean hasStoredBytes, Comparison comparison) {
+        Watch(String topic, boolean hasStoredBytes, Comparison comparison) {
+            this.topic = topic;
             this.hasStoredBytes = hasStoredBytes;
             this.comparison = comparison;
         }
@@ -274,8 +307,19 @@ final class StoredKeys<K> {
                     return false;
                 }
                 int left = keysLeft;
-                change = change.or(() -> newId(key, bytes))
-                        .or(() -> left > 0 ? comparison.change(key, bytes, serializer) : Optional.empty());
+                change = change.or(() -> newId(key, bytes));
+                Optional<Change> found =
+                        change.isEmpty() && left > 0 ? comparison.change(key, bytes, serializer) : Optional.empty();
+                if (found.isPresent() && isProven(found.get(), key, bytes, serializer)) {
+                    change = found.map(Change::text);
+                } else if (found.isPresent()) {
+                    LOG.warn(
+                            "store {}: its key serde {}. If that serde has changed, stored rows are not found. {}",
+                            store.spec().name(),
+                            found.get().text,
+                            REMEDY);
+                    left = 0;
+                }
                 if (change.isEmpty()) {
                     keysLeft = Math.max(0, left - 1);
                     return left > 1 || ids.contains(bytes);
@@ -289,6 +333,12 @@ final class StoredKeys<K> {
             }
         }
 
+        private boolean isProven(Change found, Object key, byte[] bytes, Serializer<?> serializer) {
+            return (found.isOfId || (former.contains(FAITHFUL) && !former.contains(LOSSY)))
+                    && KeyChange.isRepeatable(
+                            key, bytes, serializer, topic, serde.hasHeaders() || !topic.equals(serde.topic()));
+        }
+
         private Optional<String> newId(Object key, byte[] bytes) {
             Optional<KeySchema> schema = ids.contains(bytes) ? Optional.empty() : KeySchema.withId(key, bytes);
             if (schema.isEmpty()) {
@@ -300,9 +350,9 @@ final class StoredKeys<K> {
                 return Optional.empty();
             }
             return schema.filter(any -> hasStoredBytes)
-                    .flatMap(StoredKeys.this::storedIdOf)
+                    .flatMap(known -> storedIdOf(known, bytes))
                     .or(() -> ids.claim(id, schema.get()))
-                    .map(former -> KeyChange.ofId(id, former));
+                    .map(other -> KeyChange.ofId(id, other));
         }
     }
 }

@@ -1,35 +1,43 @@
 package io.streamwright.runtime.deployment;
 
+import static io.streamwright.runtime.deployment.Readings.idOf;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.base.Throwables;
 import com.google.common.collect.Maps;
-import io.streamwright.errors.ErrorClassifier;
+import com.google.common.collect.MultimapBuilder;
+import com.google.common.collect.SetMultimap;
 import io.streamwright.rows.ObjectFields;
-import io.streamwright.rows.SerdeFailure;
 import io.streamwright.rows.StoredSerde;
 import io.streamwright.runtime.deployment.JsonFields.Field;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashSet;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.errors.SerializationException;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeaders;
+import org.apache.kafka.common.utils.Bytes;
 
 /**
- * Finds out how serdes read stored rows. It serializes only with a {@linkplain StoredSerde#isPure pure} serializer, and otherwise looks
+ * Finds out how serdes read some rows. It serializes only with a {@linkplain StoredSerde#isPure pure} serializer, and otherwise looks
  * into the deserialized objects.
  *
+ * <p><b>Rule:</b> a finding is a change only if it refutes one of the former {@link Readings}, and no other row confirms that fact.
+ *
  * <p>In JSON, a field is <em>ignored</em> if the object lacks it and hiding it changes nothing, so aliases and migrations count as reading
- * it. An ignored field beside a new one is taken for a renamed one.
+ * it. A field is known by its name and those of its siblings, which keeps types apart. It was renamed if it has become ignored while
+ * another has become blank.
  *
  * <p>Confined to one thread.
  */
@@ -37,43 +45,31 @@ final class TrialReads {
     /** Each takes a further read, and a map can have any number of fields. */
     private static final int MAX_PROBES_PER_VALUE = 16;
 
+    private static final int MAX_BAD_ROWS = 4;
+
     /** The longest usual encoding of null, which is JSON's behind the prefix of a schema registry. */
     private static final int MAX_NULL_BYTES = 9;
 
-    /** The usual names of the fields that a serializer adds by itself, so that no object has them. */
-    private static final Pattern OF_SERIALIZER =
-            Pattern.compile("(?i)[@$_].*|v|kind|class|type|schema|(schema|format)?[_-]?version");
-
-    private final ErrorClassifier classifier;
-    private final Map<String, Finding> findings = new TreeMap<>();
-    private final Set<String> readFields = new HashSet<>();
-    private final Set<String> failedSides = new HashSet<>();
+    private final Set<String> former;
     private final Outage outage;
+    private final Set<String> held = new LinkedHashSet<>();
 
-    private boolean isComplete = true;
+    /** By the facts that they refute. */
+    private final Map<String, Finding> findings = new LinkedHashMap<>();
 
-    enum Verdict {
-        COMPATIBLE,
-        INCOMPATIBLE,
-        CANNOT_TELL
-    }
+    /** A difference in reading. Its {@code field} is empty if it concerns whole keys or values. */
+    record Finding(String field, String text, boolean isChange) {}
 
-    /**
-     * A difference in reading. Its first two components are the same at each start.
-     *
-     * @param change tells it from other findings about its subject; empty for a field
-     */
-    record Finding(String subject, String change, String text, Verdict verdict) {}
-
-    /** Shared by the checks of one start, so that a server that is down gets one request and causes one warning. */
-    static final class Outage {
-        private boolean isKnown;
+    record Stored(Bytes bytes, List<Header> headers) {
+        Header[] headerArray() {
+            return headers.toArray(Header[]::new);
+        }
     }
 
     /**
      * The keys or values of one type of record.
      *
-     * @param wasPlain whether one of Kafka's serdes wrote them
+     * @param wasPlain whether one of Kafka's serdes wrote them, which needs no recorded facts
      */
     record Side<T>(StoredSerde<T> serde, boolean isKey, String part, boolean wasPlain) {
         String name() {
@@ -83,199 +79,181 @@ final class TrialReads {
         String subjectOf(Field field) {
             return (isKey || !part.isEmpty() ? name() + " " : "") + "field " + field.path();
         }
+
+        String fact(String text) {
+            return idOf(name() + " " + text);
+        }
     }
 
-    TrialReads(ErrorClassifier classifier, Outage outage) {
-        this.classifier = classifier;
+    TrialReads(Set<String> former, Outage outage) {
+        this.former = former;
         this.outage = outage;
     }
 
-    List<Finding> findings() {
-        return List.copyOf(Maps.filterKeys(findings, subject -> !readFields.contains(subject))
-                .values());
+    Set<String> held() {
+        return held;
     }
 
-    /** Returns whether a finding is about a deserializer that failed, and not about what it read. */
-    boolean isFailure(Finding finding) {
-        return failedSides.stream().anyMatch(side -> finding.subject.equals(side + "s"));
+    Map<String, Finding> findings() {
+        return Maps.filterKeys(findings, fact -> !held.contains(fact));
     }
 
-    /** Returns whether the serdes could be asked about every row. */
-    boolean isComplete() {
-        return isComplete;
-    }
-
-    <T> void read(Side<T> side, byte[] stored, Header[] headers) {
-        boolean mayNeedServer = !side.wasPlain && side.serde.mayNeedServer(stored, headers);
-        if (outage.isKnown && mayNeedServer) {
-            isComplete = false;
-        } else if (!failedSides.contains(side.name())) {
-            Function<Throwable, SerdeFailure> meaning = error -> SerdeFailure.of(error, mayNeedServer, classifier);
-            attempt(side, stored, headers)
-                    .flatMap(error -> meaning.apply(error) == SerdeFailure.MISMATCH
-                            ? attempt(side, stored, headers)
-                            : Optional.of(error))
-                    .ifPresent(error -> failed(
-                            side,
-                            error.toString(),
-                            Throwables.getRootCause(error).getClass().getName(),
-                            meaning.apply(error)));
-        }
-    }
-
-    private <T> Optional<Throwable> attempt(Side<T> side, byte[] stored, Header[] headers) {
-        try {
-            T read = side.serde.read(stored, headers);
-            if (read != null) {
-                compare(side, read, stored, headers);
-            } else if (!side.isKey && stored.length > MAX_NULL_BYTES) {
-                // Some deserializers report a failure in this way. That of a key may be a stub.
-                failed(
-                        side,
-                        "it returned null",
-                        "null",
-                        side.serde.mayNeedServer(stored, headers) ? SerdeFailure.OUTAGE : SerdeFailure.MISMATCH);
+    /** Reads the rows of one side. With {@code failureCounts}, it tries them in turn until one is read, or the failure has lasted. */
+    void read(Side<?> side, List<Stored> rows, boolean failureCounts) {
+        String readable = side.fact("is read");
+        boolean counts = failureCounts && (side.wasPlain || former.contains(readable));
+        boolean isWaiting = false;
+        int badRows = 0;
+        for (Deque<Stored> left = new ArrayDeque<>(rows); !left.isEmpty() && badRows < MAX_BAD_ROWS; ) {
+            Stored row = left.remove();
+            boolean mayNeedServer = !side.wasPlain && side.serde.mayNeedServer(row.bytes.get(), row.headerArray());
+            if (mayNeedServer && outage.isSuspected()) {
+                break;
             }
-            return Optional.empty();
-        } catch (Throwable e) { // other languages throw checked exceptions undeclared, and errors for missing code
-            Throwables.throwIfInstanceOf(e, VirtualMachineError.class);
-            return Optional.of(e);
-        }
-    }
-
-    private void failed(Side<?> side, String error, String type, SerdeFailure meaning) {
-        String subject = side.name() + "s";
-        failedSides.add(side.name());
-        if (meaning == SerdeFailure.MISMATCH) {
-            add(new Finding(
-                    subject,
-                    StoredSerde.nameOf(side.serde.serde().deserializer()) + " " + type,
-                    "its serde cannot read the stored " + subject + " (" + error
-                            + "). Keep the former serde, or convert them in a savepoint",
-                    Verdict.INCOMPATIBLE));
-        } else {
-            boolean isOutage = meaning == SerdeFailure.OUTAGE;
-            isComplete &= !isOutage;
-            outage.isKnown |= isOutage;
-            add(new Finding(
-                    subject,
-                    "",
-                    "cannot tell whether its serde reads the stored " + subject
-                            + (isOutage ? ", or others that need a schema registry: " : ": ") + error,
-                    Verdict.CANNOT_TELL));
-        }
-    }
-
-    private <T> void compare(Side<T> side, T read, byte[] stored, Header[] headers) {
-        List<Field> before = JsonFields.in(stored);
-        if (side.serde.isPure()) {
-            byte[] again = requireNonNull(side.serde.write(read, new RecordHeaders()));
-            if (Arrays.equals(again, stored)) {
-                return;
-            }
-            List<Field> after = JsonFields.in(again);
-            if (side.isKey) {
-                add(new Finding(
-                        side.name() + "s",
-                        after.stream().map(Field::path).distinct().toList().toString(),
-                        "its key serde writes stored keys as other bytes, so their rows would not be found. "
-                                + StoredKeys.REMEDY,
-                        Verdict.INCOMPATIBLE));
-            } else {
-                probe(
-                        side,
-                        stored,
-                        headers,
-                        without(before, after),
-                        without(after, before).stream()
-                                .map(Field::path)
-                                .distinct()
-                                .toList(),
-                        other -> Arrays.equals(side.serde.write(other, new RecordHeaders()), again));
-            }
-        } else if (!before.isEmpty()) {
-            ObjectFields object = ObjectFields.of(read);
-            Set<String> wasBlank = before.stream()
-                    .filter(Field::isBlank)
-                    .map(field -> ObjectFields.plain(field.name()))
-                    .collect(Collectors.toSet());
-            object.content()
-                    .ifPresent(content -> probe(
-                            side,
-                            stored,
-                            headers,
-                            before.stream()
-                                    .filter(field -> !object.supplies(field.name()))
-                                    .toList(),
-                            List.copyOf(Maps.filterValues(object.blank(), name -> !wasBlank.contains(name))
-                                    .keySet()),
-                            other -> ObjectFields.of(other).content().equals(Optional.of(content))));
-        }
-    }
-
-    /** Returns the outermost fields that the others lack. */
-    private static List<Field> without(List<Field> fields, List<Field> others) {
-        Set<String> paths = others.stream().map(field -> field.path() + ".").collect(Collectors.toSet());
-        return fields.stream()
-                .filter(field -> !paths.contains(field.path() + ".")
-                        && (field.parent().isEmpty() || paths.contains(field.parent())))
-                .toList();
-    }
-
-    private <T> void probe(
-            Side<T> side,
-            byte[] stored,
-            Header[] headers,
-            List<Field> lacking,
-            List<String> added,
-            Predicate<T> isSame) {
-        List<String> lost = new ArrayList<>();
-        for (Field field : lacking.stream()
-                .filter(any -> !any.isBlank())
-                .limit(MAX_PROBES_PER_VALUE)
-                .toList()) {
-            if (!readsAlike(side, JsonFields.hide(stored, field), headers, isSame)) {
-                readFields.add(side.subjectOf(field));
-            } else if (lost.stream().noneMatch(field.parent()::startsWith)) {
-                lost.add(field.path() + ".");
-                // A serializer that may not be asked can add this field, and leave the others out as null.
-                add(ignored(
-                        side,
-                        field,
-                        !side.serde.isPure()
-                                        && OF_SERIALIZER.matcher(field.name()).matches()
-                                ? List.of()
-                                : added));
+            try {
+                if (attempt(side, row.bytes.get(), row.headerArray())) {
+                    held.add(readable);
+                }
+            } catch (Throwable e) { // other languages throw checked exceptions undeclared, and errors for missing code
+                Throwables.throwIfInstanceOf(e, VirtualMachineError.class);
+                String problem = " the stored " + side.name() + "s (" + e + ")";
+                if (outage.explains(e, mayNeedServer)) {
+                    add(side.fact("is tried"), "cannot tell whether its serde reads" + problem, false);
+                    break;
+                } else if (held.contains(readable)) {
+                    add(side.fact("is always read"), "its serde cannot read some of" + problem, false);
+                    badRows++;
+                } else if (counts && outage.awaitRetry()) {
+                    left.add(row);
+                    isWaiting = true;
+                } else {
+                    String remedy = ", which the last deployment could. Keep the former serde, or convert them in a"
+                            + " savepoint. If a service is down instead, start again later, or classify its exception";
+                    add(readable, "its serde cannot read" + problem + (counts ? remedy : ""), counts);
+                    return;
+                }
             }
         }
+        if (isWaiting) {
+            outage.ended();
+        }
     }
 
-    private static <T> boolean readsAlike(Side<T> side, byte[] withoutField, Header[] headers, Predicate<T> isSame) {
-        try {
-            T read = side.serde.read(withoutField, headers);
-            return read != null && isSame.test(read);
-        } catch (Exception missesTheField) {
+    private void add(String fact, String text, boolean isChange) {
+        findings.putIfAbsent(fact, new Finding("", text, isChange));
+    }
+
+    private <T> boolean attempt(Side<T> side, byte[] stored, Header[] headers) {
+        T read = side.serde.read(stored, headers);
+        if (read == null) {
+            if (!side.isKey && stored.length > MAX_NULL_BYTES) {
+                throw new SerializationException("it returned null"); // as some deserializers report a failure
+            }
             return false;
         }
+        if (!side.isKey || !side.serde.isPure()) {
+            compareFields(side, read, stored, headers);
+        } else if (Arrays.equals(side.serde.write(read, new RecordHeaders()), stored)) {
+            held.add(side.fact(StoredKeys.COMES_BACK));
+        } else {
+            add(
+                    side.fact(StoredKeys.COMES_BACK),
+                    "its key serde writes stored keys as other bytes, so their rows would not be found. "
+                            + StoredKeys.REMEDY,
+                    side.wasPlain || former.contains(side.fact(StoredKeys.COMES_BACK)));
+        }
+        return true;
     }
 
-    private static Finding ignored(Side<?> side, Field lost, List<String> successors) {
-        String problem = "its " + side.name() + " serde ignores the stored field " + lost.path();
-        return successors.isEmpty()
-                ? new Finding(
-                        side.subjectOf(lost),
-                        "",
-                        problem + ", which each row loses at its next update",
-                        Verdict.COMPATIBLE)
-                : new Finding(
-                        side.subjectOf(lost),
-                        "",
-                        problem + ", while " + successors
-                                + " would start without a value. If it was renamed, read the former name too, as with @JsonAlias or JsonSerde.migrating, or rename it in a savepoint",
-                        Verdict.INCOMPATIBLE);
+    private <T> void compareFields(Side<T> side, T read, byte[] stored, Header[] headers) {
+        List<Field> fields = JsonFields.in(stored);
+        if (fields.isEmpty()) {
+            return;
+        }
+        SetMultimap<String, String> names =
+                MultimapBuilder.hashKeys().treeSetValues().build();
+        fields.forEach(field -> names.put(field.parent(), field.name()));
+        Map<String, String> siblings =
+                Maps.toMap(names.keySet(), parent -> idOf(names.get(parent).toString()));
+        Function<Field, String> factOf = field -> side.fact(field.name() + " among " + siblings.get(field.parent()));
+
+        ObjectFields object = ObjectFields.of(read);
+        Set<String> wasBlank = fields.stream()
+                .filter(Field::isBlank)
+                .map(field -> ObjectFields.plain(field.name()))
+                .collect(Collectors.toSet());
+        Set<String> blank = new TreeSet<>(Maps.filterValues(object.blank(), name -> !wasBlank.contains(name))
+                .keySet());
+        Predicate<Field> isKept;
+        Predicate<T> isSame;
+        if (side.serde.isPure()) {
+            byte[] again = requireNonNull(side.serde.write(read, new RecordHeaders()));
+            List<Field> after = JsonFields.in(again);
+            Set<String> paths = after.stream().map(Field::path).collect(Collectors.toSet());
+            after.stream()
+                    .filter(field ->
+                            names.containsKey(field.parent()) && !names.containsEntry(field.parent(), field.name()))
+                    .forEach(field -> blank.add(field.path()));
+            isKept = field -> paths.contains(field.path());
+            isSame = other -> Arrays.equals(side.serde.write(other, new RecordHeaders()), again);
+        } else {
+            SetMultimap<String, String> namesakes =
+                    MultimapBuilder.hashKeys().hashSetValues().build();
+            fields.forEach(field -> namesakes.put(ObjectFields.plain(field.name()), factOf.apply(field)));
+            isKept = field -> object.supplies(field.name())
+                    && namesakes.get(ObjectFields.plain(field.name())).size() == 1;
+            Optional<String> content = object.content();
+            isSame = other ->
+                    content.isPresent() && ObjectFields.of(other).content().equals(content);
+        }
+        blank.forEach(path -> held.add(side.fact("lacks " + path)));
+        blank.removeIf(path -> former.contains(side.fact("lacks " + path)));
+
+        List<String> lost = new ArrayList<>();
+        int probes = 0;
+        for (Field field : fields) {
+            String fact = factOf.apply(field);
+            if (isKept.test(field)) {
+                held.add(fact);
+            } else if (!field.isBlank()
+                    && !held.contains(fact)
+                    && lost.stream().noneMatch(field.parent()::startsWith)
+                    && probes++ < MAX_PROBES_PER_VALUE) {
+                Optional<Boolean> isIgnored = readsAlike(side, JsonFields.hide(stored, field), headers, isSame);
+                if (isIgnored.orElse(false)) {
+                    // The name of an envelope may always have been ignored, but not its content.
+                    if (!former.contains(idOf(side.subjectOf(field)))) {
+                        lost.add(field.path() + ".");
+                    }
+                    ignored(side, field, fact, blank);
+                } else if (isIgnored.isPresent()
+                        && readsAlike(side, stored, headers, isSame).orElse(false)) {
+                    held.add(fact); // the second read rules out a deserializer that adds a time or a random id
+                }
+            }
+        }
     }
 
-    private void add(Finding finding) {
-        findings.merge(finding.subject, finding, (first, next) -> first.verdict == Verdict.INCOMPATIBLE ? first : next);
+    /** Returns empty if the read fails, which may be due to the bytes or to an outage. */
+    private static <T> Optional<Boolean> readsAlike(Side<T> side, byte[] bytes, Header[] headers, Predicate<T> isSame) {
+        try {
+            return Optional.ofNullable(side.serde.read(bytes, headers)).map(isSame::test);
+        } catch (Exception noEvidence) {
+            return Optional.empty();
+        }
+    }
+
+    private void ignored(Side<?> side, Field field, String fact, Set<String> successors) {
+        held.add(idOf(side.subjectOf(field)));
+        String text = "its " + side.name() + " serde ignores the stored field " + field.path()
+                + (successors.isEmpty()
+                        ? ", which each row may lose at its next update"
+                        : ", while " + successors
+                                + " would start without a value. If it was renamed, read the former name too, as with @JsonAlias or JsonSerde.migrating, or rename it in a savepoint");
+        findings.merge(
+                fact,
+                new Finding(
+                        side.subjectOf(field), text, !successors.isEmpty() && (side.wasPlain || former.contains(fact))),
+                (first, next) -> first.isChange ? first : next);
     }
 }

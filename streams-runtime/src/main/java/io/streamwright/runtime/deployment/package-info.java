@@ -2,7 +2,8 @@
  * Internal: the deployment check: compares a topology with the state that earlier deployments of the application left
  * on the log.
  *
- * <p>Run by the starting thread, and by the membership's thread at the first assignment. May use {@code assign} and {@code log}.
+ * <p>Run by the starting thread, and by the membership's thread at the first assignment. Tasks try their serdes here.
+ * May use {@code assign} and {@code log}.
  */
 @NullMarked
 package io.streamwright.runtime.deployment;

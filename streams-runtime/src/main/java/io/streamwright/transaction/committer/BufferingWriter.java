@@ -4,6 +4,7 @@ import io.streamwright.errors.UnknownOutcomeException;
 import io.streamwright.log.CommitResult;
 import io.streamwright.processor.TaskId;
 import io.streamwright.transaction.LogCallFailedException;
+import io.streamwright.transaction.RowPicker;
 import io.streamwright.transaction.TaskWriter;
 import java.util.Map;
 import java.util.Set;
@@ -31,6 +32,7 @@ class BufferingWriter<B extends RecordBuffer> implements TaskWriter {
     B records;
 
     private boolean takesRecords = true;
+    private RowPicker picker = new RowPicker(Map.of());
 
     /** From the seal of a transaction that has anything to write, until it has committed or is withdrawn. */
     private @Nullable TaskCommit pending;
@@ -77,6 +79,11 @@ class BufferingWriter<B extends RecordBuffer> implements TaskWriter {
     }
 
     @Override
+    public void offerRowsTo(RowPicker next) {
+        picker = next;
+    }
+
+    @Override
     public void append(
             TopicPartition partition,
             long timestamp,
@@ -91,10 +98,12 @@ class BufferingWriter<B extends RecordBuffer> implements TaskWriter {
         } catch (RuntimeException e) {
             throw LogCallFailedException.beforeWriting(e);
         }
+        picker.offer(partition.topic(), timestamp, key, value, headers);
     }
 
     @Override
     public void seal(Map<TopicPartition, OffsetAndMetadata> offsets, boolean changed) {
+        picker.deliver();
         if (changed || !records.partitions.isEmpty()) { // an idle task leaves no trace on the log
             records.seal();
             pending = new TaskCommit(task, records, offsets, memberSince);
