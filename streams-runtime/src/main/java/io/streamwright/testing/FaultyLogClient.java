@@ -44,6 +44,11 @@ final class FaultyLogClient implements LogClient {
     }
 
     @Override
+    public boolean mayHaveMembers(String groupId) {
+        return log.mayHaveMembers(groupId);
+    }
+
+    @Override
     public boolean hasSharedGroups() {
         return log.hasSharedGroups();
     }
