@@ -127,11 +127,6 @@ public interface LogClient extends AutoCloseable {
         return false;
     }
 
-    /** Returns whether a group may have members, which could refuse another. A log without shared groups finds out only by joining. */
-    default boolean mayHaveMembers(String groupId) {
-        return true;
-    }
-
     /**
      * Returns the executor for blocking calls to this client, so that they do not stall a stream thread or another
      * event loop. It uses separate threads, or the calling thread if calls return immediately.

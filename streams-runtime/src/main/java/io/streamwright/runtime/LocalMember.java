@@ -56,7 +56,6 @@ final class LocalMember implements RebalanceParticipant.Member {
     private final StreamsConfig config;
     private final LogClient log;
     private final LayoutTracker layout;
-    private final Runnable createTopics;
     private final Runnable recordDeployment;
     private final TaskDirectories directories = new TaskDirectories();
     private final LocalState localState;
@@ -65,7 +64,6 @@ final class LocalMember implements RebalanceParticipant.Member {
     /**
      * Creates the member and prepares the state directory. No store may be open yet.
      *
-     * @param createTopics makes sure that the internal topics exist; called before the admitted instance assigns or gets tasks
      * @param recordDeployment saves the descriptions of the stores for the compatibility check of later starts; called
      *     when the group has admitted the instance, before its tasks open
      */
@@ -75,14 +73,12 @@ final class LocalMember implements RebalanceParticipant.Member {
             LogClient log,
             LayoutTracker layout,
             TaskDefinitions definitions,
-            Runnable createTopics,
             Runnable recordDeployment) {
         this.services = services;
         this.settings = services.settings();
         this.config = config;
         this.log = log;
         this.layout = layout;
-        this.createTopics = createTopics;
         this.recordDeployment = recordDeployment;
         this.localState = new LocalState(
                 settings.stateDirectory(),
@@ -202,7 +198,6 @@ final class LocalMember implements RebalanceParticipant.Member {
 
     @Override
     public boolean prepare(MemberAssignment assignment) {
-        createTopics.run();
         if (!layout.follow(assignment)) {
             return false;
         }
@@ -226,7 +221,6 @@ final class LocalMember implements RebalanceParticipant.Member {
     }
 
     private Map<TaskId, TaskInfo> tasksToAssign() {
-        createTopics.run();
         layout.refresh();
         String strategy = config.getString(StreamsConfig.RACK_AWARE_ASSIGNMENT_STRATEGY_CONFIG);
         if (strategy.equals(StreamsConfig.RACK_AWARE_ASSIGNMENT_STRATEGY_NONE)) {

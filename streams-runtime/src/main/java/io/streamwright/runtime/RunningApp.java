@@ -63,7 +63,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -131,29 +130,31 @@ final class RunningApp {
 
         var definitions = new TaskDefinitions(
                 services, log, deployment.keyWatches(), deployment.fills(), deployment.editedStores());
-        var hasTopics = new AtomicBoolean();
-        Runnable createTopics = () -> {
-            if (!hasTopics.get()) {
-                prepareState(topics, layout.current(), config);
-                hasTopics.set(true);
-            }
-        };
         var member = new LocalMember(
                 services,
                 config,
                 log,
                 layout,
                 definitions,
-                createTopics,
                 () -> retried("record the deployment", () -> {
                     deployment.record();
                     return true;
                 }));
         this.participant = member.createParticipant();
-        // Topics that are created after joining can trigger another rebalance, but a refused instance must leave none.
-        if (!call("look up the group", () -> lacksTopics(layout.current()) && log.mayHaveMembers(applicationId))) {
-            createTopics.run();
-        }
+        // Before joining, because topics created later would trigger another rebalance.
+        run(
+                "create the internal topics",
+                () -> new RecordedIds(log.forBookkeeping(), applicationId)
+                        .assignAround(
+                                () -> createInternalTopics(topics, layout.current(), config),
+                                layout.current(),
+                                config,
+                                services.clock()));
+        run(
+                "check the local state",
+                () -> ReplacedState.delete(
+                        new StateDirectory(settings.stateDirectory()), log.forBookkeeping(), applicationId));
+        topics.lookUpOutputs(fixedOutputs(services.topology(), config));
         this.membership = call("join the group", () -> log.join(member.options(), participant));
         cleanup.add(() -> leaveGroup(remainsInGroup.getAsBoolean()));
         if (config.bootstrapServers().startsWith("memory:")
@@ -163,18 +164,11 @@ final class RunningApp {
         DiskSpaceWait diskSpace = DiskSpaceWait.enable(settings.stateDirectory(), services.supervisor()::isActive);
         cleanup.add(diskSpace::close);
         cleanup.add(member.abandoned()::close);
-        // A static member first gets its former assignment, and is admitted or refused in the next rebalance.
-        while (!hasTopics.get() && services.supervisor().isActive()) {
-            Pause.forMs(CLOSE_CHECK_MS);
-        }
         // After joining, because offsets cannot expire from then on.
         var offsets = new ExpiredOffsetsCheck(log.forBookkeeping(), applicationId, definitions.offsetHistory());
-        if (hasTopics.get()) {
-            run(
-                    "check the committed offsets",
-                    () -> offsets.verify(
-                            member.tasks().values(), layout.current().internalTopics()));
-        }
+        run(
+                "check the committed offsets",
+                () -> offsets.verify(member.tasks().values(), layout.current().internalTopics()));
 
         var background = new BlockingCalls(threadName("background"));
         cleanup.add(background::close);
@@ -203,12 +197,10 @@ final class RunningApp {
         engine.showRowsTo(deployment.rowReaders());
         // After joining, because Kafka Streams would not purge them.
         var changelogs = new WindowChangelogs(log.forBookkeeping().topics(), settings.extraRetentionMs());
-        if (hasTopics.get()) {
-            engine.purge()
-                    .addChangelogs(call(
-                            "check the changelogs of windows",
-                            () -> changelogs.prepare(services.topology(), applicationId)));
-        }
+        engine.purge()
+                .addChangelogs(call(
+                        "check the changelogs of windows",
+                        () -> changelogs.prepare(services.topology(), applicationId)));
         this.standbys = new Standbys(
                 threadName("standby"),
                 log,
@@ -267,27 +259,6 @@ final class RunningApp {
         workers.isolateSlowTasks(background);
         participant.limitWaitForMovingTasks();
         log.forBookkeeping().pushMetrics(services.metrics().registry(), threadName(GlobalLoop.ROLE));
-    }
-
-    private boolean lacksTopics(TaskLayout layout) {
-        return !log.topics()
-                .names()
-                .containsAll(
-                        layout.internalTopics().stream().map(TopicSpec::name).toList());
-    }
-
-    private void prepareState(TopicSetup topics, TaskLayout layout, StreamsConfig config) {
-        RuntimeSettings settings = services.settings();
-        run(
-                "create the internal topics",
-                () -> new RecordedIds(log.forBookkeeping(), settings.applicationId())
-                        .assignAround(
-                                () -> createInternalTopics(topics, layout, config), layout, config, services.clock()));
-        run(
-                "check the local state",
-                () -> ReplacedState.delete(
-                        new StateDirectory(settings.stateDirectory()), log.forBookkeeping(), settings.applicationId()));
-        topics.lookUpOutputs(fixedOutputs(services.topology(), config));
     }
 
     private void createInternalTopics(TopicSetup topics, TaskLayout layout, StreamsConfig config) {

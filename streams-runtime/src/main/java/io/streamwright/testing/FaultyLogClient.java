@@ -44,11 +44,6 @@ final class FaultyLogClient implements LogClient {
     }
 
     @Override
-    public boolean mayHaveMembers(String groupId) {
-        return log.mayHaveMembers(groupId);
-    }
-
-    @Override
     public boolean hasSharedGroups() {
         return log.hasSharedGroups();
     }

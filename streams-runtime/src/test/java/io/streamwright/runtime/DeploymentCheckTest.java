@@ -361,17 +361,6 @@ final class DeploymentCheckTest {
     }
 
     @Test
-    void embeddedGroupHasItsMember_refusedInstanceCreatesNoTopic() {
-        var member = harness.log().join(id);
-        try (member;
-                StreamsApp app = harness.app(topology(plain()), harness.settings("application.id", id))) {
-            assertThatThrownBy(app::start).hasStackTraceContaining("has the member");
-        }
-
-        assertThat(harness.log().topics().names()).noneMatch(topic -> topic.endsWith("-changelog"));
-    }
-
-    @Test
     void fencedWrite_isRetriable() {
         FaultyLog faults = new FaultyLog();
         faults.at(LogCall.COMMIT).fail(() -> new ProducerFencedException("another instance"));

@@ -83,31 +83,10 @@ final class SharedTasksOnKafkaTest extends SharedTasksFixture {
         back.start();
 
         assertThat(AppHarness.awaitFailure(back)).hasMessageContaining("run a different topology");
-        assertThat(harness.log().topics().names()).doesNotContain(id + "-other-counts-changelog");
         awaitShare(second, PARTITIONS);
         write();
         awaitCaughtUp(second);
         assertCountedOnce();
-    }
-
-    @Test
-    void anotherTopology_createsItsTopicsOnlyWhenItIsAdmitted() throws Exception {
-        StreamsApp first = start("first");
-        awaitShare(first, PARTITIONS);
-        StreamsBuilder other = new StreamsBuilder();
-        other.stream(id + "-in").groupBy((key, value) -> "all").count(Materialized.as("other"));
-
-        StreamsApp refused = prepare(other.build(), "second");
-        refused.start();
-        assertThat(AppHarness.awaitFailure(refused)).hasMessageContaining("run a different topology");
-        assertThat(harness.log().topics().names()).noneMatch(topic -> topic.startsWith(id + "-other"));
-
-        first.close(CloseOptions.groupMembershipOperation(CloseOptions.GroupMembershipOperation.REMAIN_IN_GROUP));
-        StreamsApp admitted = prepare(other.build(), "first");
-        admitted.start();
-        write();
-        assertThat(admitted.awaitCaughtUp(AppHarness.LONG)).isTrue();
-        assertThat(harness.readBytes(id + "-other-changelog")).isNotEmpty();
     }
 
     @Test

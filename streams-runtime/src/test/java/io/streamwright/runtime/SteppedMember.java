@@ -81,7 +81,7 @@ final class SteppedMember implements AutoCloseable {
         var topics = new TopicSetup(log, false, 1);
         topics.createMissing(layout.current().internalTopics());
         definitions = new TaskDefinitions(services, log, app.keyWatches(), app.fills(), app.editedStores());
-        var member = new LocalMember(services, config, log, layout, definitions, () -> {}, () -> {});
+        var member = new LocalMember(services, config, log, layout, definitions, () -> {});
         RebalanceParticipant participant = member.createParticipant();
         membership = log.join(member.options(), participant);
         var engine = new Engine(

@@ -132,17 +132,6 @@ final class GroupMemberships implements AutoCloseable {
         }
     }
 
-    boolean mayHaveMembers(String groupId) {
-        try {
-            return !KafkaFailures.await(
-                            admin.describeConsumerGroups(Set.of(groupId)).describedGroups(), groupId)
-                    .members()
-                    .isEmpty();
-        } catch (ApiException missingOrNotTold) {
-            return false; // joining reports a denied or unavailable group
-        }
-    }
-
     private String membersOf(String groupId) {
         try {
             return KafkaFailures.await(

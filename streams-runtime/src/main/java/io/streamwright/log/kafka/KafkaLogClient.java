@@ -133,12 +133,6 @@ final class KafkaLogClient implements LogClient {
     }
 
     @Override
-    public boolean mayHaveMembers(String groupId) {
-        checkOpen();
-        return memberships.mayHaveMembers(groupId);
-    }
-
-    @Override
     public boolean hasSharedGroups() {
         return true;
     }
