@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Forwards a materialized table's updates: immediately, at commit or through a cogroup's merge node, as its {@link
- * TableRole.Delivery} says. Every change of a row passes through here, whoever has written it.
+ * TableRole.Delivery} says. Every change of a row passes through here, also a write of a processor.
  *
  * <p>Confined to the task's thread.
  */

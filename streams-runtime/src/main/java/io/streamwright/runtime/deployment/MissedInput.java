@@ -49,7 +49,7 @@ record MissedInput(
         }
         String remedy = store.content().tableTopic().isPresent()
                 ? "Restore it from that topic with topology.optimization=reuse.ktable.source.topics"
-                : "Rename it to start anew, or restore a savepoint from before it was removed";
+                : "Rename it so that it starts empty, or restore a savepoint from before it was removed";
         return Sets.intersection(inputsOf(orphan), topicsReaching(store)).stream()
                 .filter(topic -> wasRead(topic, orphan))
                 .findFirst()
