@@ -69,7 +69,7 @@ final class PackageMap {
             jdbc          : PUBLIC
             opentelemetry : PUBLIC topology
             s3            : . store
-            examples      : PUBLIC jdbc log runtime reset testing cli
+            examples      : PUBLIC json jdbc log runtime reset testing cli
             harness       : PUBLIC jdbc log runtime replay cli examples
             """;
 

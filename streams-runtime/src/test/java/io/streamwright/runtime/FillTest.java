@@ -60,12 +60,14 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.utils.Bytes;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** New operators start from the rows that their tables already have. An order's value is its product. */
+@Tag("slow")
 final class FillTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
     private static final String[] ORDERS = {"o1", "tea", "o2", "tea", "o3", "jam"};

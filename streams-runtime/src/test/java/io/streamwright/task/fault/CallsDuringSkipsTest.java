@@ -21,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The rewind for a skipped record costs the other records no call and no time. */
+@SuppressWarnings("UnnecessaryStringBuilder") // results that user code can change
 final class CallsDuringSkipsTest {
     private final StreamsBuilder builder = new StreamsBuilder();
     private final KStream<String, String> orders = failAfterOutput(builder.stream("in"), "audit");
