@@ -95,8 +95,12 @@ final class ViewAudit {
             return true;
         }
         if (view.operator() == Operator.FOREIGN_KEY_JOIN && !(old.isStored() && view.isStored())) {
-            return Sets.symmetricDifference(stores, nextStores).stream()
-                    .anyMatch(store -> store.contains("FK-JOIN-OUTPUT"));
+            // The stores behind a join that gains one are rebuilt.
+            boolean hasReaders =
+                    version.views().stream().anyMatch(other -> other.inputs().contains(view.name()));
+            return (view.isStored() && hasReaders)
+                    || Sets.symmetricDifference(stores, nextStores).stream()
+                            .anyMatch(store -> store.contains("FK-JOIN-OUTPUT"));
         }
         return view.isStored() && !old.isStored() && usedStores.contains(view.store());
     }
@@ -151,7 +155,8 @@ final class ViewAudit {
                 boolean isOwn = topic.equals(view.output())
                         || (topic.startsWith("app-" + view.name() + "-")
                                 && topic.endsWith("-changelog")
-                                && !materialized.contains(view.name()));
+                                && !materialized.contains(view.name())
+                                && !subscribesAgain(view));
                 if (isOwn && !concerned.contains(view.name())) {
                     throw new Violation(
                             NO_EXTRA,
@@ -159,6 +164,18 @@ final class ViewAudit {
                 }
             }
         });
+    }
+
+    /** A foreign-key join without a store fills a store behind it by renewing its subscriptions. */
+    private boolean subscribesAgain(View join) {
+        return join.operator() == Operator.FOREIGN_KEY_JOIN && feedsFill(join);
+    }
+
+    private boolean feedsFill(View view) {
+        return !view.isStored()
+                && version.views().stream()
+                        .filter(other -> other.inputs().contains(view.name()))
+                        .anyMatch(other -> materialized.contains(other.name()) || feedsFill(other));
     }
 
     /** Compares some tables of a settled application with the batch computation. */
