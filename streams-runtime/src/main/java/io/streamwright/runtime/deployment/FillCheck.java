@@ -4,6 +4,7 @@ import com.google.common.collect.HashMultimap;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Multimap;
 import com.google.common.collect.Sets;
+import io.streamwright.Strictness;
 import io.streamwright.assign.TaskLayout;
 import io.streamwright.log.LogTopics;
 import io.streamwright.task.fill.Fill;
@@ -53,11 +54,17 @@ record FillCheck(
         }
         Optional<RecordedFill> unfinished =
                 RecordedFill.in(before).filter(recorded -> !recorded.isFinished(committed.get(), existing));
-        if (unfinished.isPresent() && unfinished.get().canContinue(topology, committed.get())) {
-            return unfinished;
-        }
         Fill former = unfinished.map(RecordedFill::fill).orElse(Fill.NONE);
-        var choice = new FillChoice(topology, changes(now, missingChangelogs), former, accepted, report);
+        StoreChanges changes = changes(now, missingChangelogs);
+        if (unfinished.isPresent() && unfinished.get().canContinue(topology, committed.get())) {
+            // Its stores were judged when it began.
+            var unreported = new DeploymentReport(applicationId, Strictness.LENIENT);
+            Fill next = former.withOutputsOf(new FillChoice(topology, changes, former, accepted, unreported).targets);
+            return next.equals(former)
+                    ? unfinished
+                    : Optional.of(RecordedFill.of(next, topology, layout, committed.get()));
+        }
+        var choice = new FillChoice(topology, changes, former, accepted, report);
         if (choice.targets.isEmpty()) {
             return Optional.empty();
         }

@@ -76,6 +76,11 @@ record StoreChanges(
 
     /** Returns whether they are known to have reached none of some topics. Records without a partitioning may lack the outputs. */
     boolean reachedNoneOf(String store, List<String> outputs) {
+        if (isNew(store) && mayHaveRows(store)) { // from its source topic, perhaps in place of another store
+            return !before.isEmpty()
+                    && Maps.filterValues(before, StoreRecord::isStore).keySet().stream()
+                            .allMatch(old -> reachedNoneOf(old, outputs));
+        }
         return recorded(store)
                 .filter(old -> old.partitioning().isPresent() && Collections.disjoint(old.outputs(), outputs))
                 .isPresent();

@@ -1,6 +1,7 @@
 package io.streamwright.task.fill;
 
 import com.google.common.collect.ImmutableSortedSet;
+import com.google.common.collect.Sets;
 import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
@@ -16,6 +17,9 @@ import org.apache.kafka.common.TopicPartition;
  */
 public record Fill(
         long id, Set<String> targets, Set<String> cleared, Set<String> quiet, Map<TopicPartition, Long> outdatedBelow) {
+    /** Begins the name of a target that is no store. */
+    static final String OUTPUT = "output ";
+
     public static final Fill NONE = new Fill(0, Set.of(), Set.of(), Set.of(), Map.of());
 
     public Fill {
@@ -23,5 +27,24 @@ public record Fill(
         cleared = ImmutableSortedSet.copyOf(cleared);
         quiet = ImmutableSortedSet.copyOf(quiet);
         outdatedBelow = Map.copyOf(outdatedBelow);
+    }
+
+    /** Returns this fill with the outputs among some targets. Outputs can change in a rolling restart, and may get a row twice. */
+    public Fill withOutputsOf(Set<String> others) {
+        return new Fill(
+                id,
+                Sets.union(Sets.filter(targets, name -> !isOutput(name)), Sets.filter(others, Fill::isOutput)),
+                cleared,
+                quiet,
+                outdatedBelow);
+    }
+
+    /** Returns a number that changes with the outputs. */
+    long outputsHash() {
+        return String.join(",", Sets.filter(targets, Fill::isOutput)).hashCode();
+    }
+
+    private static boolean isOutput(String target) {
+        return target.startsWith(OUTPUT);
     }
 }

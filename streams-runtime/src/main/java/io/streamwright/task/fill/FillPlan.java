@@ -26,7 +26,8 @@ import org.apache.kafka.common.utils.Bytes;
 /**
  * Divides a {@link Fill} into the stages of each sub-topology. Thread-safe.
  *
- * <p>A table comes after those that it derives from, and the quiet ones come first, since others may look them up. The order
+ * <p>A table comes after those that it derives from, and the quiet ones come first, since others may look them up. Outputs come
+ * last. The order
  * is the same on every instance, because tasks commit the number of their stage.
  */
 public final class FillPlan {
@@ -35,6 +36,9 @@ public final class FillPlan {
 
     /** The id of the last fill whose stages it has run. */
     static final String SENT = "fill/sent";
+
+    /** The {@link Fill#outputsHash} for which those ids hold. */
+    static final String OUTPUTS = "fill/outputs";
 
     /** Present while it has outdated records to pass. */
     static final String SKIPS = "fill/skips";
@@ -57,6 +61,7 @@ public final class FillPlan {
                         && !fill.targets().isEmpty()
                         && fill.targets().contains(nameOf(table)))
                 .sorted(Comparator.comparing((TableOperator table) -> !isQuiet(table))
+                        .thenComparing(table -> table.store().isEmpty())
                         .thenComparing(table -> tables.before(table).stream()
                                 .filter(other -> other.store().isPresent())
                                 .count())
@@ -79,7 +84,7 @@ public final class FillPlan {
 
     /** Returns the name of a stream that writes these topics. */
     public static String nameOfOutputs(List<String> topics) {
-        return "output " + String.join(" and ", topics);
+        return Fill.OUTPUT + String.join(" and ", topics);
     }
 
     private void addStages(TableOperator table, Set<String> fed) {
@@ -190,7 +195,12 @@ public final class FillPlan {
 
     /** Returns whether a task with this offset metadata has stages left. */
     public boolean owesRows(TaskId task, SavedTimes committed) {
-        return stages.containsKey(task.subtopology()) && committed.get(SENT) < fill.id();
+        return stages.containsKey(task.subtopology()) && !hasSent(fill, committed);
+    }
+
+    private static boolean hasSent(Fill fill, SavedTimes committed) {
+        return committed.get(SENT) > fill.id()
+                || (committed.get(SENT) == fill.id() && committed.get(OUTPUTS) == fill.outputsHash());
     }
 
     /** Returns whether a sub-topology has stages. One with outdated records has, since their stores are cleared. */
@@ -200,7 +210,7 @@ public final class FillPlan {
 
     /** Returns whether an involved task with this offset metadata has done its part of a fill. */
     public static boolean isDone(Fill fill, SavedTimes committed) {
-        return committed.get(SENT) >= fill.id() && committed.get(SKIPS) == SavedTimes.NONE;
+        return hasSent(fill, committed) && committed.get(SKIPS) == SavedTimes.NONE;
     }
 
     /** Returns the highest id of a fill that a task has worked on; negative if there is none. */

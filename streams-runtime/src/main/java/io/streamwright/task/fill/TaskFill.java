@@ -45,6 +45,7 @@ public final class TaskFill implements BeforeInput, OffsetKeeper {
     private final Runnable flushCaches;
 
     private long sentId = SavedTimes.NONE;
+    private long outputsHash;
     private int index;
     private long estimatedKeys;
     private long logAtMs = Long.MIN_VALUE;
@@ -76,9 +77,21 @@ public final class TaskFill implements BeforeInput, OffsetKeeper {
     @Override
     public void restore(SavedTimes committed) {
         sentId = committed.get(FillPlan.SENT);
+        outputsHash = plan.targets().isEmpty()
+                ? committed.get(FillPlan.OUTPUTS)
+                : plan.fill().outputsHash();
+        boolean isRunning = committed.get(FillPlan.RUNNING) == plan.fill().id();
+        int firstOutput = (int) stages.stream()
+                .filter(stage -> stage.table().store().isPresent())
+                .count();
         if (!plan.owesRows(id, committed)) {
             enter(stages.size());
-        } else if (committed.get(FillPlan.RUNNING) == plan.fill().id()) {
+        } else if (sentId == plan.fill().id()
+                || (isRunning
+                        && committed.get(STAGE) >= firstOutput
+                        && committed.get(FillPlan.OUTPUTS) != outputsHash)) {
+            enter(firstOutput);
+        } else if (isRunning) {
             enter((int) committed.get(STAGE));
             requireNonNull(scan).restore(committed, stages.get(index).action() == Stage.Action.CLEAR);
         } else {
@@ -158,6 +171,9 @@ public final class TaskFill implements BeforeInput, OffsetKeeper {
 
     @Override
     public void save(TopicPartition input, SavedTimes saved) {
+        if (hasState()) {
+            saved.put(FillPlan.OUTPUTS, outputsHash);
+        }
         if (scan != null) {
             saved.put(FillPlan.RUNNING, plan.fill().id());
             saved.put(STAGE, index);

@@ -103,11 +103,12 @@ final class BatchOracleTest {
 
     /**
      * In 28, a foreign-key join gains a store while a response with an outdated hash is on its way. In 132, a sum of windows returns
-     * after another has written its output. In 284, a join loses its store before it is filled.
+     * after another has written its output. In 284, a join loses its store before it is filled. A join without a store is added
+     * during another fill in 859, and to a table that is loaded from its topic in 936.
      */
     @ParameterizedTest(name = "seed={0}")
     @Tag("slow")
-    @ValueSource(longs = {28, 132, 284})
+    @ValueSource(longs = {28, 132, 284, 859, 936})
     void seedThatFoundAnErrorInADeployment_passes(long seed, @TempDir(factory = InMemoryTempDir.class) Path directory)
             throws IOException {
         check(seed, ",EVOLUTION", directory);
