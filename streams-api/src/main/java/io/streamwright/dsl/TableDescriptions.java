@@ -13,6 +13,7 @@ import io.streamwright.dsl.plan.PlanNode;
 import io.streamwright.dsl.plan.Regrouping;
 import io.streamwright.dsl.plan.Repartition;
 import io.streamwright.dsl.plan.StreamStep;
+import io.streamwright.dsl.plan.StreamTable;
 import io.streamwright.dsl.plan.Suppression;
 import io.streamwright.dsl.plan.TableJoin;
 import io.streamwright.dsl.plan.TableNode;
@@ -115,8 +116,8 @@ final class TableDescriptions {
                     rowsOf(parentOf(grouping)),
                     Optional.of(topics));
         }
-        return operator(
-                table, table instanceof TableSource ? Kind.SOURCE : Kind.OF_STREAM, List.of(), empty(), empty());
+        Kind ofStream = table instanceof StreamTable ? Kind.TO_TABLE : Kind.OF_STREAM;
+        return operator(table, table instanceof TableSource ? Kind.SOURCE : ofStream, List.of(), empty(), empty());
     }
 
     private TableOperator subscriptionsOf(ForeignKeyJoin join) {

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -159,4 +160,14 @@ public interface OperatorNotes extends ProcessingContext, OriginContext, CacheAc
 
     /** Runs {@code work}, during which no record reaches the named nodes. */
     void without(Set<String> nodes, Runnable work);
+
+    /** Returns whether the task's input record is a replayed dead letter, which later records have overtaken. */
+    boolean isReplay();
+
+    /**
+     * Declares, in {@code init}, how a record continues that had waited in a store, has failed on leaving it, and is replayed.
+     *
+     * @param release deserializes and forwards the record
+     */
+    void resumesWith(String store, Consumer<HeldResult> release);
 }

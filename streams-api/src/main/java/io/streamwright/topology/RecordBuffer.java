@@ -43,4 +43,7 @@ public interface RecordBuffer<K extends @Nullable Object, V> extends StateStore,
      */
     @Nullable
     Waited<K, V> take(long fromMs, @Nullable Waited<K, V> after, long toMs);
+
+    /** Deserializes a record that was removed. */
+    Record<K, V> read(HeldResult removed);
 }

@@ -27,7 +27,9 @@ public record TableOperator(
     public enum Kind {
         /** The table of a topic. */
         SOURCE,
-        /** An aggregation of a stream, or {@code toTable}. */
+        /** The result of {@code toTable}. */
+        TO_TABLE,
+        /** An aggregation of a stream. */
         OF_STREAM,
         TRANSFORMATION,
         JOIN,

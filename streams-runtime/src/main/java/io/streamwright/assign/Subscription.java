@@ -24,8 +24,11 @@ public final class Subscription {
      */
     public static final String DEPLOYMENT_TOPIC_SUFFIX = "-streamwright-deployment-changelog";
 
-    /** The name suffix of the topic that lists replays, restores and resets. It outlasts them, as the input does. */
+    /** The name suffix of the topic that lists the replays of earlier releases. It outlasts resets, as their copies in the input do. */
     public static final String REPLAY_TOPIC_SUFFIX = "-streamwright-replayed";
+
+    /** The name suffix of the topic through which dead letters return to their tasks. */
+    public static final String REPLAYS_TOPIC_SUFFIX = "-streamwright-replays-changelog";
 
     /** The name suffix of the short-lived topics on which commands try their changes. */
     public static final String TRIAL_TOPIC_SUFFIX = "-streamwright-trial";
@@ -76,6 +79,7 @@ public final class Subscription {
                 .filter(name -> !internalTopics.contains(name)
                         && !name.endsWith(DEPLOYMENT_TOPIC_SUFFIX)
                         && !name.endsWith(REPLAY_TOPIC_SUFFIX)
+                        && !name.endsWith(REPLAYS_TOPIC_SUFFIX)
                         && !name.endsWith(TRIAL_TOPIC_SUFFIX)
                         && !name.endsWith(HEARTBEAT_TOPIC_SUFFIX)
                         && !name.startsWith(RESERVED_PREFIX))

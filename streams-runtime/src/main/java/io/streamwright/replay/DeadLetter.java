@@ -1,10 +1,14 @@
 package io.streamwright.replay;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.google.common.hash.HashCode;
+import com.google.common.hash.Hashing;
 import com.google.common.primitives.Ints;
 import com.google.common.primitives.Longs;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.client.DeadLetterHeaders;
+import io.streamwright.log.client.HeldRecord;
 import io.streamwright.reset.stopped.History;
 import io.streamwright.reset.stopped.Origin;
 import java.util.Objects;
@@ -34,7 +38,14 @@ public final class DeadLetter {
         /** A restore or reset has undone the work in which the record failed. */
         VOID("a restore or reset has gone back to before the failure"),
         /** The record did not fit into the dead letter, and its own topic no longer has it. */
-        UNAVAILABLE("the record did not fit into the dead letter, and its own topic no longer has it");
+        UNAVAILABLE("the record did not fit into the dead letter, and its own topic no longer has it"),
+        /** The record is a row of a table, and its key has a later record. Only operators that read it as a stream get it. */
+        SUPERSEDED("its table has a newer row or a deletion"),
+        /** The record is a row of a table, and its topic does not show whether there is a newer one. */
+        UNORDERED(
+                "its table may have a newer row: that has other keys or inputs, or the topic no longer has the record."
+                        + " If only the later records of the same key in that topic matter, replay it with --accept "
+                        + DeadLetterQueue.UNORDERED_ROWS);
 
         private final String reason;
 
@@ -72,8 +83,11 @@ public final class DeadLetter {
         return status;
     }
 
-    /** Returns the partition of the input record. */
+    /** Returns the partition of the input record; for a delayed record, an input of its task. */
     public Optional<TopicPartition> source() {
+        if (held().isPresent()) {
+            return held().map(HeldRecord::source);
+        }
         String topic = headers.text(DeadLetterHeaders.TOPIC);
         Integer partition = Ints.tryParse(headers.text(DeadLetterHeaders.PARTITION));
         return topic.isEmpty() || partition == null || partition < 0 || sourceOffset() < 0
@@ -83,7 +97,8 @@ public final class DeadLetter {
 
     /** Returns the offset of the input record; -1 if there is none. */
     public long sourceOffset() {
-        return Objects.requireNonNullElse(Longs.tryParse(headers.text(DeadLetterHeaders.OFFSET)), -1L);
+        return held().map(HeldRecord::offset)
+                .orElse(Objects.requireNonNullElse(Longs.tryParse(headers.text(DeadLetterHeaders.OFFSET)), -1L));
     }
 
     /** Returns the class of the exception, a colon and its message. */
@@ -134,5 +149,29 @@ public final class DeadLetter {
     HashCode inputId() {
         return input().map(input -> headers.inputId(input.timestamp(), input.key(), input.value()))
                 .orElseGet(() -> HashCode.fromString(headers.text(DeadLetterHeaders.INPUT_ID)));
+    }
+
+    Optional<HeldRecord> held() {
+        return Optional.of(headers.text(DeadLetterHeaders.HELD))
+                .filter(text -> !text.isEmpty())
+                .map(HeldRecord::parse);
+    }
+
+    /** Tells this failure from those of the same input in a replay, or behind a store in which it has waited. */
+    String occasion() {
+        return headers.text(DeadLetterHeaders.REPLAY) + headers.text(DeadLetterHeaders.HELD);
+    }
+
+    /** Returns the id of its replay, which is stored. It includes the run, since offsets of internal topics start over. */
+    HashCode replayId() {
+        return Hashing.sha256()
+                .hashString(
+                        String.join(
+                                " ",
+                                inputId().toString(),
+                                occasion(),
+                                headers.text(DeadLetterHeaders.HISTORY),
+                                headers.text(DeadLetterHeaders.DEPLOYMENT_OFFSET)),
+                        UTF_8);
     }
 }

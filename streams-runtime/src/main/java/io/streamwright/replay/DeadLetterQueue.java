@@ -6,24 +6,30 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.Multiset;
 import com.google.common.collect.Sets;
 import com.google.common.hash.HashCode;
+import com.google.common.primitives.Ints;
 import io.streamwright.StreamsConfig;
-import io.streamwright.log.KeyPartitioner;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogRecord;
+import io.streamwright.log.LogTopics;
 import io.streamwright.log.Logs;
+import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.client.TopicCreation;
+import io.streamwright.loop.Clock;
 import io.streamwright.replay.DeadLetter.Status;
-import io.streamwright.reset.stopped.GrownInput;
-import io.streamwright.reset.stopped.History;
-import io.streamwright.reset.stopped.Origin;
+import io.streamwright.reset.stopped.ClusterCheck;
+import io.streamwright.reset.stopped.Inventory;
+import io.streamwright.reset.stopped.OwnTopics;
 import io.streamwright.reset.stopped.Preflight;
 import io.streamwright.reset.stopped.Question;
-import io.streamwright.reset.stopped.ReplayLedger;
 import io.streamwright.reset.stopped.StoppedApplication;
 import io.streamwright.runtime.deployment.DeploymentTopic;
-import io.streamwright.runtime.deployment.LedgerTopic;
+import io.streamwright.task.replay.Replay;
+import io.streamwright.task.replay.ReplayState;
+import io.streamwright.task.replay.ReplayTopic;
+import io.streamwright.topology.SinkDefinition;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +43,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
@@ -46,16 +53,23 @@ import org.slf4j.LoggerFactory;
 /**
  * The dead letter topic of one application. Immutable.
  *
- * <p>A replay appends the input record to the partition that it came from, or to which a rescale has moved its key.
- * In the same transaction it notes that in the topic
- * {@code <application.id>-streamwright-replayed}, so no record is replayed twice, whatever the filters and however often it is
- * interrupted. The whole topology then processes the record again, and so does any other reader of that topic.
+ * <p>A replay writes the input record to the topic {@code <application.id>-streamwright-replays-changelog}. The task that skipped it,
+ * or to which a rescale has moved its key, takes it from there. No record is replayed twice, whatever the filters and however often
+ * the replay is interrupted, and no other application sees it.
  * {@link DeadLetter.Status} lists the dead letters that a replay leaves out.
  */
 public final class DeadLetterQueue {
+    static final String UNORDERED_ROWS = Question.UNORDERED_ROWS.answer();
+
     private static final Logger LOG = LoggerFactory.getLogger(DeadLetterQueue.class);
     private static final int RECORDS_PER_TRANSACTION = 1_000;
     private static final int TRANSACTION_BYTES = 8 << 20;
+
+    /** More than the topic of replays adds to a record. */
+    private static final int ENTRY_BYTES = 1_024;
+
+    /** The default of {@code max.message.bytes}. */
+    private static final int USUAL_MAX_BYTES = 1_048_588;
 
     private final StreamsConfig settings;
     private final BiFunction<String, Map<String, ?>, LogClient> logs;
@@ -112,10 +126,10 @@ public final class DeadLetterQueue {
     /** Passes all dead letters to a visitor, partition by partition. The application may run. */
     public void forEach(Consumer<DeadLetter> visitor) {
         try (StoppedApplication application = open()) {
-            var scan = new DeadLetterScan(application, topic);
+            var scan = new DeadLetterScan(application, topic, accepted.contains(UNORDERED_ROWS), /* isExact= */ false);
             Set<String> doubts = new TreeSet<>();
             scan.forEach((deadLetter, input) -> {
-                input.flatMap(any -> scan.ledger().history().doubtAbout(deadLetter.headers()))
+                input.flatMap(any -> scan.history().doubtAbout(deadLetter.headers()))
                         .ifPresent(doubts::add);
                 visitor.accept(deadLetter);
             });
@@ -127,7 +141,12 @@ public final class DeadLetterQueue {
     public long countReplayable(Predicate<DeadLetter> filter) {
         try (StoppedApplication application = open()) {
             application.requireWholeState();
-            return check(application, new DeadLetterScan(application, topic), filter);
+            return check(
+                            application,
+                            new DeadLetterScan(
+                                    application, topic, accepted.contains(UNORDERED_ROWS), /* isExact= */ false),
+                            filter)
+                    .size();
         }
     }
 
@@ -141,7 +160,7 @@ public final class DeadLetterQueue {
         try (StoppedApplication application = open()) {
             // The writer would fence a running reset or restore.
             application.requireWholeState();
-            // Opening the writer decides the last transaction of any other replay, so it precedes reading the ledger.
+            // Opening the writer decides the last transaction of any other replay, so it precedes reading its entries.
             try (TransactionalWriter writer = application.openWriter()) {
                 application.requireWholeState();
                 return replay(application, writer, filter);
@@ -155,42 +174,61 @@ public final class DeadLetterQueue {
     }
 
     private long replay(StoppedApplication application, TransactionalWriter writer, Predicate<DeadLetter> filter) {
-        var scan = new DeadLetterScan(application, topic);
-        long total = check(application, scan, filter);
-        if (total == 0) {
+        var scan = new DeadLetterScan(application, topic, accepted.contains(UNORDERED_ROWS), /* isExact= */ true);
+        Multiset<TopicPartition> sources = check(application, scan, filter);
+        if (sources.isEmpty()) {
             return 0;
         }
         Map<String, String> common = DeploymentTopic.of(application.log(), application.id())
                 .topics()
                 .map(recorded -> recorded.commonWith(settings))
                 .orElse(settings.topicSettings());
-        new TopicCreation(application.log().topics(), common)
-                .createIfMissing(LedgerTopic.specFor(application.id(), common));
-        if (!scan.ledger().isCurrent(application.log().topics())) {
-            throw new ProducerFencedException("the replay ledger has entries that were not read");
+        var replays = new ReplayTopic(application.id());
+        LogTopics topics = application.log().topics();
+        new TopicCreation(topics, common).createIfMissing(specOf(replays, topics, common, sources.elementSet()));
+        // Brokers tell the ACLs only of topics that exist.
+        var ofNewTopic = new Preflight(application, accepted, IllegalArgumentException::new);
+        ClusterCheck.needToReplay(ofNewTopic, Set.of());
+        ofNewTopic.conclude();
+        // A broker may not have listed a new topic yet.
+        if (!scan.hasSeenReplays()
+                && !topics.endOffsets(Set.of(replays.partition())).containsValue(0L)) {
+            throw new ProducerFencedException("topic " + replays.name() + " has entries that were not read");
         }
-        long position = History.noteLedger(writer, application, common).end();
-        var batch = new Batch(
-                writer,
-                scan.ledger(),
-                rescaledInputs(application, scan.ledger()),
-                written -> progress.accept("replayed " + written + " of " + total));
+        var batch =
+                new Batch(writer, replays, written -> progress.accept("replayed " + written + " of " + sources.size()));
+        scan.history().noteReplays(writer, common);
         Predicate<DeadLetter> selected = filter.and(scan.firstOfEachRecord());
         scan.forEach((deadLetter, input) -> {
             if (input.isPresent() && selected.test(deadLetter)) {
-                batch.add(new Copy(
-                        input.get(),
-                        deadLetter.inputId(),
-                        deadLetter.origin(scan.ledger().history()),
-                        position));
+                batch.add(scan.replayOf(deadLetter, input.get()));
             }
         });
         batch.commit();
         return batch.written;
     }
 
-    /** Returns the number of records to replay. */
-    private long check(StoppedApplication application, DeadLetterScan scan, Predicate<DeadLetter> filter) {
+    /** Gives the topic room for the records of sources that take larger ones than usual. */
+    private static TopicSpec specOf(
+            ReplayTopic replays, LogTopics topics, Map<String, String> common, Set<TopicPartition> sources) {
+        Map<String, String> config = new HashMap<>(
+                DeploymentTopic.specFor(replays.applicationId(), common).config());
+        Stream<Map<String, String>> ofSources = Sets.intersection(Inventory.topicsOf(sources), topics.names()).stream()
+                .flatMap(source -> topics.describe(source).stream())
+                .map(TopicSpec::config);
+        Stream.concat(Stream.of(common), ofSources)
+                .flatMap(each -> Stream.ofNullable(each.get(TopicConfig.MAX_MESSAGE_BYTES_CONFIG)))
+                .mapToLong(Long::parseLong)
+                .filter(bytes -> bytes > USUAL_MAX_BYTES)
+                .max()
+                .ifPresent(bytes -> config.put(
+                        TopicConfig.MAX_MESSAGE_BYTES_CONFIG, String.valueOf(Ints.saturatedCast(bytes + ENTRY_BYTES))));
+        return new TopicSpec(replays.name(), 1, config);
+    }
+
+    /** Returns the partitions of the records to replay. */
+    private Multiset<TopicPartition> check(
+            StoppedApplication application, DeadLetterScan scan, Predicate<DeadLetter> filter) {
         var check = new Preflight(application, accepted, IllegalArgumentException::new);
         Set<TopicPartition> read = application.offsets().keySet();
         Set<TopicPartition> foreign = new HashSet<>();
@@ -214,7 +252,7 @@ public final class DeadLetterQueue {
             if (isFirst.test(deadLetter)) {
                 sources.add(deadLetter.source().orElseThrow());
             }
-            scan.ledger().history().askAbout(deadLetter.headers(), check);
+            scan.history().askAbout(deadLetter.headers(), check);
             if (deadLetter.mayHaveEffects()) {
                 withEffects.add(deadLetter.inputId());
             }
@@ -227,13 +265,14 @@ public final class DeadLetterQueue {
                 sources.elementSet().stream().map(TopicPartition::topic).collect(Collectors.toSet());
 
         if (!topics.isEmpty()) {
-            ReplayLedger.needToReplay(check, topics);
-            topics.stream()
-                    .flatMap(source -> scan.otherApplications(source).stream())
-                    .distinct()
-                    .flatMap(other -> History.ifAllowed(application.log(), other).flatMap(History::gap).stream())
-                    .forEach(gap ->
-                            check.ask(Question.LOST_HISTORY, gap + ". If it has replayed none of these records"));
+            ClusterCheck.needToReplay(check, topics);
+            String replays = new ReplayTopic(application.id()).name();
+            if (scan.history().hasReplays() && check.presenceOf(replays) == Preflight.Presence.ABSENT) {
+                check.ask(
+                        Question.LOST_HISTORY,
+                        "topic " + replays
+                                + " was deleted, so records that were replayed seem to wait. Select only the others, for example with --since. Then");
+            }
         }
         check.conclude();
         Set<TopicPartition> missing = Sets.difference(sources.elementSet(), application.partitionsOf(topics));
@@ -250,33 +289,7 @@ public final class DeadLetterQueue {
                     + " errors.skip.scope=record prevents that, except for a late record, and for an asynchronous call"
                     + " and the steps before it");
         }
-        warnOfOtherReaders(application, scan, topics);
-        return sources.size();
-    }
-
-    private void warnOfOtherReaders(StoppedApplication application, DeadLetterScan scan, Set<String> topics) {
-        StoppedApplication.Readers found = application.otherReaders(topics);
-        Set<String> readers = new TreeSet<>(found.topicsByGroup().keySet());
-        if (!found.isComplete()) {
-            warnings.accept("the ACLs hide which other groups get the replayed records a second time");
-        }
-        topics.forEach(source -> readers.addAll(scan.otherApplications(source)));
-        if (!readers.isEmpty()) {
-            warnings.accept("groups " + readers + " read the same topics, and get the replayed records a second time");
-        }
-    }
-
-    /** Returns the partition counts of the topics whose keys a rescale has moved with the default partitioner. */
-    private static Map<String, Integer> rescaledInputs(StoppedApplication application, ReplayLedger ledger) {
-        Stream<String> ofStores = DeploymentTopic.recordsOf(application.log(), application.id()).values().stream()
-                .flatMap(store -> Maps.filterValues(store.grown(), isHashed -> isHashed).keySet().stream());
-        Stream<String> beforeResets = ledger.history().grownInputs().stream()
-                .filter(grown -> grown.isHashed() && grown.appliesTo(application))
-                .map(GrownInput::topic);
-        return application
-                .log()
-                .topics()
-                .partitionCounts(Stream.concat(ofStores, beforeResets).collect(Collectors.toSet()));
+        return sources;
     }
 
     /** Omits the application id, which would claim the directory of an embedded log. */
@@ -288,56 +301,51 @@ public final class DeadLetterQueue {
                         address, Maps.filterKeys(clients, name -> !name.equals(StreamsConfig.APPLICATION_ID_CONFIG))));
     }
 
-    private record Copy(LogRecord record, HashCode inputId, Origin origin, long position) {}
-
     /** Collects records before their transaction begins, so that a long scan cannot make it time out. */
     private static final class Batch {
         private final TransactionalWriter writer;
-        private final ReplayLedger ledger;
-        private final Map<String, Integer> rescaled;
+        private final ReplayTopic topic;
         private final LongConsumer onCommit;
-        private final List<Copy> copies = new ArrayList<>();
+        private final List<Replay> replays = new ArrayList<>();
         private long bytes;
         private long written;
 
-        Batch(TransactionalWriter writer, ReplayLedger ledger, Map<String, Integer> rescaled, LongConsumer onCommit) {
+        Batch(TransactionalWriter writer, ReplayTopic topic, LongConsumer onCommit) {
             this.writer = writer;
-            this.ledger = ledger;
-            this.rescaled = rescaled;
+            this.topic = topic;
             this.onCommit = onCommit;
         }
 
-        void add(Copy copy) {
-            if (copies.size() == RECORDS_PER_TRANSACTION || bytes >= TRANSACTION_BYTES) {
+        void add(Replay replay) {
+            if (replays.size() == RECORDS_PER_TRANSACTION || bytes >= TRANSACTION_BYTES) {
                 commit();
             }
-            copies.add(copy);
-            byte[] value = copy.record.value();
-            bytes += value == null ? 0 : value.length;
+            replays.add(replay);
+            bytes += replay.sizeBytes();
         }
 
         void commit() {
             writer.begin();
-            for (Copy copy : copies) {
-                LogRecord record = copy.record;
-                writer.append(targetOf(copy), record.timestamp(), record.key(), record.value(), record.headers());
-                ledger.appendCopy(writer, copy.inputId, copy.origin, copy.position);
-            }
+            replays.forEach(this::append);
             StoppedApplication.commit(writer);
-            written += copies.size();
-            copies.clear();
+            written += replays.size();
+            replays.clear();
             bytes = 0;
             onCommit.accept(written);
         }
 
-        /** Returns the partition in which a record meets its state. */
-        private TopicPartition targetOf(Copy copy) {
-            TopicPartition source = copy.origin.partition();
-            Integer partitions = rescaled.get(source.topic());
-            byte[] key = copy.record.key();
-            return partitions == null || key == null
-                    ? source
-                    : new TopicPartition(source.topic(), KeyPartitioner.partition(key, partitions));
+        private void append(Replay replay) {
+            String source = replay.source().topic();
+            boolean isInternal = OwnTopics.isRepartition(topic.applicationId(), source);
+            byte[] entry = topic.encode(replay, isInternal);
+            if (isInternal && source.endsWith(SinkDefinition.TOPIC_SUFFIX)) {
+                // A database takes each offset of this topic once, so the record needs a new one.
+                LogRecord record = replay.record();
+                writer.append(replay.input(), record.timestamp(), record.key(), record.value(), record.headers());
+                entry = ReplayTopic.encode(ReplayState.APPLIED);
+            }
+            writer.append(
+                    topic.partition(), Clock.system().nowMs(), replay.id().asBytes(), entry, LogRecord.NO_HEADERS);
         }
     }
 }

@@ -3,21 +3,30 @@ package io.streamwright.replay;
 import static java.util.Objects.requireNonNull;
 import static org.apache.kafka.common.acl.AclOperation.READ;
 
-import com.google.common.collect.HashMultimap;
-import com.google.common.collect.SetMultimap;
+import com.google.common.collect.Lists;
 import com.google.common.hash.HashCode;
 import io.streamwright.log.LogRecord;
+import io.streamwright.log.LogTopics;
 import io.streamwright.log.client.CommittedScan;
 import io.streamwright.log.client.DeadLetterHeaders;
+import io.streamwright.log.client.HeldRecord;
 import io.streamwright.log.client.SubstituteId;
 import io.streamwright.replay.DeadLetter.Status;
+import io.streamwright.reset.stopped.GrownInput;
 import io.streamwright.reset.stopped.History;
 import io.streamwright.reset.stopped.Origin;
 import io.streamwright.reset.stopped.Preflight;
 import io.streamwright.reset.stopped.ReplayLedger;
+import io.streamwright.reset.stopped.Rewind;
 import io.streamwright.reset.stopped.StoppedApplication;
+import io.streamwright.runtime.deployment.DeploymentTopic;
 import io.streamwright.runtime.deployment.LedgerTopic;
 import io.streamwright.runtime.deployment.RecordedIds;
+import io.streamwright.runtime.deployment.ReplayPlacement;
+import io.streamwright.task.replay.LaterRecords;
+import io.streamwright.task.replay.Replay;
+import io.streamwright.task.replay.ReplayState;
+import io.streamwright.task.replay.ReplayTopic;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -26,12 +35,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Decides the status of the dead letters that a topic had when the scan was created. Later ones are ignored, or a replay into an
@@ -40,17 +54,26 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
  * <p>Confined to one thread.
  */
 final class DeadLetterScan {
+    private static final Logger LOG = LoggerFactory.getLogger(DeadLetterScan.class);
+
+    /** The size of the rows for which their topics are searched together. */
+    private static final int MAX_ROW_BYTES = 32 << 20;
+
     private final StoppedApplication application;
     private final Map<TopicPartition, Long> ends;
     private final ReplayLedger ledger;
     private final History history;
     private final Map<String, String> topicIds = new HashMap<>();
     private final Map<String, String> recordedIds = new HashMap<>();
-    private final SetMultimap<String, String> otherApplicationsBySource = HashMultimap.create();
-    private final Set<Identity> replayed = new HashSet<>();
+    private final boolean acceptsUnordered;
+    private final ReplayPlacement placement;
+    private final long replaysEndOffset;
+
+    /** The records that do not simply wait. */
+    private final Map<Identity, Status> decided = new HashMap<>();
 
     /** Two dead letters that share an identity are about the same record. */
-    interface Identity {}
+    private interface Identity {}
 
     private record InInput(HashCode inputId) implements Identity {}
 
@@ -60,7 +83,14 @@ final class DeadLetterScan {
     /** The offsets of an internal topic start over after each rewind. */
     private record InInternalTopic(HashCode inputId, long lastRewind) implements Identity {}
 
-    DeadLetterScan(StoppedApplication application, String topic) {
+    private record OnOccasion(Identity input, String occasion) implements Identity {}
+
+    /**
+     * Reads what has become of the dead letters.
+     *
+     * @param isExact whether to wait for the open transactions of tasks, which can hide earlier replays
+     */
+    DeadLetterScan(StoppedApplication application, String topic, boolean acceptsUnordered, boolean isExact) {
         Set<TopicPartition> partitions = application.partitionsOf(Set.of(topic));
         if (partitions.isEmpty()) {
             throw new UnknownTopicOrPartitionException("topic " + topic + " does not exist; check the name");
@@ -71,9 +101,49 @@ final class DeadLetterScan {
         var check = new Preflight(application, Set.of(), IllegalArgumentException::new);
         check.need(topic, READ);
         check.need(ledgerTopic, READ); // or replayed records would seem to wait
+        TopicPartition replays = new ReplayTopic(application.id()).partition();
+        boolean hasReplays = check.presenceOf(replays.topic()) == Preflight.Presence.PRESENT;
+        if (hasReplays || History.hidesReplays(check)) {
+            check.need(replays.topic(), READ);
+        }
         check.conclude();
         this.ledger = new ReplayLedger(application.log(), application.id());
         this.history = ledger.history();
+        this.acceptsUnordered = acceptsUnordered;
+        LogTopics topics = application.log().topics();
+        Set<String> grown = history.grownInputs().stream()
+                .filter(input -> input.isHashed() && input.appliesTo(application))
+                .map(GrownInput::topic)
+                .collect(Collectors.toSet());
+        this.placement = new ReplayPlacement(
+                DeploymentTopic.recordsOf(application.log(), application.id()), topics.partitionCounts(grown));
+        this.replaysEndOffset = hasReplays
+                ? requireNonNull((isExact ? topics.endOffsets(Set.of(replays)) : topics.stableOffsets(Set.of(replays)))
+                        .get(replays))
+                : 0;
+
+        Map<HashCode, ReplayState> states = new HashMap<>();
+        CommittedScan.scan(application.log(), replays, replaysEndOffset, entry -> {
+            states.put(ReplayTopic.idOf(entry), ReplayTopic.stateOf(entry));
+            return true;
+        });
+        Set<String> otherApplications = new HashSet<>();
+        read(deadLetter -> {
+            String failedIn = deadLetter.headers().text(DeadLetterHeaders.REPLAY);
+            if (isOfOther(deadLetter)) {
+                otherApplications.add(deadLetter.application());
+            } else if (!failedIn.isEmpty() && statusOf(deadLetter) == Status.WAITING) {
+                // This dead letter stands for the record now, also if a reset has deleted the entry.
+                states.put(HashCode.fromString(failedIn), ReplayState.APPLIED);
+            }
+        });
+        formerCopies(otherApplications).forEach(identity -> decided.put(identity, Status.REPLAYED));
+        decideAll(states);
+    }
+
+    /** Returns the records that earlier releases have appended to their topics. */
+    private Set<Identity> formerCopies(Set<String> otherApplications) {
+        Set<Identity> replayed = new HashSet<>();
         for (ReplayLedger.Copy copy : ledger.copies()) {
             if (copy.origin().map(origin -> !history.isInternal(origin)).orElse(true)) {
                 replayed.addAll(inInput(copy.inputId(), copy.origin()));
@@ -88,24 +158,82 @@ final class DeadLetterScan {
             }
         }
         // A copy that another application has added to a shared input reaches this one too.
-        read(deadLetter -> deadLetter
-                .source()
-                .filter(source -> isOfOther(deadLetter))
-                .ifPresent(source -> otherApplicationsBySource.put(source.topic(), deadLetter.application())));
-        for (String other : Set.copyOf(otherApplicationsBySource.values())) {
+        for (String other : otherApplications) {
             ReplayLedger.ofOther(application.log(), other).ifPresent(its -> {
                 its.copies().forEach(copy -> replayed.addAll(inInput(copy.inputId(), copy.origin())));
             });
         }
+        return replayed;
     }
 
-    ReplayLedger ledger() {
-        return ledger;
+    private void decideAll(Map<HashCode, ReplayState> states) {
+        Map<Replay, List<Identity>> rows = new HashMap<>();
+        var bytes = new AtomicLong();
+        read(deadLetter -> {
+            if (statusOf(deadLetter) != Status.WAITING) {
+                return;
+            }
+            ReplayState state = states.get(deadLetter.replayId());
+            String row = deadLetter.headers().text(DeadLetterHeaders.ROW);
+            if (state != null) {
+                decide(identitiesOf(deadLetter), state);
+            } else if (row.equals(DeadLetterHeaders.UNORDERED)) {
+                decide(identitiesOf(deadLetter), ReplayState.UNORDERED);
+            } else if (row.equals(DeadLetterHeaders.ORDERED)) {
+                deadLetter.input().map(input -> replayOf(deadLetter, input)).ifPresent(replay -> {
+                    rows.put(replay, identitiesOf(deadLetter));
+                    bytes.addAndGet(replay.sizeBytes());
+                });
+            }
+            if (bytes.get() >= MAX_ROW_BYTES) {
+                decideRows(rows);
+                rows.clear();
+                bytes.set(0);
+            }
+        });
+        decideRows(rows);
     }
 
-    /** Returns the other applications that have dead letters from a topic. */
-    Set<String> otherApplications(String source) {
-        return otherApplicationsBySource.get(source);
+    /** Finds the rows that their tasks would leave out. Those check again, against the input that has arrived by then. */
+    private void decideRows(Map<Replay, List<Identity>> rows) {
+        try {
+            Map<HashCode, ReplayState> objections = LaterRecords.objectionsTo(rows.keySet(), application.log());
+            rows.forEach((replay, identities) ->
+                    Optional.ofNullable(objections.get(replay.id())).ifPresent(state -> decide(identities, state)));
+        } catch (TopicAuthorizationException denied) {
+            LOG.info("only the application can tell which rows are outdated: {}", denied.getMessage());
+        }
+    }
+
+    private void decide(List<Identity> identities, ReplayState state) {
+        Status status = switch (state) {
+            case QUEUED, APPLIED -> Status.REPLAYED;
+            case SUPERSEDED -> Status.SUPERSEDED;
+            case UNORDERED -> acceptsUnordered ? Status.WAITING : Status.UNORDERED;
+        };
+        if (status != Status.WAITING) {
+            identities.forEach(identity -> decided.putIfAbsent(identity, status));
+        }
+    }
+
+    History history() {
+        return history;
+    }
+
+    /** Returns whether the topic of replays had entries. */
+    boolean hasSeenReplays() {
+        return replaysEndOffset > 0;
+    }
+
+    Replay replayOf(DeadLetter deadLetter, LogRecord input) {
+        TopicPartition source = deadLetter.source().orElseThrow();
+        return placement.place(new Replay(
+                deadLetter.replayId(),
+                source,
+                source.partition(),
+                input,
+                deadLetter.held().map(HeldRecord::store).orElse(""),
+                acceptsUnordered));
     }
 
     /** Visits each dead letter, with its input record if it is waiting. */
@@ -133,7 +261,7 @@ final class DeadLetterScan {
         if (isOfOther(deadLetter)) {
             return Status.OTHER_APPLICATION;
         }
-        if (failed.equals("derived")) {
+        if (failed.equals("derived") && deadLetter.held().isEmpty()) {
             return Status.DERIVED;
         }
         // Earlier releases wrote a failed result without key and value, but with the position of its last input.
@@ -147,10 +275,17 @@ final class DeadLetterScan {
             return Status.NOT_SKIPPED;
         }
         Origin origin = deadLetter.origin(history);
-        if ((history.isOrdered(deadLetter.headers()) && history.isUndone(origin)) || wasResetByAnotherTool(origin)) {
+        // A delayed record has no offset, so it may come again whenever input does.
+        boolean isUndone = origin.offset() < 0
+                ? history.isUndone(origin.history(), Rewind::repeatsInternal)
+                : history.isUndone(origin);
+        if ((history.isOrdered(deadLetter.headers()) && isUndone) || wasResetByAnotherTool(origin)) {
             return Status.VOID;
         }
-        return identitiesOf(deadLetter).stream().anyMatch(replayed::contains) ? Status.REPLAYED : Status.WAITING;
+        return identitiesOf(deadLetter).stream()
+                .flatMap(identity -> Stream.ofNullable(decided.get(identity)))
+                .findFirst()
+                .orElse(Status.WAITING);
     }
 
     private boolean isOfOther(DeadLetter deadLetter) {
@@ -169,11 +304,13 @@ final class DeadLetterScan {
                 : !origin.mayBeIn(topicIds.computeIfAbsent(topic, application::topicId));
     }
 
-    List<Identity> identitiesOf(DeadLetter deadLetter) {
+    private List<Identity> identitiesOf(DeadLetter deadLetter) {
         Origin origin = deadLetter.origin(history);
-        return history.isInternal(origin)
+        List<Identity> ofInput = history.isInternal(origin)
                 ? List.of(new InInternalTopic(deadLetter.inputId(), history.rewindBefore(origin.history())))
                 : inInput(deadLetter.inputId(), Optional.of(origin));
+        String occasion = deadLetter.occasion();
+        return occasion.isEmpty() ? ofInput : Lists.transform(ofInput, input -> new OnOccasion(input, occasion));
     }
 
     private static List<Identity> inInput(HashCode inputId, Optional<Origin> origin) {

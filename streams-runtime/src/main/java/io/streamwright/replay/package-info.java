@@ -1,5 +1,5 @@
 /**
- * Public API: lists an application's dead letters, and writes them to their topics again.
+ * Public API: lists an application's dead letters, and returns them to their tasks.
  *
  * <p>Runs on the caller's thread.
  */

@@ -29,6 +29,7 @@ import io.streamwright.task.fault.RunHistory;
 import io.streamwright.task.graph.SharedWork;
 import io.streamwright.task.input.MetadataLimit;
 import io.streamwright.task.input.TaskInput;
+import io.streamwright.task.replay.ReplayFeed;
 import io.streamwright.task.time.TimeSettings;
 import io.streamwright.task.time.UpstreamMonitor;
 import io.streamwright.transaction.RowPicker;
@@ -123,7 +124,12 @@ final class Engine {
                 definitions.tracing(),
                 history,
                 services.localTasks().partitioner(),
-                definitions.fills());
+                definitions.fills(),
+                new ReplayFeed(
+                        services.topology(),
+                        config,
+                        log.forBookkeeping(),
+                        background == null ? Runnable::run : background));
         this.repartitionTopics = services.topology().repartitionTopics().values().stream()
                 .map(topic -> topic.topic().resolve(settings.applicationId()))
                 .collect(Collectors.toUnmodifiableSet());
@@ -169,6 +175,10 @@ final class Engine {
 
     TaskWriters writers() {
         return writers;
+    }
+
+    ReplayFeed replays() {
+        return forTasks.replays();
     }
 
     UpstreamMonitor upstream() {

@@ -255,6 +255,7 @@ final class RunningApp {
     private void everySecond(DiskSpaceWait diskSpace, FillEnd fillEnd, Readings readings, Executor background) {
         readings.poll();
         fillEnd.poll(background);
+        engine.replays().poll(services.clock().monotonicMs());
         diskSpace.checkBlockedWrites();
         workers.isolateSlowTasks(background);
         participant.limitWaitForMovingTasks();
@@ -461,6 +462,7 @@ final class RunningApp {
 
     /** Applies the first assignment. Workers start once any global stores are restored. */
     void start() {
+        engine.replays().poll(services.clock().monotonicMs());
         participant.begin(workers);
         engine.globalLoop()
                 .ifPresentOrElse(loop -> loop.start(this::startWorkers, workers::abandon), this::startWorkers);
@@ -497,7 +499,8 @@ final class RunningApp {
                         () -> workers.held().size() + globalTasks,
                         engine.writers().committers()::mayHoldBackOutput,
                         engine.upstream(),
-                        engine.repartitionTopics())
+                        engine.repartitionTopics(),
+                        engine.replays())
                 .read();
     }
 

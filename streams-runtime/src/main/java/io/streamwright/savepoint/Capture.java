@@ -18,6 +18,7 @@ import io.streamwright.runtime.deployment.RecordedKinds;
 import io.streamwright.runtime.deployment.StoreRecord;
 import io.streamwright.savepoint.SavedTopic.Role;
 import io.streamwright.task.input.CommittedTime;
+import io.streamwright.task.replay.ReplayTopic;
 import io.streamwright.task.sink.FormerTopic;
 import io.streamwright.topology.RowKind;
 import java.util.ArrayList;
@@ -88,7 +89,7 @@ record Capture(Inventory inventory, DraftDirectory draft, Consumer<String> progr
                 role,
                 offsets,
                 role == Role.REPARTITION || (withRows && role == Role.CHANGELOG),
-                compacted.contains(topic))));
+                compacted.contains(topic) || topic.equals(new ReplayTopic(id).name()))));
         return SavedEdits.withoutFinished(
                 new Manifest(
                         id,

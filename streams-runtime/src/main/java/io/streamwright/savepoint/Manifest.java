@@ -16,6 +16,7 @@ import io.streamwright.runtime.deployment.Deployment;
 import io.streamwright.runtime.deployment.RecordedTopics;
 import io.streamwright.runtime.deployment.StoreRecord;
 import io.streamwright.store.RowEdits;
+import io.streamwright.task.replay.ReplayTopic;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -87,6 +88,10 @@ record Manifest(
         changelogsOf(StoreRecord::holdsEdits)
                 .forEach((name, topic) -> edits.put(RowEdits.editedBy(name).orElseThrow(), topic));
         return edits;
+    }
+
+    boolean holdsReplays(SavedTopic topic) {
+        return topic.name().equals(new ReplayTopic(applicationId).name());
     }
 
     private SortedMap<String, SavedTopic> changelogsOf(Predicate<StoreRecord> isWanted) {

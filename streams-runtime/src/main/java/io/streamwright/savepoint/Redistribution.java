@@ -6,11 +6,14 @@ import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import io.streamwright.assign.InternalTopicSettings;
 import io.streamwright.log.LogClient;
+import io.streamwright.log.LogRecord;
 import io.streamwright.runtime.deployment.Partitioning;
+import io.streamwright.runtime.deployment.ReplayPlacement;
 import io.streamwright.runtime.deployment.StoreRecord;
 import io.streamwright.savepoint.KeySample.Verdict;
 import io.streamwright.savepoint.SavedTopic.Role;
 import io.streamwright.task.input.CommittedTime;
+import io.streamwright.task.replay.ReplayTopic;
 import io.streamwright.task.time.MovedTimes;
 import io.streamwright.topology.FormerProgress;
 import io.streamwright.topology.RowKind;
@@ -78,6 +81,10 @@ final class Redistribution {
                     name, store.rescaled(changelog, input -> growth.of(input).after(), hashedInputs(name)));
         });
         manifest.edits().forEach((name, edits) -> moved.put(edits.name(), moveEdits(name, edits)));
+        manifest.topics().stream()
+                .filter(manifest::holdsReplays)
+                .forEach(replays ->
+                        moved.put(replays.name(), moveReplays(replays, new ReplayPlacement(deployment, Map.of()))));
         int maxLength = log.topics().maxOffsetMetadataLength().orElse(SAFE_METADATA_LENGTH);
         topics.forEach((name, topic) -> moved.computeIfAbsent(name, any -> withNewPartitions(topic, maxLength)));
         return new Manifest(
@@ -133,6 +140,25 @@ final class Redistribution {
         return edits.withPartitions(targets.stream()
                 .map(file -> SavedTopic.Partition.of(file.finish()))
                 .toList());
+    }
+
+    private SavedTopic moveReplays(SavedTopic saved, ReplayPlacement placement) {
+        var replays = new ReplayTopic(manifest.applicationId());
+
+        Set<String> internal = Set.copyOf(Lists.transform(manifest.topics(Role.REPARTITION), SavedTopic::name));
+        RecordFile.Writer file = draft.newFile();
+        saved.files()
+                .get(0)
+                .forEach(
+                        directory,
+                        entry -> file.add(replays.queuedIn(entry)
+                                .map(replay -> replays.encode(
+                                        placement.place(replay),
+                                        internal.contains(replay.source().topic())))
+                                .map(value -> new LogRecord(
+                                        entry.offset(), entry.timestamp(), entry.key(), value, entry.headers()))
+                                .orElse(entry)));
+        return saved.withPartitions(List.of(SavedTopic.Partition.of(file.finish())));
     }
 
     /** Returns the placement to use, unless the keys of a store may be other bytes than those that are partitioned. */

@@ -84,6 +84,7 @@ record Restore(
             plan.repeatedInputs.forEach(input -> repeatUnread(input, writer));
             beforeGrowth.run();
             plan.grownTopics.forEach(topics::growTo);
+
             repair.finish(writer, membership, rewind, deployment(), offsets);
         }
     }

@@ -327,7 +327,9 @@ public final class SavepointEdit implements AutoCloseable {
                 throw new SavepointException(
                         "the kinds of the stores are not recorded. Run the application with this library once, and create another savepoint");
             }
-            if (!described.containsValue(topic) && !manifest.edits().containsValue(topic)) {
+            if (!described.containsValue(topic)
+                    && !manifest.edits().containsValue(topic)
+                    && !manifest.holdsReplays(topic)) {
                 images.add(new StoreImage(
                         draft.path(),
                         manifest,

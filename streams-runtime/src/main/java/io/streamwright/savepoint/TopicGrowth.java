@@ -31,7 +31,8 @@ final class TopicGrowth {
                 Maps.filterValues(manifest.deployment(), store -> !store.isOrphaned() && !store.holdsEdits()));
         if (used.values().stream().anyMatch(store -> store.partitioning().isEmpty())
                 || (used.isEmpty()
-                        && !manifest.topics(Role.CHANGELOG, Role.REPARTITION).isEmpty())) {
+                        && !manifest.topics(Role.CHANGELOG, Role.REPARTITION).stream()
+                                .allMatch(manifest::holdsReplays))) {
             throw new SavepointException(
                     "application " + manifest.applicationId()
                             + " has not recorded how its stores are partitioned. Start it once with this version of the library, before any topic grows");

@@ -32,6 +32,8 @@ final class Checkpointer {
     private boolean verified;
     private long openPartitionTime = Checkpoint.NO_PARTITION_TIME;
     private long sealedPartitionTime = Checkpoint.NO_PARTITION_TIME;
+    private OptionalLong openRevision = OptionalLong.empty();
+    private OptionalLong sealedRevision = OptionalLong.empty();
 
     Checkpointer(TaskStore store, CommittedStorage storage) {
         this.store = store;
@@ -76,7 +78,13 @@ final class Checkpointer {
         openPartitionTime = time;
     }
 
+    void noteRevision(long revision) {
+        openRevision = OptionalLong.of(revision);
+    }
+
     void seal() {
+        sealedRevision = openRevision;
+        openRevision = OptionalLong.empty();
         sealedPartitionTime = openPartitionTime;
     }
 
@@ -90,8 +98,10 @@ final class Checkpointer {
             current = next;
             return;
         }
-        List<StoreUpdate> updates =
-                List.of(unchanged().with(next.withPartitionTime(partitionTime()).with(marks())));
+        List<StoreUpdate> updates = List.of(unchanged()
+                .with(next.withPartitionTime(partitionTime())
+                        .with(marks())
+                        .withRevision(current().map(Checkpoint::revision).orElse(0L))));
         storage.write(updates);
         written(updates);
     }
@@ -103,7 +113,9 @@ final class Checkpointer {
     @Nullable
     Checkpoint carried() {
         Checkpoint known = current;
-        return known == null ? null : known.withPartitionTime(sealedPartitionTime);
+        return known == null
+                ? null
+                : known.withPartitionTime(sealedPartitionTime).withRevision(sealedRevision.orElse(known.revision()));
     }
 
     /**
@@ -122,7 +134,8 @@ final class Checkpointer {
                         timeMs,
                         endOffset.orElse(known.endOffset()),
                         sealedPartitionTime,
-                        known.marks());
+                        known.marks(),
+                        sealedRevision.orElse(known.revision()));
     }
 
     /** Returns whether a commit should renew the checkpoint although it does not change the store. */

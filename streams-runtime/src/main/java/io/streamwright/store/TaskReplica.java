@@ -60,6 +60,11 @@ public final class TaskReplica implements Replica {
     }
 
     @Override
+    public OptionalLong revisionAt(Map<TopicPartition, OffsetAndMetadata> committed) {
+        return stores.revisionAt(name(), committed);
+    }
+
+    @Override
     public long position(TopicPartition partition) {
         return store.position();
     }

@@ -294,6 +294,18 @@ public final class TaskStores implements AutoCloseable {
         sourceOffsets.putAll(committed);
     }
 
+    /** Sets the {@link Checkpoint#revision} that a store gets with the commit that is starting. */
+    public void noteRevision(String store, long revision) {
+        named(store).checkpoints().noteRevision(revision);
+    }
+
+    OptionalLong revisionAt(String store, Map<TopicPartition, OffsetAndMetadata> committed) {
+        TopicPartition source = changelog(store).orElseThrow();
+        RestoreThrough through = restoredThrough.get(store);
+        OffsetAndMetadata offset = committed.get(source);
+        return through == null || offset == null ? OptionalLong.empty() : through.revisionAt(source, offset);
+    }
+
     public boolean isRestoredFrom(String store, TopicPartition partition) {
         return named(store).definition().changelog().equals(Optional.of(partition));
     }
@@ -334,6 +346,11 @@ public final class TaskStores implements AutoCloseable {
          * @param committed the application's offset in the batch's partition
          */
         long take(FetchedRecords fetched, OffsetAndMetadata committed);
+
+        /** Returns the {@link Checkpoint#revision} that the store must have at a commit; empty if any will do. */
+        default OptionalLong revisionAt(TopicPartition source, OffsetAndMetadata committed) {
+            return OptionalLong.empty();
+        }
     }
 
     /** Clears a store for a full restore, when its position is unknown or no longer in the changelog. */

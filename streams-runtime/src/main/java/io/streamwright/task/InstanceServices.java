@@ -6,6 +6,7 @@ import io.streamwright.task.fill.Fills;
 import io.streamwright.task.graph.SharedWork;
 import io.streamwright.task.graph.Tracing;
 import io.streamwright.task.input.MetadataLimit;
+import io.streamwright.task.replay.ReplayFeed;
 import io.streamwright.task.time.UpstreamMonitor;
 import java.util.Optional;
 
@@ -21,4 +22,5 @@ public record InstanceServices(
         Optional<Tracing> tracing,
         RunHistory history,
         OutputPartitioner partitioner,
-        Fills fills) {}
+        Fills fills,
+        ReplayFeed replays) {}

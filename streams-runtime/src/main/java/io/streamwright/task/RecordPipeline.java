@@ -22,6 +22,7 @@ import io.streamwright.task.input.InputQueues;
 import io.streamwright.task.input.OffsetKeeper;
 import io.streamwright.task.input.TableGate;
 import io.streamwright.task.input.TaskInputs;
+import io.streamwright.task.replay.TaskReplays;
 import io.streamwright.task.time.EventTime;
 import io.streamwright.topology.Prefetch;
 import io.streamwright.transaction.TaskWriter;
@@ -84,6 +85,9 @@ final class RecordPipeline implements TransactionParticipant {
 
     /** Null until a processor has calls or timers. */
     private @Nullable StepsBetweenRecords steps;
+
+    /** Null until a dead letter of this task is replayed. */
+    private @Nullable TaskReplays replays;
 
     /** The number of records processed, aborted ones included. */
     long records;
@@ -157,6 +161,10 @@ final class RecordPipeline implements TransactionParticipant {
         return beforeInput.stream().filter(BeforeInput::isPending).findFirst();
     }
 
+    void takeReplays(TaskReplays queued) {
+        replays = queued;
+    }
+
     void routeInput(FillRouter newRouter) {
         router = newRouter;
     }
@@ -177,6 +185,7 @@ final class RecordPipeline implements TransactionParticipant {
         return commitsStart
                 || hasInitWrites
                 || time.hasWork(nowMs)
+                || (replays != null && mayReplay(replays, nowMs))
                 || (steps != null && steps.work.untilDueMs() == 0)
                 || (!context.clocks().isPaused()
                         && (steps == null || steps.work.takesInput())
@@ -217,13 +226,53 @@ final class RecordPipeline implements TransactionParticipant {
         if (context.usesPunctuations()) {
             punctuations.byWallClock();
         }
+        boolean takesInput = replays == null || processReplays(replays, nowMs, deadlineMs);
         int clockStride = 1;
-        while (!context.clocks().isPaused() && processBatch(nowMs, deadlineMs, clockStride) && !budget.isFull()) {
+        while (takesInput
+                && !context.clocks().isPaused()
+                && processBatch(nowMs, deadlineMs, clockStride)
+                && !budget.isFull()) {
             clockStride = FAST_CLOCK_STRIDE;
         }
         if (context.clocks().isPaused()) {
             context.requestCommit(); // the commit continues the emission
         }
+    }
+
+    private boolean mayReplay(TaskReplays queued, long nowMs) {
+        return queued.poll(nowMs) && !context.clocks().isPaused() && (steps == null || steps.work.takesInput());
+    }
+
+    /** Returns whether the turn and the transaction have room for input. */
+    private boolean processReplays(TaskReplays queued, long nowMs, long deadlineMs) {
+        while (mayReplay(queued, nowMs)) {
+            graph.tables().forwardQueued();
+            budget.startEmission();
+            budget.size.taken();
+            queued.runNext(this::processReplayed);
+            faults.check();
+            context.clearInterrupt();
+            if (budget.isCacheFull()) {
+                flushCaches();
+            }
+            if (budget.isFull() || context.clock().monotonicMs() >= deadlineMs) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Leaves the task's offsets and times as they are. */
+    private void processReplayed(InputQueue single) {
+        LogRecord raw = single.nextRaw();
+        Record<@Nullable Object, @Nullable Object> record = single.take();
+        context.cursor().enterRecord(single.partition(), raw, record.timestamp());
+        context.setbacks().search().taken(single.partition(), raw.offset());
+        isInRecord = true;
+        delivery.deliver(single, raw, record);
+        isInRecord = false;
+        context.recordFinished();
+        records++;
     }
 
     private void processBeforeInput(long deadlineMs) {
@@ -369,7 +418,9 @@ final class RecordPipeline implements TransactionParticipant {
                 earlier,
                 faults.skipsWholeRecords(),
                 () -> queue.source().process(record))) {
-            time.resetToMark(queue);
+            if (!context.isReplaying()) {
+                time.resetToMark(queue);
+            }
             context.cursor().moveTo(null);
         }
     }

@@ -1,12 +1,15 @@
 package io.streamwright.task;
 
 import io.streamwright.log.FetchedRecords;
+import io.streamwright.store.TaskStores;
 import io.streamwright.task.graph.StoreFeed;
 import io.streamwright.task.graph.TaskContext;
 import io.streamwright.transaction.LogCallFailedException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /** The stores of a task that are restored by reprocessing their source topic. Confined to the task's thread. */
@@ -25,18 +28,27 @@ final class StoreFeeds {
                     settings.defaultExtractor(),
                     definition.samples());
             feeds.add(feed);
-            context.stores()
-                    .restoreThrough(store, (fetched, committed) -> restore(feed, fetched, committed), feed::close);
+            context.stores().restoreThrough(store, through(feed), feed::close);
         });
     }
 
-    private long restore(StoreFeed feed, FetchedRecords fetched, OffsetAndMetadata committed) {
-        try {
-            return feed.restore(fetched, committed);
-        } catch (RuntimeException e) {
-            failure = e;
-            throw e;
-        }
+    private TaskStores.RestoreThrough through(StoreFeed feed) {
+        return new TaskStores.RestoreThrough() {
+            @Override
+            public long take(FetchedRecords fetched, OffsetAndMetadata committed) {
+                try {
+                    return feed.restore(fetched, committed);
+                } catch (RuntimeException e) {
+                    failure = e;
+                    throw e;
+                }
+            }
+
+            @Override
+            public OptionalLong revisionAt(TopicPartition source, OffsetAndMetadata committed) {
+                return feed.revisionAt(source, committed);
+            }
+        };
     }
 
     /** Returns whether an error of a restore came from a feed, and not from the log. */

@@ -27,11 +27,13 @@ import io.streamwright.task.input.TaskInputs;
 import io.streamwright.task.output.Output;
 import io.streamwright.task.output.TransactionOutput;
 import io.streamwright.task.output.TransactionOutput.Appending;
+import io.streamwright.task.replay.TaskReplays;
 import io.streamwright.task.sink.TaskSink;
 import io.streamwright.task.time.NodeTime;
 import io.streamwright.transaction.TransactionEvent;
 import io.streamwright.transaction.TransactionResources;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -106,6 +108,9 @@ public record TaskAssembly(
             var task = new Task(settings, pipeline, resources, events, definition.subTopology()::label);
             // The dead letters of a failed task commit apart from its work, so no span could learn their outcome.
             trace.ifPresent(spans -> spans.omitSendsWhile(() -> task.phase == TaskPhase.WRITING_DEAD_LETTERS));
+            Runnable connect = () -> events.accept(nowMs -> connectReplays(pipeline, definition, output));
+            context.rollback()
+                    .register(instance.replays().subscribe(definition.inputs().keySet(), connect));
             return task;
         } catch (Throwable e) {
             context.stores().close();
@@ -121,6 +126,9 @@ public record TaskAssembly(
                 environment.applicationId(),
                 instance.history(),
                 Maps.toMap(definition.inputs().keySet(), input.lookups()::topicId));
+        deadLetters.describeRows(Suppliers.memoize(() -> Map.copyOf(Maps.transformEntries(
+                definition.inputs(),
+                (partition, source) -> instance.replays().paths().describe(source, partition)))));
         var faults = new RecordFaults(handlers, output, deadLetters);
         faults.skipWholeRecords(settings.skipsWholeRecords());
         return faults;
@@ -192,6 +200,22 @@ public record TaskAssembly(
                     .rollback()
                     .register(new ForwardedEdits(edited, definition.subTopology(), pipeline.context, pipeline.graph)));
         }
+    }
+
+    private void connectReplays(RecordPipeline pipeline, TaskDefinition definition, Output output) {
+        var replays = new TaskReplays(
+                instance.replays(),
+                definition.inputs(),
+                pipeline.inputs.queues().all(),
+                pipeline.context,
+                pipeline.graph.calls(),
+                output);
+        pipeline.takeReplays(pipeline.context.rollback().register(replays));
+        pipeline.wrapDelivery(
+                plain -> (InputQueue queue, LogRecord raw, Record<@Nullable Object, @Nullable Object> record) -> {
+                    replays.noteInput(queue.partition(), raw);
+                    plain.deliver(queue, raw, record);
+                });
     }
 
     private static void recordSkips(RecordPipeline pipeline, String store, String keeper) {

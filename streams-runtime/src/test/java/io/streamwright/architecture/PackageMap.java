@@ -47,10 +47,11 @@ final class PackageMap {
             store.rocksdb : PUBLIC topology loop lock rocksdb metrics log store
             rows          : PUBLIC topology log store dsl task.timer
             transaction   : PUBLIC topology loop metrics log store
-            task          : PUBLIC topology loop metrics log store transaction task.input task.output task.fault task.time task.rollback task.graph task.sink task.fill
+            task          : PUBLIC topology loop metrics log store transaction task.input task.output task.fault task.time task.rollback task.graph task.sink task.fill task.replay
+            task.replay : PUBLIC topology dsl loop log assign task.input task.output task.rollback task.graph
             task.fill     : PUBLIC topology loop log store transaction task.input task.graph dsl
             task.sink     : PUBLIC topology log transaction task.input task.rollback
-            task.timer    : PUBLIC topology store
+            task.timer    : PUBLIC topology log store
             task.graph    : PUBLIC topology loop metrics log store transaction task.input task.output task.fault task.time task.rollback task.timer task.sink
             task.rollback :
             task.input    : PUBLIC topology loop log task.rollback
@@ -59,18 +60,18 @@ final class PackageMap {
             task.fault    : PUBLIC loop metrics log transaction task.input task.output task.rollback
             assign        : PUBLIC topology loop metrics log
             inspect       : PUBLIC topology loop metrics log store transaction task task.input task.fault assign
-            runtime       : PUBLIC topology loop lock metrics log log.embedded log.kafka store store.rocksdb transaction task task.input task.fault assign inspect task.time task.graph task.fill rows
+            runtime       : PUBLIC topology loop lock metrics log log.embedded log.kafka store store.rocksdb transaction task task.input task.fault assign inspect task.time task.graph task.fill rows task.replay
             micrometer    : loop runtime
-            reset         : . errors topology loop log assign runtime
-            savepoint     : . errors topology loop lock log assign task.input task.time task.sink task.timer store dsl runtime reset rows
-            replay        : . log runtime reset
+            reset         : . errors topology loop log assign runtime task.replay
+            savepoint     : . errors topology loop lock log assign task.input task.time task.sink task.timer store dsl runtime reset rows task.replay
+            replay        : . log runtime reset loop topology task.replay
             testing       : PUBLIC topology loop metrics log log.embedded store store.rocksdb transaction task task.input task.fault assign inspect runtime task.time
             cli           : PUBLIC log log.embedded reset savepoint replay
             jdbc          : PUBLIC
             opentelemetry : PUBLIC topology
             s3            : . store
-            examples      : PUBLIC json jdbc log runtime reset testing cli
-            harness       : PUBLIC jdbc log runtime replay cli examples
+            examples      : PUBLIC json jdbc log runtime reset testing cli replay
+            harness       : PUBLIC jdbc log runtime replay cli examples task.replay
             """;
 
     private static final Map<String, Set<String>> MAY_USE = parse();

@@ -4,14 +4,17 @@ import static io.streamwright.released.ReleasedTopology.STRING;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.streamwright.log.TopicReader;
+import io.streamwright.StreamsBuilder;
+import io.streamwright.StreamsConfig;
+import io.streamwright.kstream.Consumed;
 import io.streamwright.replay.DeadLetterQueue;
+import io.streamwright.runtime.StreamsApp;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,17 +24,18 @@ import org.junit.jupiter.api.io.TempDir;
  * then replayed Bob's.
  */
 class ReleasedDeadLettersTest {
-    private String address;
+    private Map<String, Object> settings;
     private DeadLetterQueue queue;
 
     @BeforeEach
     void openArchive(@TempDir Path directory) throws IOException {
         Release.unzip("state-d1334c59-dead-letters.zip", directory);
-        address = "embedded:" + directory.resolve("dead-letters");
-        queue = DeadLetterQueue.of(Map.of(
+        String address = "embedded:" + directory.resolve("dead-letters");
+        settings = Map.of(
                 "application.id", "released-dead-letters",
                 "bootstrap.servers", address,
-                "errors.dead.letter.queue.topic.name", "dead"));
+                "errors.dead.letter.queue.topic.name", "dead");
+        queue = DeadLetterQueue.of(settings);
     }
 
     @Test
@@ -54,19 +58,18 @@ class ReleasedDeadLettersTest {
     }
 
     @Test
-    void repeatedReplay_writesEachWaitingRecordOnce() {
+    void repeatedReplay_eachRecordReachesTheApplicationOnce() throws InterruptedException {
         assertThat(queue.replay(any -> true)).isEqualTo(2);
         assertThat(queue.replay(any -> true)).isZero();
 
         List<String> orders = new ArrayList<>();
-        try (var reader = TopicReader.open(address, "orders", STRING.deserializer(), STRING.deserializer())) {
-            for (ConsumerRecord<String, String> record : reader.readAll()) {
-                orders.add(record.key() + "=" + record.value() + "@" + record.timestamp());
-                assertThat(record.headers().toArray()).isEmpty();
-            }
+        var builder = new StreamsBuilder();
+        builder.stream("orders", Consumed.with(STRING, STRING))
+                .process(() -> record -> orders.add(record.key() + "=" + record.value() + "@" + record.timestamp()));
+        try (var app = new StreamsApp(builder.build(), new StreamsConfig(settings))) {
+            app.start();
+            assertThat(app.awaitCaughtUp(Duration.ofMinutes(1))).isTrue();
         }
-        assertThat(orders)
-                .containsExactly(
-                        "ann=tea@1", "bob=rice@2", "cy=milk@3", "dan=salt@4", "bob=rice@2", "ann=tea@1", "dan=salt@4");
+        assertThat(orders).containsExactlyInAnyOrder("bob=rice@2", "ann=tea@1", "dan=salt@4");
     }
 }

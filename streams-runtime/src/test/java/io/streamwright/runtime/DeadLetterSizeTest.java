@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.StreamsBuilder;
 import io.streamwright.kstream.TimeWindows;
+import io.streamwright.log.LogRecord;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.client.DeadLetterHeaders;
 import io.streamwright.replay.DeadLetter.Status;
 import io.streamwright.reset.stopped.StoppedApplication;
+import io.streamwright.task.replay.ReplayTopic;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -82,7 +84,11 @@ final class DeadLetterSizeTest {
                         harness.log().topics().topicIds(Set.of("in")).get("in").toString());
         assertThat(app.replay()).isOne();
         assertThat(app.replay()).isZero();
-        ConsumerRecord<byte[], byte[]> copy = harness.readBytes("in").get(1);
+        var replays = new ReplayTopic("app");
+        ConsumerRecord<byte[], byte[]> entry = harness.readBytes(replays.name()).get(0);
+        LogRecord copy = replays.queuedIn(new LogRecord(0, 0, entry.key(), entry.value(), LogRecord.NO_HEADERS))
+                .orElseThrow()
+                .record();
         assertThat(copy.key()).isEqualTo(new byte[keyBytes]);
         assertThat(copy.value()).isEqualTo(value);
         assertThat(copy.headers()).containsExactly(headers);

@@ -34,7 +34,6 @@ import io.streamwright.log.simulated.RestrictedLog;
 import io.streamwright.replay.DeadLetterQueue;
 import io.streamwright.reset.ApplicationReset;
 import io.streamwright.reset.StartingPoint;
-import io.streamwright.runtime.deployment.LedgerTopic;
 import io.streamwright.savepoint.Rescaling;
 import io.streamwright.savepoint.RestoreOptions;
 import io.streamwright.savepoint.Savepoint;
@@ -91,6 +90,7 @@ final class MissingAclsTest {
             "-moved-repartition",
             "-streamwright-deployment-changelog",
             "-streamwright-replayed",
+            "-streamwright-replays-changelog",
             "-streamwright-trial");
 
     @TempDir
@@ -137,7 +137,7 @@ final class MissingAclsTest {
                 right(ResourceType.GROUP, id, LITERAL, READ),
                 right(ResourceType.TRANSACTIONAL_ID, id + "-", PREFIXED, WRITE),
                 right(TOPIC, "out-" + id, LITERAL, WRITE)));
-        Stream.of(READ, WRITE, ALTER).forEach(operation -> acls.add(right(TOPIC, "in-" + id, LITERAL, operation)));
+        Stream.of(READ, ALTER).forEach(operation -> acls.add(right(TOPIC, "in-" + id, LITERAL, operation)));
         Stream.of(READ, WRITE).forEach(operation -> acls.add(right(TOPIC, "dead-" + id, LITERAL, operation)));
         for (String suffix : pattern == PREFIXED ? List.of("-") : OWN_TOPICS) {
             Stream.of(CREATE, READ, WRITE, DELETE)
@@ -261,8 +261,6 @@ final class MissingAclsTest {
                     new AppHarness(home, Logs.installed(), broker.broker().address())) {
                 harness = opened;
                 Stream.of("in-", "out-", "dead-").forEach(kind -> harness.createTopic(kind + id, 1));
-                // The ACLs of a topic cannot be read before it exists.
-                harness.log().topics().create(LedgerTopic.specFor(id, Map.of()));
                 write("100"); // become dead letters
                 Throwable refusal = catchThrowable(() -> addOneAndCheck(user()));
                 if (refusal != null) {

@@ -4,7 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.base.Joiner;
 import com.google.common.base.Splitter;
+import io.streamwright.log.LogRecord;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.client.DeadLetterHeaders;
 import io.streamwright.replay.DeadLetter.Status;
@@ -14,10 +16,12 @@ import io.streamwright.reset.DisturbedReset;
 import io.streamwright.reset.StartingPoint;
 import io.streamwright.reset.stopped.StoppedApplication;
 import io.streamwright.runtime.deployment.DeploymentTopic;
+import io.streamwright.runtime.deployment.LedgerTopic;
 import io.streamwright.savepoint.Rescaling;
 import io.streamwright.savepoint.RestoreOptions;
 import io.streamwright.savepoint.Savepoint;
 import io.streamwright.savepoint.Savepoints;
+import io.streamwright.task.replay.ReplayTopic;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -84,7 +88,11 @@ final class ReplayHistoryTest {
         "fail asEarlierRelease rescale",
         "fail asEarlierRelease reset run",
         "save fail asEarlierRelease restore fix run",
-        "fail fix replay run asEarlierRelease rescale"
+        "fail fix copy run asEarlierRelease rescale",
+        "save fail replay run restore run",
+        "fail replay run reset run",
+        "fail fix replay reset",
+        "fail fix replay run reset"
     })
     void recordFailsInAnInputOrBehindARepartition_countsOnce(String steps) throws InterruptedException {
         play(false, steps);
@@ -96,21 +104,46 @@ final class ReplayHistoryTest {
         assertThat(app.sumAfterFixAndReplay()).as("behind the repartition").isEqualTo(111);
     }
 
-    @ParameterizedTest
-    @CsvSource({
-        "save fail replay run restore run",
-        "fail replay run reset run",
-        "fail resetWithoutEntry run replay run resetWithoutEntry run",
-        "fail fix replay run reset"
-    })
-    void replayIntoARepartitionTopicIsUndone_countsOnce(String steps) throws InterruptedException {
-        play(true, steps);
+    @Test
+    void anotherToolResetsAfterAReplayBehindARepartition_countsOnce() throws InterruptedException {
+        play(true, "fail resetWithoutEntry run replay run resetWithoutEntry run");
 
         assertThat(app.sumAfterFixAndReplay()).isEqualTo(111);
     }
 
     @ParameterizedTest
-    @CsvSource({"save fail replay", "save fail replay asEarlierRelease"})
+    @CsvSource({
+        "fail fix replay save run restore, false",
+        "fail fix replay rescale, false",
+        "fail fix replay rescale, true"
+    })
+    void recordIsStillQueued_needsNoFurtherReplay(String steps, boolean repartitions) throws InterruptedException {
+        play(repartitions, steps + " run");
+
+        assertThat(app.sum()).isEqualTo(111);
+    }
+
+    @Test
+    void queuedRecordIsRestoredUnderAnotherId_countsThere() throws InterruptedException {
+        play(true, "fail replay save");
+        var other = new SummingApp(harness, "other", "in", "dead", true);
+
+        Savepoints.of(other.settings).restore(saved(1), RestoreOptions.defaults());
+
+        assertThat(other.sumAfterFixAndReplay()).isEqualTo(111);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"fail fix replay run", "fail fix replay run rescale"})
+    void topicOfReplaysIsDeleted_replayIsRefused(String steps) throws InterruptedException {
+        play(false, steps);
+        harness.log().topics().delete(new ReplayTopic("app").name());
+
+        assertThatThrownBy(app::replay).hasMessageContaining("--accept lost-history");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"save fail copy", "save fail copy asEarlierRelease"})
     void originalAndCopyWouldBeReadAgain_isRefusedUntilAccepted(String steps) throws InterruptedException {
         play(false, steps);
 
@@ -126,17 +159,17 @@ final class ReplayHistoryTest {
 
     @ParameterizedTest
     @CsvSource({
-        "fail fix replay forgetLedger",
-        "fail fix replay forgetLedger save run",
-        "fail fix replay expireLedger",
-        "fail fix replay run rescale forgetLedger run",
+        "fail fix copy save forgetLedger",
+        "fail fix copy save forgetLedger save run",
+        "fail fix copy save expireLedger",
+        "fail fix copy save run rescale forgetLedger run",
         "fail reset fix run forgetHistory",
         "fail reset fix run expireHistory",
         "fail resetWithoutEntry fix run",
         "fail reset forgetHistory fix run rescale",
-        "fail fix replay run forgetLedger forgetHistory",
+        "fail fix copy save run forgetLedger forgetHistory",
         "save fail restore fix run forgetHistory",
-        "fail fix replay run forgetLedger rescaleRegardless run"
+        "fail fix copy save run forgetLedger rescaleRegardless run"
     })
     void ledgerHasLostEntries_replayIsRefusedUntilAccepted(String steps) throws InterruptedException {
         play(false, steps);
@@ -149,7 +182,7 @@ final class ReplayHistoryTest {
 
     @Test
     void ledgerHasLostACopy_repairsAreRefused_andTheListWarns() throws InterruptedException {
-        play(false, "save fail fix replay run forgetLedger");
+        play(false, "save fail fix copy save run forgetLedger");
 
         for (String command : List.of("reset", "restore", "rescale")) {
             assertThatThrownBy(() -> step(command), command).hasMessageContaining("--accept lost-history");
@@ -175,7 +208,7 @@ final class ReplayHistoryTest {
 
     @Test
     void ledgerOfAnotherApplicationIsDeleted_itsCopyIsNotRepeated() throws InterruptedException {
-        play(false, "save fail replay forgetLedger");
+        play(false, "save fail copy save forgetLedger");
         var other = new SummingApp(harness, "other", "in", "dead", false);
 
         assertThatThrownBy(() -> Savepoints.of(other.settings).restore(saved(1), RestoreOptions.defaults()))
@@ -192,14 +225,16 @@ final class ReplayHistoryTest {
     }
 
     @Test
-    void recordFailsInTwoApplications_oneCopyServesBoth() throws InterruptedException {
+    void recordFailsInTwoApplications_eachReplaysItForItself() throws InterruptedException {
         play(false, "fail");
         var other = new SummingApp(harness, "other", "in", "dead", false);
         other.run();
 
         assertThat(app.sumAfterFixAndReplay()).isEqualTo(111);
+        assertThat(other.statuses()).containsExactly(Status.OTHER_APPLICATION, Status.WAITING);
         assertThat(other.sumAfterFixAndReplay()).isEqualTo(111);
-        assertThat(app.warnings).anyMatch(warning -> warning.contains("[other]"));
+        assertThat(app.sumAfterFixAndReplay()).isEqualTo(111);
+        assertThat(harness.read("in")).hasSize(3);
     }
 
     @Test
@@ -207,7 +242,7 @@ final class ReplayHistoryTest {
         play(false, "save fail save");
         var other = new SummingApp(harness, "other", "in", "dead", false);
         other.run();
-        other.replay();
+        copy(other);
 
         assertThatThrownBy(() -> step("reset")).hasMessageContainingAll("application other", "--accept-replayed");
         assertThatThrownBy(() -> step("restoreFirst")).hasMessageContaining("application other");
@@ -306,6 +341,7 @@ final class ReplayHistoryTest {
             case "run" -> app.run();
             case "fix" -> app.isFixed = true;
             case "replay" -> app.replay();
+            case "copy" -> copy(app);
             case "save" -> tool.create(directory.resolve("saved-" + ++savepoints));
             case "restore" ->
                 tool.restore(saved(savepoints), RestoreOptions.defaults().overwriting());
@@ -332,6 +368,39 @@ final class ReplayHistoryTest {
         harness.log()
                 .topics()
                 .deleteRecordsBefore(harness.log().topics().endOffsets(Set.of(new TopicPartition(topic, 0))));
+    }
+
+    /** Replays as earlier releases did: into the record's own topic, with an entry in the ledger. */
+    private void copy(SummingApp failed) {
+        TopicPartition ledger = LedgerTopic.of(failed.settings.getProperty("application.id"));
+        harness.createTopic(ledger.topic(), 1);
+        try (TransactionalWriter writer = new StoppedApplication("test", harness.log()).openWriter()) {
+            writer.begin();
+            failed.queue().forEach(letter -> {
+                LogRecord record = letter.record();
+                TopicPartition source = letter.source().orElseThrow();
+                var headers = new DeadLetterHeaders(record.headers());
+                String entry = Joiner.on(' ')
+                        .join(
+                                "copy",
+                                source.topic(),
+                                source.partition(),
+                                letter.sourceOffset(),
+                                headers.text(DeadLetterHeaders.TOPIC_ID),
+                                0);
+                if (letter.status() == Status.WAITING) {
+                    writer.append(source, record.timestamp(), record.key(), record.value(), LogRecord.NO_HEADERS);
+                    writer.append(
+                            ledger,
+                            System.currentTimeMillis(),
+                            headers.inputId(record.timestamp(), record.key(), record.value())
+                                    .asBytes(),
+                            entry.getBytes(UTF_8),
+                            LogRecord.NO_HEADERS);
+                }
+            });
+            writer.commit().join();
+        }
     }
 
     private Savepoint saved(int number) {

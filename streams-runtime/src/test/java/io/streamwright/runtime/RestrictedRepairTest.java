@@ -442,7 +442,7 @@ final class RestrictedRepairTest {
                         "savepoint restore [DELETE on topic " + CHANGELOG + "]",
                         "reset [DELETE on topic " + CHANGELOG + "]",
                         "rescale [DELETE on topic " + CHANGELOG + ", ALTER on topic in]",
-                        "dead-letters replay [WRITE on topic in]");
+                        "dead-letters replay []");
         assertThat(contents()).isEqualTo(before);
     }
 

@@ -551,8 +551,7 @@ final class SecuredKafkaTest {
         assertThat(summing.sum()).isEqualTo(11);
 
         assertThat(summing.sumAfterFixAndReplay()).isEqualTo(311);
-        List<String> input = harness.read(IN);
-        assertThat(input.subList(6, input.size())).isEqualTo(input.subList(1, 5));
+        assertThat(harness.read(IN)).hasSize(6);
     }
 
     @Test
@@ -583,9 +582,7 @@ final class SecuredKafkaTest {
     }
 
     private SummingApp summingWith(Map<String, String> deadLetterSettings) {
-        List<AclBinding> forReplays = new ArrayList<>(bindings);
-        forReplays.add(SecuredBroker.right(ResourceType.TOPIC, IN, PatternType.LITERAL, AclOperation.WRITE));
-        broker.allowOnly(forReplays);
+        broker.allowOnly(bindings);
         harness.log().topics().create(new TopicSpec(ID + "-dead", 1, deadLetterSettings));
         var summing = new SummingApp(harness, ID, IN, ID + "-dead", false);
         summing.settings.putAll(settings());

@@ -2,6 +2,7 @@ package io.streamwright.runtime;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.hash.HashCode;
 import com.google.common.primitives.Longs;
 import com.google.common.reflect.Reflection;
 import io.streamwright.StreamsConfig;
@@ -15,6 +16,7 @@ import io.streamwright.log.GroupParticipant;
 import io.streamwright.log.KeyPartitioner;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogProvider;
+import io.streamwright.log.LogReader;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.MemberOptions;
@@ -38,6 +40,8 @@ import io.streamwright.savepoint.Savepoints;
 import io.streamwright.task.StandbyTask;
 import io.streamwright.task.Task;
 import io.streamwright.task.fill.Fills;
+import io.streamwright.task.replay.ReplayState;
+import io.streamwright.task.replay.ReplayTopic;
 import io.streamwright.testing.TestRecord;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.SinkNode;
@@ -87,6 +91,7 @@ public final class SimulatedApp implements AutoCloseable {
     private SteppedMember.Application application;
     private SimulatedInstance stepping;
     private UnaryOperator<LogClient> user = UnaryOperator.identity();
+    private UnaryOperator<LogClient> ofTools = UnaryOperator.identity();
     private boolean isInInstance;
     private boolean isDeploying;
     private Optional<FillEnd> fillEnd = Optional.empty();
@@ -256,6 +261,32 @@ public final class SimulatedApp implements AutoCloseable {
         return SimulatedReplay.of(application.config(), logOfTools(), timeline::note);
     }
 
+    /** Puts a wrapper between the cluster and the tools. */
+    public void wrapTools(UnaryOperator<LogClient> wrapper) {
+        ofTools = wrapper;
+    }
+
+    /** Runs until the tasks have taken all replayed records. */
+    public void awaitReplays() {
+        TopicPartition replays = new ReplayTopic(ID).partition();
+        if (cluster.topics().describe(replays.topic()).isPresent()) {
+            runUntil("no replayed record is queued", 5 * MAX_WAIT_MS, () -> {
+                Map<HashCode, ReplayState> states = new HashMap<>();
+                cluster.partition(replays)
+                        .committed(0, cluster.partition(replays).endOffset())
+                        .forEach(entry -> states.put(ReplayTopic.idOf(entry), ReplayTopic.stateOf(entry)));
+                return !states.containsValue(ReplayState.QUEUED);
+            });
+        }
+    }
+
+    private LogReader withBlockingPoll(LogReader reader) {
+        return Proxies.mapping(LogReader.class, reader, "poll", (List<?> polled) -> {
+            runFor(polled.isEmpty() ? STEP_MS : 0);
+            return polled;
+        });
+    }
+
     public LogProvider logOfTools() {
         return new LogProvider() {
             @Override
@@ -266,9 +297,13 @@ public final class SimulatedApp implements AutoCloseable {
             @Override
             public LogClient open(String address, Map<String, ?> config) {
                 LogClient log = Proxies.mapping(
-                        LogClient.class, cluster.connect("tool"), "openWriter", SimulatedApp.this::withBlockingCommit);
+                        LogClient.class,
+                        ofTools.apply(cluster.connect("tool")),
+                        "openWriter",
+                        SimulatedApp.this::withBlockingCommit);
                 return Proxies.around(LogClient.class, log, (method, arguments, call) -> switch (method) {
                     case "join" -> joinAlone(log);
+                    case "openReader" -> withBlockingPoll((LogReader) call.get());
                     case "topics" -> withoutOtherGroups(log.topics());
                     default -> call.get();
                 });
@@ -334,7 +369,7 @@ public final class SimulatedApp implements AutoCloseable {
     }
 
     private Set<String> findSinks(TaskSpec task) {
-        Set<String> topics = new TreeSet<>();
+        Set<String> topics = new TreeSet<>(Set.of(new ReplayTopic(ID).name()));
         Optional.ofNullable(application.config().deadLetterQueueTopic()).ifPresent(topics::add);
         for (TopologyNode node : task.subTopology().nodes()) {
             if (node instanceof SinkNode sink && sink.target() instanceof SinkNode.FixedTopic fixed) {

@@ -8,6 +8,7 @@ import io.streamwright.log.simulated.SimulatedCluster;
 import io.streamwright.processor.StateStore;
 import io.streamwright.runtime.disk.StateDirectory;
 import io.streamwright.task.Task;
+import io.streamwright.task.replay.ReplayTopic;
 import io.streamwright.transaction.ErrorListener;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -185,6 +186,12 @@ public final class SimulatedInstance {
 
     void stepBackground() {
         if (isUp() && client.isRunning()) {
+            // Futile lookups would use up the delays that are meant for other requests.
+            if (cluster.topics()
+                    .describe(new ReplayTopic(app.get().config().applicationId()).name())
+                    .isPresent()) {
+                member.pollReplays();
+            }
             background.step();
         }
     }

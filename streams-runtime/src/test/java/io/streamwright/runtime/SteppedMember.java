@@ -31,6 +31,7 @@ import io.streamwright.task.TaskDefinition;
 import io.streamwright.task.fault.RunHistory;
 import io.streamwright.task.fill.Fills;
 import io.streamwright.task.graph.SharedWork;
+import io.streamwright.task.replay.ReplayFeed;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.transaction.ErrorListener;
 import io.streamwright.transaction.ErrorRules;
@@ -58,6 +59,7 @@ final class SteppedMember implements AutoCloseable {
     private final SteppedLoops committers = new SteppedLoops();
     private final SteppedLoops failover = new SteppedLoops();
     private final Worker worker;
+    private final ReplayFeed replays;
     private final Optional<GlobalLoop> globals;
 
     private boolean hasStartedWorker;
@@ -106,6 +108,7 @@ final class SteppedMember implements AutoCloseable {
         var workers = new WorkerPool(engine, layout, noStandbys, member.directories(), membership);
         worker = Iterables.getOnlyElement(workers.takeWaiting());
         globals = engine.globalLoop();
+        replays = engine.replays();
         startWorkerIfReady();
         participant.begin(workers);
         member.startFailover(membership, engine.writers().committers(), failover);
@@ -155,6 +158,10 @@ final class SteppedMember implements AutoCloseable {
 
     AppMetrics metrics() {
         return services.metrics();
+    }
+
+    void pollReplays() {
+        replays.poll(services.clock().monotonicMs());
     }
 
     void stepFailover() {

@@ -1,8 +1,13 @@
 package io.streamwright.examples.ledger;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
+import io.streamwright.StreamsConfig;
 import io.streamwright.log.LogClient;
+import io.streamwright.replay.DeadLetter;
+import io.streamwright.replay.DeadLetterQueue;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -27,7 +32,7 @@ final class LedgerAudit {
     private final Tally credited;
     private final long[] computed;
 
-    /** The ids of the dead letters, less those of the copies that a replay has added to the payments. */
+    /** The ids of the dead letters that have not been replayed. */
     private final Multiset<Long> awaitingReplay = HashMultiset.create();
 
     private final Map<Integer, Long> stored = new TreeMap<>();
@@ -47,7 +52,7 @@ final class LedgerAudit {
     }
 
     /** Returns one finding per check, or a single failed finding if no payment was ever written. */
-    static List<Finding> of(LogClient log, CommittedRecords records, @Nullable LedgerDatabase database)
+    static List<Finding> of(LogClient log, String address, CommittedRecords records, @Nullable LedgerDatabase database)
             throws IOException, InterruptedException {
         Optional<LedgerPosition> position = PaymentWriter.positionOn(log);
         if (position.isEmpty()) {
@@ -56,10 +61,7 @@ final class LedgerAudit {
         LedgerAudit audit = new LedgerAudit(position.get());
         if (log.topics().names().contains(LedgerJob.FAILED_TOPIC)) {
             audit.history = Optional.of(new BalanceHistory());
-            readPayments(
-                    CommittedRecords.on(log),
-                    LedgerJob.FAILED_TOPIC,
-                    payment -> audit.awaitingReplay.add(payment.id()));
+            audit.readDeadLetters(address);
         }
         audit.read(records);
         List<Finding> findings = new ArrayList<>(audit.findings());
@@ -68,6 +70,25 @@ final class LedgerAudit {
             findings.add(audit.table(database.accounts()));
         }
         return findings;
+    }
+
+    private void readDeadLetters(String address) {
+        var payment = new PaymentDeserializer();
+        DeadLetterQueue.of(Map.of(
+                        StreamsConfig.APPLICATION_ID_CONFIG,
+                        LedgerJob.APPLICATION_ID,
+                        StreamsConfig.BOOTSTRAP_SERVERS_CONFIG,
+                        address,
+                        StreamsConfig.ERRORS_DEAD_LETTER_QUEUE_TOPIC_NAME_CONFIG,
+                        LedgerJob.FAILED_TOPIC))
+                .forEach(deadLetter -> {
+                    if (deadLetter.status() != DeadLetter.Status.REPLAYED) {
+                        awaitingReplay.add(payment.deserialize(
+                                        LedgerJob.FAILED_TOPIC,
+                                        requireNonNull(deadLetter.record().value()))
+                                .id());
+                    }
+                });
     }
 
     private void read(CommittedRecords records) throws IOException, InterruptedException {
@@ -90,11 +111,7 @@ final class LedgerAudit {
     }
 
     void requested(Payment payment) {
-        if (awaitingReplay.contains(payment.id()) && requested.seen().get(Math.toIntExact(payment.id()))) {
-            awaitingReplay.remove(payment.id());
-        } else {
-            requested.add(payment);
-        }
+        requested.add(payment);
     }
 
     /** Applies an accepted payment to the expected balances, even if it is a duplicate. */

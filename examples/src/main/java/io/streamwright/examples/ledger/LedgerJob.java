@@ -160,7 +160,7 @@ public final class LedgerJob extends Job {
             console.printLine(
                     "topics: %s (%d partitions each) in %s",
                     String.join(", ", LedgerTopology.TOPICS), partitions, data.logAddress());
-            return report(LedgerAudit.of(log, CommittedRecords.on(log), database), console);
+            return report(LedgerAudit.of(log, data.logAddress(), CommittedRecords.on(log), database), console);
         }
     }
 
@@ -223,10 +223,11 @@ public final class LedgerJob extends Job {
     }
 
     /** Audits a stopped ledger, prints the findings and returns whether all checks passed. */
-    public static boolean audit(LogClient log, CommittedRecords records, Optional<String> databaseUrl, Console console)
+    public static boolean audit(
+            LogClient log, String address, CommittedRecords records, Optional<String> databaseUrl, Console console)
             throws IOException, InterruptedException {
         try (LedgerDatabase database = databaseUrl.map(LedgerDatabase::open).orElse(null)) {
-            return report(LedgerAudit.of(log, records, database), console);
+            return report(LedgerAudit.of(log, address, records, database), console);
         }
     }
 

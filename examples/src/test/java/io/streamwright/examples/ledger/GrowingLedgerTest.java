@@ -87,7 +87,7 @@ final class GrowingLedgerTest {
                 savepoints.rescale(Rescaling.to(partitions).byKey(LedgerTopology.BALANCES), directory);
                 pay(kafka, broker.address(), database, PAYMENTS_PER_STAGE);
 
-                List<Finding> findings = LedgerAudit.of(kafka, both, database);
+                List<Finding> findings = LedgerAudit.of(kafka, broker.address(), both, database);
                 findings.forEach(finding -> System.out.println(partitions + " partitions: " + finding));
                 assertThat(findings).hasSize(7).allMatch(Finding::passed);
                 assertIncome(savepoints.create(directory.resolve("with " + partitions)), both, partitions);

@@ -19,6 +19,8 @@ import io.streamwright.state.OperatorRows;
 import io.streamwright.state.StoreBuilder;
 import io.streamwright.state.TimerStore;
 import io.streamwright.topology.DelaysRecords;
+import io.streamwright.topology.HeldResult;
+import io.streamwright.topology.OperatorNotes;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -80,6 +82,22 @@ public record DelayOperator<K extends @Nullable Object, V extends @Nullable Obje
             values = delay.valueSerde() != null ? delay.valueSerde() : (Serde<V>) context.valueSerde();
             topic = context.applicationId() + "-" + store + "-changelog";
             sequence = context.currentSystemTimeMs() << 20;
+            OperatorNotes.of(context).resumesWith(store, this::resume);
+        }
+
+        @SuppressWarnings({"unchecked", "NullAway"}) // as in init and release
+        private void resume(HeldResult replayed) {
+            Serde<K> keys = delay.keySerde() != null
+                    ? delay.keySerde()
+                    : (Serde<K>) context().keySerde();
+            Headers headers = new RecordHeaders(replayed.headers());
+            K key = replayed.key() == null
+                    ? null
+                    : keys.deserializer().deserialize(topic, new RecordHeaders(), replayed.key());
+            V value = replayed.value() == null
+                    ? null
+                    : requireNonNull(values).deserializer().deserialize(topic, headers, replayed.value());
+            context().forward(new Record<>(key, value, replayed.timestamp(), headers));
         }
 
         @Override

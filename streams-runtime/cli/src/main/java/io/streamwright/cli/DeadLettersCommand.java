@@ -83,10 +83,10 @@ final class DeadLettersCommand {
     }
 
     @Command(
-            header = "Appends the input records of dead letters to their partitions, each at most once.",
+            header = "Returns the records of dead letters to the tasks that skipped them, each at most once.",
             description = {
-                "The application may run. Effects that a record had left are repeated, and so is the work of other",
-                "readers of its topic. A window that has closed drops it as late."
+                "The application may run, and no input topic is written. Effects that a record had left are repeated.",
+                "A table keeps its newer rows. A window that has closed drops the record as late."
             })
     void replay(
             @Mixin Selection selection,

@@ -61,6 +61,24 @@ public final class DeadLetterHeaders {
     /** Present if the dead letter's key stands in for null. */
     public static final String NULL_KEY = OWN + "null.key";
 
+    /** The id of the replay in which the record has failed again. */
+    public static final String REPLAY = OWN + "replay";
+
+    /** Has that id in the serialized form of a record that is being replayed. Processors do not see it. */
+    public static final String REPLAY_MARK = "__streamwright.replay";
+
+    /** Present for a {@link HeldRecord}. */
+    public static final String HELD = OWN + "held";
+
+    /** Lets a command tell which rows of tables their task would leave out: {@link #ORDERED} or {@link #UNORDERED}. */
+    public static final String ROW = OWN + "row";
+
+    /** The record is nothing but a row, which the next record of its key replaces. */
+    public static final String ORDERED = "ordered";
+
+    /** The record becomes a row that records of other keys or topics can replace. */
+    public static final String UNORDERED = "unordered";
+
     private final List<Header> ofInput = new ArrayList<>();
     private final Headers ofError = new RecordHeaders();
 

@@ -14,6 +14,7 @@ import io.streamwright.runtime.deployment.DeploymentTopic;
 import io.streamwright.runtime.deployment.RecordedTopics;
 import io.streamwright.runtime.group.Failover;
 import io.streamwright.runtime.topics.Limitations;
+import io.streamwright.task.replay.ReplayTopic;
 import io.streamwright.topology.SinkDefinition;
 import java.util.ArrayList;
 import java.util.List;
@@ -152,9 +153,21 @@ public record ClusterCheck(
     private void needToReplay(Inventory inventory) {
         Optional.ofNullable(settings.deadLetterQueueTopic())
                 .ifPresent(topic -> inventory.check().need(topic, READ));
-        ReplayLedger.needToReplay(
-                inventory.check(),
-                Sets.union(Inventory.topicsOf(inventory.offsets().keySet()), inputs));
+        needToReplay(inventory.check(), inventory.stateTopics());
+    }
+
+    /** Notes what a replay of records from some topics needs. */
+    public static void needToReplay(Preflight check, Set<String> sources) {
+        String id = check.application().id();
+        check.needWriter();
+        Sets.filter(sources, source -> source.endsWith(SinkDefinition.TOPIC_SUFFIX))
+                .forEach(ofSink -> check.need(ofSink, READ, WRITE));
+        for (String topic : List.of(new ReplayTopic(id).name(), DeploymentTopic.nameFor(id))) {
+            check.need(topic, READ, WRITE);
+            if (check.presenceOf(topic) == Preflight.Presence.ABSENT) {
+                check.need(topic, CREATE);
+            }
+        }
     }
 
     private Result of(String command, Consumer<Inventory> needs) {

@@ -16,6 +16,7 @@ import io.streamwright.runtime.deployment.Deployment;
 import io.streamwright.runtime.deployment.DeploymentTopic;
 import io.streamwright.runtime.deployment.LedgerTopic;
 import io.streamwright.runtime.deployment.RecordedTopics;
+import io.streamwright.task.replay.ReplayTopic;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -47,6 +48,7 @@ import org.apache.kafka.common.errors.AuthorizationException;
  *   <li>{@code intermediate TOPIC}, for an input whose records a rewind has skipped. It then counts as internal.
  *   <li>{@code topics TEXT}, the {@link RecordedTopics} before a rewind.
  *   <li>{@code ledger TOPIC_ID}, once the ledger has entries for single records.
+ *   <li>{@code replays}, if the {@link ReplayTopic} exists from here until the next rewind.
  *   <li>{@code gap}, if entries are lost.
  *   <li>{@code former OFFSET TIME_MS VALUE} for each imported entry, and then {@code imported END_OFFSET}. Only those include {@code
  *       resetting TOPIC_ID}, for a deployment topic that a reset was about to delete.
@@ -61,6 +63,7 @@ public final class History {
     private static final String INTERMEDIATE = "intermediate";
     private static final String TOPICS = "topics";
     private static final String LEDGER = "ledger";
+    private static final String REPLAYS = "replays";
     private static final String GAP = "gap";
     private static final String FORMER = "former";
     private static final String IMPORTED = "imported";
@@ -87,6 +90,7 @@ public final class History {
     private long formerEnd = Rewind.NO_ENTRY;
     private boolean hasWitness;
     private boolean hasGap;
+    private long lastReplays = -1;
 
     History(StoppedApplication application, Set<String> moreIntermediate) {
         this.application = application;
@@ -154,6 +158,7 @@ public final class History {
             case TOPICS ->
                 topics = Optional.of(RecordedTopics.parse(String.join(" ", fields.subList(1, fields.size()))));
             case LEDGER -> ledgerId = Optional.of(fields.get(1));
+            case REPLAYS -> lastReplays = position;
             case GAP -> hasGap = true;
             case FORMER ->
                 add(Long.parseLong(fields.get(1)), Long.parseLong(fields.get(2)), fields.subList(3, fields.size()));
@@ -356,20 +361,30 @@ public final class History {
         of(application.log(), application.id()).commit(writer, common, List.of(SAVEPOINT, createdMs));
     }
 
-    /** Notes the existing ledger before a replay writes to it, in a transaction of its own, and returns the history. */
-    public static History noteLedger(
-            TransactionalWriter writer, StoppedApplication application, Map<String, String> common) {
-        History history = of(application.log(), application.id());
-        if (history.ledgerId.isPresent() && history.unwritten.isEmpty()) {
-            return history;
+    /** Returns whether the application's state includes a {@link ReplayTopic}. */
+    public boolean hasReplays() {
+        return lastReplays > rewindBefore(Rewind.NO_ENTRY);
+    }
+
+    /** Returns whether that topic exists, and the ACLs hide it. */
+    public static boolean hidesReplays(Preflight check) {
+        StoppedApplication application = check.application();
+        return check.presenceOf(new ReplayTopic(application.id()).name()) == Preflight.Presence.HIDDEN
+                && ifAllowed(application.log(), application.id())
+                        .filter(History::hasReplays)
+                        .isPresent();
+    }
+
+    /** Notes that topic before a replay writes to it, in a transaction of its own. */
+    public void noteReplays(TransactionalWriter writer, Map<String, String> common) {
+        if (!hasReplays()) {
+            commit(writer, common, List.of(REPLAYS));
         }
-        history.commit(
-                writer,
-                common,
-                List.of(
-                        LEDGER,
-                        application.topicId(LedgerTopic.of(application.id()).topic())));
-        return of(application.log(), application.id());
+    }
+
+    /** Notes, behind the entry of a rewind, that it has restored that topic. */
+    static void appendReplays(TransactionalWriter writer, String applicationId) {
+        DeploymentTopic.appendToHistory(writer, applicationId, REPLAYS);
     }
 
     private void commit(TransactionalWriter writer, Map<String, String> common, List<Object> entry) {

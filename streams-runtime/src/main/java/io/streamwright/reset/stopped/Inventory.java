@@ -9,6 +9,7 @@ import io.streamwright.runtime.deployment.Deployment;
 import io.streamwright.runtime.deployment.DeploymentTopic;
 import io.streamwright.runtime.deployment.RecordedTopics;
 import io.streamwright.runtime.deployment.RepairMark;
+import io.streamwright.task.replay.ReplayTopic;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
@@ -63,6 +64,9 @@ public record Inventory(
                 case PRESENT -> check.refuse("topic " + topic + " exists, but is not listed yet. Try again");
                 case ABSENT -> {}
             }
+        }
+        if (History.hidesReplays(check)) {
+            check.need(new ReplayTopic(application.id()).name(), READ);
         }
         return new Inventory(
                 check,
@@ -130,7 +134,9 @@ public record Inventory(
     public Optional<String> doubt(boolean needsAllInputs) {
         boolean lacksInputs = needsAllInputs
                 && recorded.inputs().isEmpty()
-                && !(stateTopics().isEmpty() && recorded.internal().isEmpty());
+                && !Set.of(new ReplayTopic(application().id()).name())
+                        .containsAll(
+                                Sets.union(stateTopics(), recorded.internal().keySet()));
         boolean seesAll = recorded.isComplete() || !(isHidden(probeTopic()) || (lacksInputs && isHidden(PROBE)));
         return seesAll && !isHidden(deploymentTopic())
                 ? Optional.empty()

@@ -8,6 +8,7 @@ import io.streamwright.runtime.deployment.DeploymentTopic;
 import io.streamwright.runtime.deployment.RecordedTopics;
 import io.streamwright.runtime.deployment.RepairMark;
 import io.streamwright.runtime.deployment.StoreRecord;
+import io.streamwright.task.replay.ReplayTopic;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -96,11 +97,12 @@ public record OwnTopics(
     private static boolean lists(String id, RecordedTopics recorded, String topic) {
         return recorded.internal().containsKey(topic)
                 || topic.equals(DeploymentTopic.nameFor(id))
+                || topic.equals(new ReplayTopic(id).name())
                 || topic.equals(RepairMark.formerTopicOf(id));
     }
 
     /** Returns whether a topic that an application reads is named like one of its internal topics. */
-    static boolean isRepartition(String applicationId, String topic) {
+    public static boolean isRepartition(String applicationId, String topic) {
         return isNamedInternal(applicationId, topic) && !topic.endsWith("-changelog");
     }
 

@@ -19,7 +19,8 @@ public enum Question {
     OTHER_READER,
     EMPTY_STORE,
     NO_CHANGELOG,
-    UNEVEN;
+    UNEVEN,
+    UNORDERED_ROWS;
 
     /** Returns the name for {@code --accept}. Users' scripts have it, so the constants keep their names. */
     public String answer() {

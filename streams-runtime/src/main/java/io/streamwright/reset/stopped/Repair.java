@@ -20,6 +20,7 @@ import io.streamwright.runtime.deployment.DeploymentTopic;
 import io.streamwright.runtime.deployment.LedgerTopic;
 import io.streamwright.runtime.deployment.RecordedTopics;
 import io.streamwright.runtime.deployment.RepairMark;
+import io.streamwright.task.replay.ReplayTopic;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -52,6 +53,7 @@ public final class Repair {
     private final boolean hasHistory;
     private Optional<TopicSpec> missingTopic = Optional.empty();
     private Deployment recorded;
+    private boolean restoresReplays;
 
     /**
      * Notes what every repair needs. It changes nothing.
@@ -190,6 +192,7 @@ public final class Repair {
         });
         offsets.forEach((partition, offset) -> marked.put(
                 partition, new OffsetAndMetadata(offset.offset(), RepairMark.removeFrom(offset.metadata()))));
+        restoresReplays = newTopics.contains(new ReplayTopic(application.id()).name());
         RecordedTopics all = before.recorded().with(before.stateTopics()).with(newTopics);
         writer.begin();
         if (hasHistory) {
@@ -254,6 +257,9 @@ public final class Repair {
         writer.begin();
         if (hasHistory) {
             History.appendRewind(writer, application.id(), rewind);
+            if (restoresReplays) {
+                History.appendReplays(writer, application.id());
+            }
         }
         record(writer, next.rewound());
         commit(writer, membership, offsets);

@@ -1,37 +1,25 @@
 package io.streamwright.reset.stopped;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
-import static org.apache.kafka.common.acl.AclOperation.CREATE;
-import static org.apache.kafka.common.acl.AclOperation.READ;
-import static org.apache.kafka.common.acl.AclOperation.WRITE;
 
-import com.google.common.base.Joiner;
 import com.google.common.hash.HashCode;
-import com.google.common.primitives.Bytes;
-import com.google.common.primitives.Longs;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogRecord;
-import io.streamwright.log.LogTopics;
-import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.client.CommittedScan;
-import io.streamwright.loop.Clock;
-import io.streamwright.runtime.deployment.DeploymentTopic;
 import io.streamwright.runtime.deployment.LedgerTopic;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthorizationException;
 
 /**
- * The records that were replayed for an application. Immutable.
+ * The records that earlier releases have replayed by appending them to their topics. Immutable.
  *
  * <p>A replay into an input cannot be undone, so a rewind that reads both original and copy needs the user's consent.
  *
- * <p>A value is {@code copy TOPIC PARTITION OFFSET TOPIC_ID HISTORY POSITION}; earlier releases left out the last field or all. The key
+ * <p>A value is {@code copy TOPIC PARTITION OFFSET TOPIC_ID HISTORY}, or empty in the first of those releases. The key
  * is the record's input id, followed in an internal topic by the position of the last rewind, if any, to survive compaction.
  */
 public final class ReplayLedger {
@@ -43,7 +31,7 @@ public final class ReplayLedger {
     private static final int INPUT_ID_BYTES = 32;
 
     private final String applicationId;
-    private final long endOffset;
+
     private final List<Copy> copies = new ArrayList<>();
     private final History history;
 
@@ -58,7 +46,7 @@ public final class ReplayLedger {
     ReplayLedger(LogClient log, String applicationId, History history) {
         this.history = history;
         this.applicationId = applicationId;
-        this.endOffset = LedgerTopic.endOffset(log.topics(), applicationId);
+        long endOffset = LedgerTopic.endOffset(log.topics(), applicationId);
         CommittedScan.scan(log, LedgerTopic.of(applicationId), endOffset, entry -> {
             add(entry);
             return true;
@@ -82,11 +70,10 @@ public final class ReplayLedger {
             return;
         }
         switch (fields.get(0)) {
-            case "" -> addCopy(entry, entry.offset(), Optional.empty());
+            case "" -> addCopy(entry, Optional.empty());
             case COPY ->
                 addCopy(
                         entry,
-                        fields.size() > 6 ? Long.parseLong(fields.get(6)) - 1 : entry.offset(),
                         Optional.of(new Origin(
                                 new TopicPartition(fields.get(1).intern(), Integer.parseInt(fields.get(2))),
                                 Long.parseLong(fields.get(3)),
@@ -98,15 +85,11 @@ public final class ReplayLedger {
         }
     }
 
-    private void addCopy(LogRecord entry, long position, Optional<Origin> origin) {
+    private void addCopy(LogRecord entry, Optional<Origin> origin) {
         copies.add(new Copy(
-                position, HashCode.fromBytes(Arrays.copyOf(requireNonNull(entry.key()), INPUT_ID_BYTES)), origin));
-    }
-
-    /** Returns false if the ledger only seemed to be missing, because a broker did not list the new topic yet. */
-    public boolean isCurrent(LogTopics topics) {
-        return endOffset > 0
-                || topics.stableOffsets(Set.of(LedgerTopic.of(applicationId))).containsValue(0L);
+                entry.offset(),
+                HashCode.fromBytes(Arrays.copyOf(requireNonNull(entry.key()), INPUT_ID_BYTES)),
+                origin));
     }
 
     public History history() {
@@ -161,48 +144,5 @@ public final class ReplayLedger {
                 : Optional.of("up to " + count + " replayed dead letters of application " + applicationId
                         + " would count twice, since the input has both the original and its copy. Go back only to a"
                         + " point after the originals, or accept that with --accept-replayed");
-    }
-
-    /** Notes what a replay into some topics needs. */
-    public static void needToReplay(Preflight check, Set<String> sources) {
-        String ledger = LedgerTopic.of(check.application().id()).topic();
-        String deployment = DeploymentTopic.nameFor(check.application().id());
-        check.needWriter();
-        sources.forEach(source -> check.need(source, WRITE));
-        check.need(ledger, READ, WRITE);
-        if (check.presenceOf(ledger) == Preflight.Presence.ABSENT) {
-            check.need(ledger, CREATE);
-        }
-        check.need(deployment, READ, WRITE);
-        if (check.presenceOf(deployment) == Preflight.Presence.ABSENT) {
-            check.need(deployment, CREATE);
-        }
-    }
-
-    /** Adds the entry of a replayed record to a transaction. */
-    public void appendCopy(TransactionalWriter writer, HashCode inputId, Origin origin, long position) {
-        long lastRewind = history.rewindBefore(position);
-        byte[] suffix = history.isInternal(origin) && lastRewind >= 0 ? Longs.toByteArray(lastRewind) : new byte[0];
-        append(
-                writer,
-                applicationId,
-                Bytes.concat(inputId.asBytes(), suffix),
-                List.of(
-                        COPY,
-                        origin.partition().topic(),
-                        origin.partition().partition(),
-                        origin.offset(),
-                        origin.topicId(),
-                        origin.history(),
-                        position));
-    }
-
-    private static void append(TransactionalWriter writer, String applicationId, byte[] key, List<Object> fields) {
-        writer.append(
-                LedgerTopic.of(applicationId), Clock.system().nowMs(), key, toBytes(fields), LogRecord.NO_HEADERS);
-    }
-
-    private static byte[] toBytes(List<Object> fields) {
-        return Joiner.on(' ').join(fields).getBytes(UTF_8);
     }
 }

@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.streamwright.assign.Subscription;
 import io.streamwright.log.LogTopics;
-import io.streamwright.log.TopicSpec;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -12,7 +11,7 @@ import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 
-/** The topic that lists an application's replayed records. Release 43e9629b also kept its history there. */
+/** The topic that lists the records that earlier releases have replayed. Release 43e9629b also kept its history there. */
 public final class LedgerTopic {
     /** The end offset of a topic that the ACLs hide. */
     public static final long HIDDEN = -1;
@@ -21,13 +20,6 @@ public final class LedgerTopic {
 
     public static TopicPartition of(String applicationId) {
         return new TopicPartition(applicationId + Subscription.REPLAY_TOPIC_SUFFIX, 0);
-    }
-
-    public static TopicSpec specFor(String applicationId, Map<String, String> common) {
-        return new TopicSpec(
-                of(applicationId).topic(),
-                1,
-                DeploymentTopic.specFor(applicationId, common).config());
     }
 
     /** Returns the applications whose ledgers the ACLs show. */

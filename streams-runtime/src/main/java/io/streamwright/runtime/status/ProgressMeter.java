@@ -7,6 +7,7 @@ import io.streamwright.processor.TaskId;
 import io.streamwright.runtime.AppProgress;
 import io.streamwright.task.TaskStatus;
 import io.streamwright.task.graph.TaskEnvironment;
+import io.streamwright.task.replay.ReplayFeed;
 import io.streamwright.task.time.UpstreamMonitor;
 import java.util.HashMap;
 import java.util.Map;
@@ -31,7 +32,8 @@ public record ProgressMeter(
         IntSupplier tasks,
         BooleanSupplier isOutputHeldBack,
         UpstreamMonitor upstream,
-        Set<String> repartitionTopics) {
+        Set<String> repartitionTopics,
+        ReplayFeed replays) {
     public AppProgress read() {
         StatusBoard.Snapshot before = board.snapshot();
         Map<TopicPartition, Long> consumed = new HashMap<>();
@@ -52,7 +54,8 @@ public record ProgressMeter(
         if (settled && lag == 0) {
             // A task without new records may still have windows to close.
             long version = upstream.refresh();
-            settled = before.statuses().values().stream().allMatch(status -> status.progressVersion() >= version);
+            settled = before.statuses().values().stream().allMatch(status -> status.progressVersion() >= version)
+                    && replays.isDrained(consumed.keySet());
         }
         boolean unchanged = board.snapshot().version() == before.version();
         return new AppProgress(

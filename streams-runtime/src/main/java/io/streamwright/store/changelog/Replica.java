@@ -96,4 +96,9 @@ public interface Replica {
      * @throws io.streamwright.store.committed.StoreInvariantException if that is not safe; nothing was changed
      */
     void clear(Divergence divergence);
+
+    /** Returns the {@link Checkpoint#revision} that the store must have at these committed offsets; empty if any will do. */
+    default OptionalLong revisionAt(Map<TopicPartition, OffsetAndMetadata> committed) {
+        return OptionalLong.empty();
+    }
 }

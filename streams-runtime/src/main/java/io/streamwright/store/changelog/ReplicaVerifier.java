@@ -85,6 +85,7 @@ final class ReplicaVerifier {
                     .or(() -> replica.partitions().stream()
                             .flatMap(partition -> outOfBounds(partition, bounds).stream())
                             .findFirst())
+                    .or(() -> revised(bounds))
                     .or(() -> phase == Phase.REBUILDING ? Optional.empty() : outdated(bounds));
             if (divergence.isPresent()) {
                 replica.clear(divergence.get());
@@ -99,7 +100,8 @@ final class ReplicaVerifier {
         isCaughtUp = false;
         verifiedHorizons = bounds.tombstoneHorizons();
         if (isEmpty()) {
-            replica.checkpoint(new Checkpoint(bounds.topicId(), bounds.timeMs(), 0));
+            replica.checkpoint(new Checkpoint(bounds.topicId(), bounds.timeMs(), 0)
+                    .withRevision(replica.revisionAt(bounds.committed()).orElse(0)));
             phase = Phase.REBUILDING;
         }
         for (TopicPartition partition : replica.partitions()) {
@@ -157,6 +159,15 @@ final class ReplicaVerifier {
                         Kind.REPLACED,
                         "topic " + topic + " was recreated or is on another log (id " + id + ", was " + last.topicId()
                                 + ")"));
+    }
+
+    private Optional<Divergence> revised(ChangelogBounds bounds) {
+        long own = replica.checkpoint().map(Checkpoint::revision).orElse(0L);
+        return replica.revisionAt(bounds.committed()).orElse(own) == own
+                ? Optional.empty()
+                : Optional.of(new Divergence(
+                        Kind.OUTDATED,
+                        "skipped records of topic " + topic + " were replayed, or their replay was undone"));
     }
 
     /** A doubt about a source topic must not cost its store the rows that retention has deleted. */
@@ -254,7 +265,7 @@ final class ReplicaVerifier {
         if (goal == null) {
             goal = bounds;
         }
-        return replaced(bounds).isEmpty();
+        return replaced(bounds).or(() -> revised(bounds)).isEmpty();
     }
 
     /**

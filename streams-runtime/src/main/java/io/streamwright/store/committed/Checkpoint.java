@@ -13,8 +13,10 @@ import org.apache.kafka.common.Uuid;
  * @param partitionTime the partition time at the store's offset, if restoring the store runs a timestamp extractor;
  *     otherwise {@code NO_PARTITION_TIME}
  * @param marks where the windows of a window or session store are in that topic
+ * @param revision identifies the records of a source topic that were skipped and then replayed into the store; 0 for none
  */
-public record Checkpoint(Uuid topicId, long timeMs, long endOffset, long partitionTime, TimeMarks marks) {
+public record Checkpoint(
+        Uuid topicId, long timeMs, long endOffset, long partitionTime, TimeMarks marks, long revision) {
     public static final long NO_PARTITION_TIME = -1;
 
     /** A checkpoint without a partition time or marks. */
@@ -22,12 +24,20 @@ public record Checkpoint(Uuid topicId, long timeMs, long endOffset, long partiti
         this(topicId, timeMs, endOffset, NO_PARTITION_TIME, TimeMarks.NONE);
     }
 
+    public Checkpoint(Uuid topicId, long timeMs, long endOffset, long partitionTime, TimeMarks marks) {
+        this(topicId, timeMs, endOffset, partitionTime, marks, 0);
+    }
+
+    public Checkpoint withRevision(long newRevision) {
+        return new Checkpoint(topicId, timeMs, endOffset, partitionTime, marks, newRevision);
+    }
+
     public Checkpoint withPartitionTime(long time) {
-        return new Checkpoint(topicId, timeMs, endOffset, time, marks);
+        return new Checkpoint(topicId, timeMs, endOffset, time, marks, revision);
     }
 
     public Checkpoint with(TimeMarks newMarks) {
-        return new Checkpoint(topicId, timeMs, endOffset, partitionTime, newMarks);
+        return new Checkpoint(topicId, timeMs, endOffset, partitionTime, newMarks, revision);
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.streamwright.store.records;
 
 import io.streamwright.KeyValue;
+import io.streamwright.log.client.HeldRecord;
 import io.streamwright.processor.api.Record;
 import io.streamwright.processor.api.RecordMetadata;
 import io.streamwright.state.RecordBufferSpec;
@@ -12,6 +13,8 @@ import io.streamwright.topology.RecordBuffer;
 import io.streamwright.topology.Unread;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.utils.Bytes;
@@ -86,20 +89,32 @@ public final class WaitingRecords<K, V> extends TypedStore<K, V> implements Reco
         Optional<RecordMetadata> origin = cause.topic().isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Origin(cause.topic(), cause.partition(), cause.offset()));
+        Function<Header[], HeldResult> withHeaders =
+                headers -> new HeldResult(first.key.get(), key, bytes, cause.timestamp(), headers, origin);
         Unread<Record<K, V>> record = new Unread<>(
-                () -> new HeldResult(first.key.get(), key, bytes, cause.timestamp(), cause.headers(), origin), () -> {
-                    V value = bytes == null ? null : binding.serdes().readValue(bytes);
-                    if (value == null) {
-                        throw new IllegalStateException(
-                                "store " + name() + " has a record without a value at " + first.key);
-                    }
-                    return new Record<>(
-                            binding.serdes().readKey(Bytes.wrap(key)),
-                            value,
-                            cause.timestamp(),
-                            new RecordHeaders(cause.headers()));
-                });
+                () -> withHeaders.apply(markedHeaders(first.key, cause)),
+                () -> read(withHeaders.apply(cause.headers())));
         return new Waited<>(record, cause.timestamp(), origin, first.key);
+    }
+
+    private Header[] markedHeaders(Bytes place, BufferedUpdate.Cause cause) {
+        TopicPartition source = cause.topic().isEmpty() ? null : new TopicPartition(cause.topic(), cause.partition());
+        return HeldRecord.at(name(), place.get(), source, cause.offset()).mark(cause.headers());
+    }
+
+    @Override
+    public Record<K, V> read(HeldResult removed) {
+        byte[] bytes = removed.value();
+        V value = bytes == null ? null : binding().serdes().readValue(bytes);
+        if (value == null) {
+            throw new IllegalStateException(
+                    "store " + name() + " has a record without a value at " + Bytes.wrap(removed.id()));
+        }
+        return new Record<>(
+                binding().serdes().readKey(Bytes.wrap(Objects.requireNonNull(removed.key()))),
+                value,
+                removed.timestamp(),
+                new RecordHeaders(removed.headers()));
     }
 
     @Override

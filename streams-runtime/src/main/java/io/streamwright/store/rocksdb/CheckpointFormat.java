@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Its marks have a further key, for the same reason: topic id (16), expired offset (8), and offset (8) and time (8) of
  * each mark. A release that ignores them may rebuild the store from another topic, which their own topic id reveals.
+ * A revision (8) other than 0 has a key too.
  */
 final class CheckpointFormat {
     private static final byte FORMAT = 1;
@@ -39,6 +40,10 @@ final class CheckpointFormat {
                 .putLong(checkpoint.endOffset())
                 .putLong(checkpoint.partitionTime())
                 .array();
+    }
+
+    static byte[] revisionKey(String store) {
+        return ("\0revision " + store).getBytes(StandardCharsets.UTF_8);
     }
 
     static byte[] marksKey(String store) {

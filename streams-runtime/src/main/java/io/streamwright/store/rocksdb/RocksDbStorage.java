@@ -1,5 +1,6 @@
 package io.streamwright.store.rocksdb;
 
+import com.google.common.primitives.Longs;
 import io.streamwright.Dialect;
 import io.streamwright.errors.ProcessorStateException;
 import io.streamwright.loop.Heartbeat;
@@ -124,12 +125,14 @@ final class RocksDbStorage implements CommittedStorage {
         }
         StorePosition found = StorePosition.fromBytes(position);
         byte[] checkpoint = read(store, CheckpointFormat.key(name));
+        byte[] revision = read(store, CheckpointFormat.revisionKey(name));
         positions.put(name, found.position());
         initialCheckpoints.put(
                 name,
                 checkpoint == null
                         ? estimateCheckpoint(layout, found)
-                        : CheckpointFormat.decode(name, checkpoint, read(store, CheckpointFormat.marksKey(name))));
+                        : CheckpointFormat.decode(name, checkpoint, read(store, CheckpointFormat.marksKey(name)))
+                                .withRevision(revision == null ? 0 : Longs.fromByteArray(revision)));
         if (layout.changelog().isPresent() && !StorePosition.changelogOf(layout).equals(found.changelog())) {
             changeChangelog(taskId, layout, found);
         } else if (found.valueLayout() != layout.valueLayout()) {
@@ -351,6 +354,14 @@ final class RocksDbStorage implements CommittedStorage {
 
     private void putCheckpoint(WriteBatch batch, String store, Checkpoint checkpoint) throws RocksDBException {
         batch.put(families.positions(), CheckpointFormat.key(store), CheckpointFormat.encode(checkpoint));
+        if (checkpoint.revision() != 0) {
+            batch.put(
+                    families.positions(),
+                    CheckpointFormat.revisionKey(store),
+                    Longs.toByteArray(checkpoint.revision()));
+        } else {
+            batch.delete(families.positions(), CheckpointFormat.revisionKey(store));
+        }
         if (!checkpoint.marks().equals(TimeMarks.NONE)) {
             batch.put(families.positions(), CheckpointFormat.marksKey(store), CheckpointFormat.encodeMarks(checkpoint));
         }

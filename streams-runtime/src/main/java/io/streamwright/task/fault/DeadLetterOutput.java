@@ -7,6 +7,7 @@ import com.google.common.base.CharMatcher;
 import com.google.common.base.Utf8;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.client.DeadLetterHeaders;
+import io.streamwright.log.client.HeldRecord;
 import io.streamwright.log.client.SubstituteId;
 import io.streamwright.loop.Clock;
 import io.streamwright.task.output.Output;
@@ -18,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.KafkaException;
@@ -48,6 +50,8 @@ public final class DeadLetterOutput {
     /** The topics that have rejected a null key. Without DESCRIBE_CONFIGS, each rejection costs aborts. */
     private final Set<String> keyedTopics = new HashSet<>();
 
+    private Supplier<Map<TopicPartition, String>> rows = Map::of;
+
     /** Creates an instance for processors outside a task, which name no application. */
     public DeadLetterOutput(Output output, Clock clock) {
         this(output, clock, "", new RunHistory(0, 0, () -> ""), Map.of());
@@ -71,11 +75,16 @@ public final class DeadLetterOutput {
         this.topicIds = topicIds;
     }
 
+    /** Sets the {@link DeadLetterHeaders#ROW} of each input, which is empty for a stream. */
+    public void describeRows(Supplier<Map<TopicPartition, String>> ofInputs) {
+        rows = ofInputs;
+    }
+
     /** Adds the task's headers to a dead letter of the built-in format. */
     ProducerRecord<byte[], byte[]> describe(
             ProducerRecord<byte[], byte[]> deadLetter, FaultContext at, DeadLetterFacts facts) {
-        List<Header> all = List.of(deadLetter.headers().toArray());
-        List<Header> ofInput = List.of(at.headers().toArray());
+        List<Header> all = withoutMarks(deadLetter.headers());
+        List<Header> ofInput = withoutMarks(at.headers());
         int inherited = Collections.indexOfSubList(all, ofInput) == 0 ? ofInput.size() : 0;
         // The dead letter of a late record has a message, but no exception.
         if (all.stream()
@@ -107,6 +116,7 @@ public final class DeadLetterOutput {
         if (!deploymentId.isEmpty()) {
             add(headers, DeadLetterHeaders.DEPLOYMENT, deploymentId);
         }
+        addForReplay(headers, deadLetter, at);
         if (ofInput.stream().anyMatch(DeadLetterHeaders::isReserved)) {
             add(headers, DeadLetterHeaders.INHERITED, inherited);
         }
@@ -117,6 +127,33 @@ public final class DeadLetterOutput {
                 deadLetter.key(),
                 deadLetter.value(),
                 headers);
+    }
+
+    private static List<Header> withoutMarks(Headers headers) {
+        return List.of(new RecordHeaders(headers.toArray())
+                .remove(DeadLetterHeaders.REPLAY_MARK)
+                .remove(HeldRecord.MARK)
+                .toArray());
+    }
+
+    private void addForReplay(Headers headers, ProducerRecord<byte[], byte[]> deadLetter, FaultContext at) {
+        Optional.ofNullable(at.headers().lastHeader(DeadLetterHeaders.REPLAY_MARK))
+                .ifPresent(mark -> headers.add(DeadLetterHeaders.REPLAY, mark.value()));
+        Optional.ofNullable(at.source())
+                .map(source -> rows.get().get(source))
+                .filter(row -> !row.isEmpty())
+                .ifPresent(row -> add(headers, DeadLetterHeaders.ROW, row));
+        Header mark = deadLetter.headers().lastHeader(HeldRecord.MARK);
+        if (mark != null && at.isDerived()) {
+            HeldRecord held = HeldRecord.parse(new String(mark.value(), UTF_8));
+            TopicPartition source = held.source() != null
+                    ? held.source()
+                    : topicIds.keySet().iterator().next();
+            add(
+                    headers,
+                    DeadLetterHeaders.HELD,
+                    new HeldRecord(held.store(), held.id(), source, held.offset()).toText());
+        }
     }
 
     private static void add(Headers headers, String name, Object value) {

@@ -244,7 +244,7 @@ public final class Cursor implements CurrentRecord {
      */
     record Elsewhere(Optional<RecordMetadata> origin) {}
 
-    private record SourceRecord(TopicPartition source, long offset) implements RecordMetadata {
+    record SourceRecord(TopicPartition source, long offset) implements RecordMetadata {
         @Override
         public String topic() {
             return source.topic();

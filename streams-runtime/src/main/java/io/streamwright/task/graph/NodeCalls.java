@@ -1,11 +1,21 @@
 package io.streamwright.task.graph;
 
+import io.streamwright.errors.StreamsException;
+import io.streamwright.log.LogRecord;
+import io.streamwright.log.client.DeadLetterHeaders;
+import io.streamwright.log.client.HeldRecord;
 import io.streamwright.processor.api.Record;
+import io.streamwright.processor.api.RecordMetadata;
 import io.streamwright.task.fault.RecordFaults;
 import io.streamwright.topology.HeldResult;
 import io.streamwright.topology.OperatorWork;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.jspecify.annotations.Nullable;
 
 /** Starts work in the middle of a task's graph, at nodes that are given by name. Confined to the task's thread. */
@@ -30,6 +40,42 @@ public final class NodeCalls {
     public void runUnit(String node, Object id, HeldResult row, Runnable work) {
         steps.run(new OperatorWork.Step(id, row.timestamp(), null, null, work, null, null, () -> row), node(node));
         task.cursor().moveTo(null);
+    }
+
+    /** Returns the processor whose records wait in a store. */
+    public Optional<String> holderOf(String store) {
+        return nodes.values().stream()
+                .filter(node -> node instanceof ProcessorStep step
+                        && step.context().releaseOf(store).isPresent())
+                .map(GraphNode::name)
+                .findFirst();
+    }
+
+    /** Lets a replayed record leave its store again, as a unit of work. It fails if no operator has that store any more. */
+    public void resume(HeldRecord held, LogRecord raw) {
+        Optional<RecordMetadata> origin = Optional.ofNullable(held.source())
+                .filter(any -> held.offset() >= 0)
+                .map(source -> new Cursor.SourceRecord(source, held.offset()));
+        Function<Header[], HeldResult> withHeaders =
+                headers -> new HeldResult(new byte[0], raw.key(), raw.value(), raw.timestamp(), headers, origin);
+        Optional<String> holder = holderOf(held.store());
+        runUnit(
+                holder.orElse(nodes.keySet().iterator().next()),
+                held,
+                withHeaders.apply(held.mark(raw.headers())),
+                () -> holder.flatMap(
+                                name -> ((ProcessorStep) node(name)).context().releaseOf(held.store()))
+                        .orElseThrow(() -> new StreamsException("a replayed record had waited in store " + held.store()
+                                + ", which its task no longer has"))
+                        .accept(withHeaders.apply(new RecordHeaders(raw.headers())
+                                .remove(DeadLetterHeaders.REPLAY_MARK)
+                                .toArray())));
+        task.setbacks().stepFinished();
+    }
+
+    /** Runs {@code work}, during which no record reaches the named nodes. */
+    public void without(Set<String> excluded, Runnable work) {
+        TableWrites.without(nodes.values(), excluded, work);
     }
 
     /** Gives a record to a node. */

@@ -80,6 +80,7 @@ public final class NodeContext extends TaskWideContext
     private Consumer<int[]> cachePrefetch = hashes -> {};
 
     private TableWrites.@Nullable Declared table;
+    private Map<String, Consumer<HeldResult>> releases = Map.of();
 
     private @Nullable Thread thread;
     private boolean acceptsAnyThread;
@@ -505,6 +506,21 @@ public final class NodeContext extends TaskWideContext
     @Override
     public void without(Set<String> excluded, Runnable work) {
         TableWrites.without(nodes.values(), excluded, work);
+    }
+
+    @Override
+    public boolean isReplay() {
+        return task.isReplaying();
+    }
+
+    @Override
+    public void resumesWith(String store, Consumer<HeldResult> release) {
+        releases = Map.of(store, release);
+    }
+
+    /** Returns the argument of {@link #resumesWith} for a store. */
+    Optional<Consumer<HeldResult>> releaseOf(String store) {
+        return Optional.ofNullable(releases.get(store));
     }
 
     @Override

@@ -51,6 +51,7 @@ public final class SkipRecorder implements InputSource, OffsetKeeper {
     public void save(TopicPartition input, SavedTimes saved) {
         if (input.equals(queue.partition())) {
             skipped.write(saved, store, input, queue.consumedOffset());
+            context.stores().noteRevision(store, skipped.revision());
         }
     }
 
@@ -81,5 +82,25 @@ public final class SkipRecorder implements InputSource, OffsetKeeper {
                 }
             }
         }
+    }
+
+    @Override
+    public InputSource forReplay(long replayedOffset) {
+        InputSource inner = source.forReplay(replayedOffset);
+        return new InputSource() {
+            @Override
+            public @Nullable Record<@Nullable Object, @Nullable Object> decode(
+                    TopicPartition partition, LogRecord record, long partitionTime) {
+                return inner.decode(partition, record, partitionTime);
+            }
+
+            @Override
+            public void process(Record<@Nullable Object, @Nullable Object> record) {
+                inner.process(record);
+                if (!faults.isSkippingAt(keeper) && !skipped.wasAccepted(replayedOffset)) {
+                    skipped.remove(replayedOffset);
+                }
+            }
+        };
     }
 }

@@ -1,9 +1,11 @@
 package io.streamwright.task.graph;
 
+import com.google.common.hash.Hashing;
 import io.streamwright.task.input.SavedTimes;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import org.apache.kafka.common.TopicPartition;
 
@@ -23,12 +25,14 @@ final class SkippedOffsets {
     /** A run is saved as one number: its first offset, and in these low bits the distance to its last. */
     private static final int LENGTH_BITS = 20;
 
+    private static final String REVISION = "revision";
     private static final long MAX_DISTANCE = (1L << LENGTH_BITS) - 1;
 
     /** The last offset of each run by its first. */
     private final NavigableMap<Long, Long> runs = new TreeMap<>();
 
     private long knownFromOffset;
+    private long revision;
 
     private SkippedOffsets(long knownFromOffset) {
         this.knownFromOffset = knownFromOffset;
@@ -42,6 +46,7 @@ final class SkippedOffsets {
     static SkippedOffsets read(SavedTimes saved, String store, TopicPartition partition, long offset) {
         String name = name(store, partition, offset);
         var skipped = new SkippedOffsets(saved.get(name, offset));
+        skipped.revision = saved.get(name + REVISION, 0);
         for (int index = 0; index < MAX_RUNS; index++) {
             long run = saved.get(name + index);
             if (run != SavedTimes.NONE) {
@@ -54,6 +59,9 @@ final class SkippedOffsets {
     void write(SavedTimes saved, String store, TopicPartition partition, long offset) {
         String name = name(store, partition, offset);
         saved.put(name, knownFromOffset);
+        if (revision != 0) {
+            saved.put(name + REVISION, revision);
+        }
         int index = 0;
         for (Map.Entry<Long, Long> run : runs.entrySet()) {
             saved.put(name + index++, (run.getKey() << LENGTH_BITS) | (run.getValue() - run.getKey()));
@@ -70,6 +78,10 @@ final class SkippedOffsets {
         Map.Entry<Long, Long> last = runs.lastEntry();
         boolean continues = last != null && last.getValue() == previousOffset && offset - last.getKey() <= MAX_DISTANCE;
         runs.put(continues ? runs.lastKey() : Long.valueOf(offset), offset);
+        limitRuns();
+    }
+
+    private void limitRuns() {
         if (runs.size() > MAX_RUNS) {
             forgetThrough(Objects.requireNonNull(runs.pollFirstEntry()).getValue());
         }
@@ -78,6 +90,34 @@ final class SkippedOffsets {
     /** Stops claiming that the records up to an offset were accepted. */
     void forgetThrough(long offset) {
         knownFromOffset = Math.max(knownFromOffset, offset + 1);
+    }
+
+    /** Notes that a replay has put a record into the store after all. */
+    void remove(long offset) {
+        if (wasSkipped(offset)) {
+            Map.Entry<Long, Long> run = Objects.requireNonNull(runs.floorEntry(offset));
+            runs.remove(run.getKey());
+            if (run.getKey() < offset) {
+                runs.put(run.getKey(), offset - 1);
+            }
+            if (offset < run.getValue()) {
+                runs.put(offset + 1, run.getValue());
+            }
+            limitRuns();
+        }
+        revision += Hashing.farmHashFingerprint64().hashLong(offset).asLong();
+    }
+
+    /** Identifies the replayed records. A copy of the store with another revision has passed them, and must be rebuilt. */
+    long revision() {
+        return revision;
+    }
+
+    /** Returns the {@link #revision} in a commit; empty if other software has made that. */
+    static OptionalLong revisionIn(SavedTimes saved, String store, TopicPartition partition, long offset) {
+        return saved.get(name(store, partition, offset)) == SavedTimes.NONE
+                ? OptionalLong.empty()
+                : OptionalLong.of(read(saved, store, partition, offset).revision);
     }
 
     boolean wasSkipped(long offset) {

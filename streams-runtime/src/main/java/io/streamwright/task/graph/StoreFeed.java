@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.function.BiPredicate;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -136,6 +137,12 @@ public final class StoreFeed {
             closeAfter(e);
             throw e;
         }
+    }
+
+    /** Returns the revision that the store has at a commit of its task; empty if that is unknown. */
+    public OptionalLong revisionAt(TopicPartition partition, OffsetAndMetadata committed) {
+        return SkippedOffsets.revisionIn(
+                CommittedTime.decode(committed.metadata()).saved(), store, partition, committed.offset());
     }
 
     /** Forgets the past of a global store that has been emptied. */

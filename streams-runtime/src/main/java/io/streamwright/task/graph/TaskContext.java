@@ -67,6 +67,7 @@ public final class TaskContext implements TransactionalState {
     private @Nullable Setbacks setbacks;
     private boolean usesPunctuations;
     private long finishedRecords;
+    private boolean isReplaying;
     private boolean commitRequested;
     private boolean hasOutput;
     private long cachedUpdates;
@@ -160,6 +161,20 @@ public final class TaskContext implements TransactionalState {
         if (setbacks != null) {
             setbacks.recordFinished();
         }
+    }
+
+    /** Runs the work for a replayed input record. */
+    public void replaying(Runnable processing) {
+        isReplaying = true;
+        try {
+            processing.run();
+        } finally {
+            isReplaying = false;
+        }
+    }
+
+    public boolean isReplaying() {
+        return isReplaying;
     }
 
     public BackgroundWork work() {

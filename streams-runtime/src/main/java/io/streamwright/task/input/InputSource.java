@@ -23,4 +23,9 @@ public interface InputSource {
 
     /** Passes a record through the graph, returning after all its results are processed. */
     void process(Record<@Nullable Object, @Nullable Object> record);
+
+    /** Returns the source for a record that was skipped at an offset, and now comes out of turn. */
+    default InputSource forReplay(long offset) {
+        return this;
+    }
 }

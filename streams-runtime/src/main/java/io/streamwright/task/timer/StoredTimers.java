@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import io.streamwright.bytes.FieldBytes;
+import io.streamwright.log.client.HeldRecord;
 import io.streamwright.processor.PunctuationType;
 import io.streamwright.processor.api.ProcessingContext;
 import io.streamwright.processor.api.Timer;
@@ -215,7 +216,8 @@ public final class StoredTimers<K extends @Nullable Object, P extends @Nullable 
         if (payload != null && payloads instanceof OperatorRows.Holding delayed) {
             Optional<OperatorRows.Held> record = delayed.finder().apply(row.get(), payload);
             payload = record.map(OperatorRows.Held::value).orElse(null);
-            headers = record.map(OperatorRows.Held::headers).orElse(headers);
+            headers = HeldRecord.at(store.name(), row.get(), null, -1)
+                    .mark(record.map(OperatorRows.Held::headers).orElse(headers));
         }
         byte[] key = keyLength < 0 ? null : Arrays.copyOfRange(id, Integer.BYTES, Integer.BYTES + keyLength);
         return new HeldResult(row.get(), key, payload, timestamp, headers, Optional.empty());

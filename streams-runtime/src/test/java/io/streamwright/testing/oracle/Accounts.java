@@ -50,6 +50,7 @@ final class Accounts {
             payments.to(MID);
             sum(draft, failing(draft.builder().stream(MID), 3), Stores.inMemoryKeyValueStore("looped"));
         }
+        Catalog.addTo(draft.builder(), () -> isFixed, draft::write);
         settings.put(StreamsConfig.ERRORS_DEAD_LETTER_QUEUE_TOPIC_NAME_CONFIG, FailingRecords.TOPIC);
         settings.put(
                 StreamsConfig.PROCESSING_EXCEPTION_HANDLER_CLASS_CONFIG,
@@ -65,6 +66,10 @@ final class Accounts {
         draft.write(
                 store.name(),
                 payments.groupByKey().reduce(Long::sum, Materialized.as(store)).toStream());
+    }
+
+    Map<String, Long> paid() {
+        return paid;
     }
 
     void setFixed(boolean fixed) {

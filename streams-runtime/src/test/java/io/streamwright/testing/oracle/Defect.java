@@ -1,20 +1,30 @@
 package io.streamwright.testing.oracle;
 
 import com.google.common.collect.Maps;
+import com.google.common.primitives.Longs;
 import io.streamwright.log.CommitResult;
+import io.streamwright.log.FetchedRecords;
 import io.streamwright.log.GroupCommitSupport;
 import io.streamwright.log.GroupCommitSupport.Writer;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogClient;
+import io.streamwright.log.LogReader;
+import io.streamwright.log.LogRecord;
 import io.streamwright.log.LogTopics;
+import io.streamwright.log.ReaderOptions;
+import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.simulated.Proxies;
 import io.streamwright.log.simulated.SimulatedClient;
+import io.streamwright.task.replay.ReplayState;
+import io.streamwright.task.replay.ReplayTopic;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -39,7 +49,13 @@ enum Defect {
     PRODUCER_REUSED_WITH_ABORTED_OFFSETS,
 
     /** A task that opens gets its offsets without the times that it has committed. */
-    WATERMARK_GOES_BACK;
+    WATERMARK_GOES_BACK,
+    /** A replay appends a payment to its input. */
+    REPLAY_INTO_THE_INPUT,
+    /** A replay overlooks the later records of a row's key. */
+    REPLAY_OVER_A_NEWER_ROW,
+    /** A foreign-key join takes a replayed response for a new one. */
+    REPLAY_OF_AN_OLD_RESPONSE;
 
     LogClient plantIn(LogClient log) {
         return switch (this) {
@@ -61,7 +77,69 @@ enum Defect {
             case PRODUCER_REUSED_WITH_ABORTED_OFFSETS ->
                 withWriters(log, writer -> Proxies.mapping(Writer.class, writer, "isReusable", any -> true));
             case WATERMARK_GOES_BACK -> Proxies.mapping(LogClient.class, log, "topics", Defect::forgettingTimes);
+            case REPLAY_INTO_THE_INPUT -> appendingReplays(log, Accounts.INPUT::equals);
+            case REPLAY_OVER_A_NEWER_ROW ->
+                Proxies.around(
+                        LogClient.class,
+                        log,
+                        (method, arguments, call) -> method.equals("openReader")
+                                        && ((ReaderOptions) arguments[0]).purpose() == ReaderOptions.Purpose.RESTORE
+                                ? showingOnlyFailedPrices((LogReader) call.get())
+                                : call.get());
+            case REPLAY_OF_AN_OLD_RESPONSE -> appendingReplays(log, topic -> topic.endsWith("-response-topic"));
         };
+    }
+
+    /** Writes the replayed records of some topics to those topics, instead of queueing them. */
+    private static LogClient appendingReplays(LogClient log, Predicate<String> topics) {
+        var replays = new ReplayTopic("app");
+        return Proxies.mapping(
+                LogClient.class,
+                log,
+                "openWriter",
+                (TransactionalWriter writer) ->
+                        Proxies.around(TransactionalWriter.class, writer, (method, arguments, call) -> {
+                            if (method.equals("append") && arguments[0].equals(replays.partition())) {
+                                replays.queuedIn(new LogRecord(
+                                                0,
+                                                0,
+                                                (byte[]) arguments[2],
+                                                (byte[]) arguments[3],
+                                                LogRecord.NO_HEADERS))
+                                        .filter(replay ->
+                                                topics.test(replay.source().topic()))
+                                        .ifPresent(replay -> {
+                                            LogRecord record = replay.record();
+                                            writer.append(
+                                                    replay.input(),
+                                                    record.timestamp(),
+                                                    record.key(),
+                                                    record.value(),
+                                                    record.headers());
+                                            arguments[3] = ReplayTopic.encode(ReplayState.APPLIED);
+                                        });
+                            }
+                            return call.get();
+                        }));
+    }
+
+    private static LogReader showingOnlyFailedPrices(LogReader reader) {
+        Predicate<LogRecord> hasFailed =
+                record -> record.value() != null && Catalog.failsInItsTable(Longs.fromByteArray(record.value()));
+        return Proxies.mapping(
+                LogReader.class,
+                reader,
+                "poll",
+                (List<FetchedRecords> polled) -> polled.stream()
+                        .map(fetched -> fetched.partition().topic().equals(Catalog.PRICES)
+                                ? new FetchedRecords(
+                                        fetched.partition(),
+                                        fetched.records().stream()
+                                                .filter(hasFailed)
+                                                .toList(),
+                                        fetched.nextOffset())
+                                : fetched)
+                        .toList());
     }
 
     private static LogClient withSupport(LogClient log, UnaryOperator<GroupCommitSupport> change) {

@@ -40,6 +40,7 @@ import org.apache.kafka.common.serialization.Serdes;
  * <p>The reader of the output goes back with each restore and reset, so what it has at the end must be the batch results.
  */
 final class History {
+    private static final List<String> INPUTS = List.of(Accounts.INPUT, Accounts.MID, Catalog.PRICES, Catalog.ORDERS);
     private static final SavedStore<String, Long> EDITED =
             new SavedStore<>(Accounts.EDITED, Serdes.String(), Serdes.Long());
 
@@ -50,6 +51,8 @@ final class History {
     private final Path directory;
     private final Rescales rescales;
     private final Operators operators;
+    private final Catalog catalog = new Catalog();
+    private final Neighbour neighbour;
     private final List<Saved> savepoints = new ArrayList<>();
 
     /** Whether the application may use its deployment topic and ledger. Otherwise no record fails, since no replay could be exact. */
@@ -88,8 +91,8 @@ final class History {
         RestrictedLog user = dice.oneIn(3) ? new RestrictedLog() : RestrictedLog.withUsualAcls("app");
         user.without(topic -> !keepsBooks && topic.contains("-streamwright-"));
         app.runAs(operators.onCluster(dice.oneIn(3) ? user.without(any -> true, DELETE) : user));
-        app.createTopic(Accounts.INPUT, partitions);
-        app.createTopic(Accounts.MID, partitions);
+        INPUTS.forEach(topic -> app.createTopic(topic, partitions));
+        this.neighbour = new Neighbour(app);
     }
 
     void check() {
@@ -114,17 +117,22 @@ final class History {
         app.runFor(endMs - app.elapsedMs());
         run.awaitCommit();
         app.deadLetters().replay(any -> true);
-        app.write(generated.accounts().pay(() -> 5));
+        neighbour.produce(catalog.change(choices.dice("during the replay")));
+        app.awaitReplays();
+        neighbour.produce(generated.accounts().pay(() -> 5));
         run.stopProducers();
         rescales.stopAtLagZero(false);
         run.startProducers(partitions);
 
         app.cluster().expire("app-");
         app.instances().forEach(SimulatedInstance::loseDisk);
-        app.write(generated.accounts().pay(() -> 7));
+        neighbour.produce(generated.accounts().pay(() -> 7));
+        neighbour.produce(catalog.orderAll());
         rescales.deploy();
         run.closeWindows(false);
         readOutput();
+        neighbour.check(generated.accounts(), catalog);
+        catalog.check(output);
         generated.accounts().check(output, edits);
         generated.compare(output, any -> true);
     }
@@ -165,12 +173,14 @@ final class History {
 
     private void runAWhile(Dice dice) {
         generated.accounts().setFixed(!keepsBooks || dice.oneIn(3));
-        app.write(generated.accounts().pay(() -> dice.between(2, 20)));
+        neighbour.produce(generated.accounts().pay(() -> dice.between(2, 20)));
+        neighbour.produce(catalog.change(dice));
         rescales.deploy();
         int before = run.output().size();
         app.runUntil("the first output", () -> run.output().size() > before);
         app.runFor(dice.pick(List.of(0, 300, 2_500)));
-        app.write(generated.accounts().pay(() -> dice.between(1, 20)));
+        neighbour.produce(generated.accounts().pay(() -> dice.between(1, 20)));
+        neighbour.produce(catalog.change(dice));
         app.runFor(dice.pick(List.of(0, 100, 300)));
         app.stop(dice.oneIn(3));
     }
@@ -272,7 +282,7 @@ final class History {
 
     private boolean goesBack(RestrictedLog user, Path target) {
         LogTopics topics = app.cluster().topics();
-        if (topics.partitionCounts(List.of(Accounts.INPUT, Accounts.MID)).containsValue(grown())) {
+        if (topics.partitionCounts(INPUTS).containsValue(grown())) {
             return false; // these grow first
         }
         operators.finish(

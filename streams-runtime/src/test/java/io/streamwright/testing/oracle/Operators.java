@@ -17,6 +17,7 @@ import io.streamwright.reset.stopped.Question;
 import io.streamwright.runtime.SimulatedApp;
 import io.streamwright.runtime.deployment.DeploymentTopic;
 import io.streamwright.runtime.deployment.LedgerTopic;
+import io.streamwright.task.replay.ReplayTopic;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -72,6 +73,7 @@ final class Operators {
         Set<String> known = new TreeSet<>(app.cluster().topics().names());
         known.addAll(List.of(
                 "app" + TRIAL,
+                new ReplayTopic("app").name(),
                 DeploymentTopic.nameFor("app"),
                 LedgerTopic.of("app").topic()));
         known.removeIf(topic -> topic.matches("app-\\d+" + TRIAL));
@@ -201,7 +203,8 @@ final class Operators {
         for (Partition partition : app.cluster().partitions()) {
             String topic = partition.name().topic();
             int records = topic.startsWith(PREFIX)
-                            || List.of(Accounts.INPUT, Accounts.MID).contains(topic)
+                            || List.of(Accounts.INPUT, Accounts.MID, Catalog.PRICES, Catalog.ORDERS)
+                                    .contains(topic)
                     ? partition.committed(0, partition.endOffset()).size()
                     : 0;
             if (records > 0 || !topic.contains("-streamwright-")) {

@@ -2,6 +2,7 @@ package io.streamwright.testing.oracle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Sets;
 import io.streamwright.runtime.InMemoryTempDir;
 import io.streamwright.runtime.Violation;
 import io.streamwright.testing.oracle.View.Operator;
@@ -50,7 +51,10 @@ final class PlantedDefectTest {
                 new Case(Defect.DOUBT_HOLDS_COMMITS, IsolationAudit.NO_ERRORS, "SHARED_CLUSTER", 14),
                 new Case(Defect.PURGE_BEFORE_PROOFS, IsolationAudit.NO_ERRORS, "SHARED_CLUSTER,PURGES", 8),
                 new Case(Defect.PRODUCER_REUSED_WITH_ABORTED_OFFSETS, TransactionAudit.OWNER, "ABORTS", 15),
-                new Case(Defect.WATERMARK_GOES_BACK, TransactionAudit.WATERMARKS, "FAILURES", 2));
+                new Case(Defect.WATERMARK_GOES_BACK, TransactionAudit.WATERMARKS, "FAILURES", 2),
+                new Case(Defect.REPLAY_INTO_THE_INPUT, Neighbour.UNHARMED, "HISTORY", 3),
+                new Case(Defect.REPLAY_OVER_A_NEWER_ROW, Catalog.ROWS, "HISTORY", 6),
+                new Case(Defect.REPLAY_OF_AN_OLD_RESPONSE, Catalog.JOINED, "HISTORY", 4));
     }
 
     @ParameterizedTest(name = "{0}")
@@ -58,7 +62,8 @@ final class PlantedDefectTest {
     void plantedDefect_violatesItsProperty(Case planted, @TempDir(factory = InMemoryTempDir.class) Path directory)
             throws IOException {
         List<Choices> candidates = LongStream.iterate(planted.seed, seed -> seed + 1)
-                .mapToObj(seed -> new Choices(seed, Feature.withoutComparisons(), any -> true))
+                .mapToObj(seed -> new Choices(
+                        seed, Sets.union(Feature.withoutComparisons(), Feature.parse(planted.needs)), any -> true))
                 .filter(choices -> Feature.parse(planted.needs).stream().allMatch(choices::has))
                 .limit(MAX_SEEDS)
                 .toList();

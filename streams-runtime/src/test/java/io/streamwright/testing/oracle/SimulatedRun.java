@@ -317,8 +317,9 @@ final class SimulatedRun implements AutoCloseable {
         app.cluster().network().dropFaults();
         generated.failures().setFixed(true);
         for (int round = 0; round < 2; round++) {
-            app.deadLetters().replay(any -> true);
+            app.deadLetters().accepting("unordered-rows").replay(any -> true);
         }
+        app.awaitReplays();
         settle();
         generated.failures().checkTotals(output());
         generated.failures().setFixed(false);

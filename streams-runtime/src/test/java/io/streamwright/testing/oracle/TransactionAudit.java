@@ -38,12 +38,12 @@ final class TransactionAudit {
         app.afterEachStep(this::checkMarkers);
     }
 
-    /** A replay belongs to no task. It records the ledger's id, and then writes records together with the ledger. */
+    /** A replay belongs to no task. It appends to the history, and then queues its records. */
     private static boolean isOfReplay(Transaction transaction) {
         List<String> topics =
                 transaction.partitions().stream().map(TopicPartition::topic).toList();
         return topics.stream().allMatch(topic -> topic.endsWith(Subscription.DEPLOYMENT_TOPIC_SUFFIX))
-                || topics.stream().anyMatch(topic -> topic.endsWith(Subscription.REPLAY_TOPIC_SUFFIX));
+                || topics.stream().allMatch(topic -> topic.endsWith(Subscription.REPLAYS_TOPIC_SUFFIX));
     }
 
     private void check(Transaction transaction) {

@@ -220,6 +220,8 @@ final class Trial {
         generated = new RandomTopology(others);
         Path savepoints = Files.createDirectories(directory.resolve("savepoints"));
         try (var run = new SimulatedRun(others, generated, directory.resolve("runtime"), history)) {
+            run.plant(defect);
+            run.app().wrapTools(defect);
             new History(choices, generated, run, savepoints).check();
         } finally {
             MoreFiles.deleteRecursively(savepoints, RecursiveDeleteOption.ALLOW_INSECURE);

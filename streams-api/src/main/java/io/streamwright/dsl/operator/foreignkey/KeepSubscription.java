@@ -11,6 +11,7 @@ import io.streamwright.state.TimestampedKeyValueStore;
 import io.streamwright.state.TimestampedKeyValueStoreWithHeaders;
 import io.streamwright.state.ValueAndTimestamp;
 import io.streamwright.state.ValueTimestampHeaders;
+import io.streamwright.topology.OperatorNotes;
 import java.util.Objects;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.utils.Bytes;
@@ -57,7 +58,10 @@ public final class KeepSubscription<KO>
         KO key = record.key();
         Subscription subscription = record.value();
         if (key != null) {
-            keep(key, subscription, record);
+            // After a replay, the row subscribes again with its present value.
+            if (subscription.request().leaves() || !OperatorNotes.of(context()).isReplay()) {
+                keep(key, subscription, record);
+            }
         } else if (subscription.request() != Request.TELL) {
             DroppedRecords.report(logger, context(), "a subscription needs a foreign key");
             return;

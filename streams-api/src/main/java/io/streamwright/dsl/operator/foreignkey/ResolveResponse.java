@@ -34,6 +34,8 @@ import org.slf4j.LoggerFactory;
  * on its way. The hash of this renewal is remembered until its response arrives, which ends the exchange even if no two
  * serializations are equal. If a restart forgets it, the row renews once more.
  *
+ * <p>A replayed subscription or response may be outdated in both tables, so it only makes its row renew.
+ *
  * <p>Confined to the task's thread.
  *
  * @param <K> the keys of the left table
@@ -107,6 +109,13 @@ public final class ResolveResponse<K, V, KO, VO, VOut>
 
     @Override
     public void process(Record<K, SubscriptionResponse<VO>> record) {
+        if (OperatorNotes.of(context()).isReplay()
+                || RowHash.RENEW.equals(record.value().rowHash())) {
+            unresolved.put(
+                    asking().keyBytes(record.headers(), record.key()),
+                    new Dropped(record.timestamp(), record.headers()));
+            return;
+        }
         ValueAndTimestamp<V> row = find(record.key());
         V value = ValueAndTimestamp.getValueOrNull(row);
         VO foreignValue = record.value().foreignValue();

@@ -7,6 +7,7 @@ import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.ProcessorSupplier;
 import io.streamwright.processor.api.Record;
 import io.streamwright.state.ValueAndTimestamp;
+import io.streamwright.topology.OperatorNotes;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +52,14 @@ public final class RespondToSubscription<K, KO, VO>
 
     @Override
     public void process(Record<@Nullable KO, Subscription> record) {
+        if (OperatorNotes.of(context()).isReplay()) {
+            Subscription old = record.value();
+            respond(
+                    record.withValue(new Subscription(RowHash.RENEW, old.request(), old.primaryKey(), old.partition())),
+                    null,
+                    null);
+            return;
+        }
         ValueAndTimestamp<VO> row = row(record.key());
         switch (record.value().request()) {
             case LEAVE -> {}

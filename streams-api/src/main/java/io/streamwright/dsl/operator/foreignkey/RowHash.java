@@ -8,6 +8,10 @@ import java.nio.ByteOrder;
 /** The 128-bit Murmur3 hash of a left row's serialized value, as in Kafka Streams. Used to detect stale responses. */
 record RowHash(long first, long second) {
     static final int BYTES = 2 * Long.BYTES;
+
+    /** Belongs to no row, and asks the left row to subscribe again. */
+    static final RowHash RENEW = new RowHash(0, 0);
+
     private static final int SEED = 104729;
     private static final HashFunction MURMUR = Hashing.murmur3_128(SEED);
 

@@ -5,6 +5,7 @@ import io.streamwright.dsl.operator.Clocks;
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.Record;
 import io.streamwright.processor.api.RecordMetadata;
+import io.streamwright.topology.HeldResult;
 import io.streamwright.topology.OperatorClock;
 import io.streamwright.topology.RecordBuffer;
 import java.util.Optional;
@@ -61,6 +62,10 @@ public record GracePeriod(String store, long graceMs) {
         /** Counts a record joined from the buffer, and returns whether the current transaction has room for another. */
         boolean mayContinue() {
             return clock.mayEmit();
+        }
+
+        Record<K, V> read(HeldResult removed) {
+            return buffer.read(removed);
         }
 
         private long dueMs() {

@@ -8,6 +8,7 @@ import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.ProcessorSupplier;
 import io.streamwright.processor.api.Record;
 import io.streamwright.state.ValueAndTimestamp;
+import io.streamwright.topology.HeldResult;
 import io.streamwright.topology.OperatorNotes;
 import io.streamwright.topology.RecordBuffer.Waited;
 import java.util.Objects;
@@ -74,6 +75,15 @@ public final class JoinStreamTable<K extends @Nullable Object, V, VTable, VOut e
         rows = table.open(context, TableLookup.Moment.NEWEST);
         retention.update(context);
         waiting = grace.isEmpty() ? null : grace.get().open(context, this::joinDue);
+        grace.ifPresent(period -> OperatorNotes.of(context).resumesWith(period.store(), this::resume));
+    }
+
+    private void resume(HeldResult replayed) {
+        OperatorNotes.of(context())
+                .withOrigin(
+                        replayed.origin(),
+                        replayed.timestamp(),
+                        () -> join(Objects.requireNonNull(waiting).read(replayed)));
     }
 
     @Override

@@ -361,7 +361,7 @@ public final class ChaosJob extends Job {
                 var fixed =
                         new Ledgers(console, ledgerLog, commands(ledgerLog, databaseUrl, 0), inspectors, directory)) {
             console.printLine("before the fix:");
-            boolean passed = LedgerJob.audit(log, CommittedRecords.on(log), databaseUrl, console);
+            boolean passed = LedgerJob.audit(log, address, CommittedRecords.on(log), databaseUrl, console);
             fixed.startMissing();
             fixed.awaitWork();
             passed &= new KilledReplay(console, address, directory).run();

@@ -31,7 +31,7 @@ record EmbeddedLedgerLog(DataDirectory data) implements LedgerLog {
     @Override
     public boolean audit(Optional<String> databaseUrl, Console console) throws IOException, InterruptedException {
         try (LogClient log = Logs.open(data.logAddress(), Map.of())) {
-            return LedgerJob.audit(log, CommittedRecords.on(log), databaseUrl, console);
+            return LedgerJob.audit(log, data.logAddress(), CommittedRecords.on(log), databaseUrl, console);
         }
     }
 

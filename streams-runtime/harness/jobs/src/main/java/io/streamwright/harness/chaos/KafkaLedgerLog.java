@@ -77,7 +77,7 @@ record KafkaLedgerLog(Path directory, String address, Optional<LocalCluster> clu
         try (LogClient log = Logs.open(address, Map.of());
                 ConsoleConsumers records = ConsoleConsumers.start(
                         address, CommittedRecords.on(log), LedgerJob.AUDITED_TOPICS, directory)) {
-            return LedgerJob.audit(log, records, databaseUrl, console);
+            return LedgerJob.audit(log, address, records, databaseUrl, console);
         }
     }
 

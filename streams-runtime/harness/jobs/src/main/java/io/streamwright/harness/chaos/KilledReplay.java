@@ -11,7 +11,7 @@ import io.streamwright.log.LogClient;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.Logs;
 import io.streamwright.replay.DeadLetterQueue;
-import io.streamwright.runtime.deployment.LedgerTopic;
+import io.streamwright.task.replay.ReplayTopic;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -58,11 +58,11 @@ record KilledReplay(Console console, String address, Path directory) {
         }
     }
 
-    /** Returns the end offset of the replay ledger, which includes uncommitted records. */
+    /** Returns the end offset of the topic of replays, which includes uncommitted records. */
     private static long written(LogTopics topics) {
-        TopicPartition ledger = LedgerTopic.of(LedgerJob.APPLICATION_ID);
-        return topics.names().contains(ledger.topic())
-                ? requireNonNull(topics.endOffsets(Set.of(ledger)).get(ledger))
+        TopicPartition replays = new ReplayTopic(LedgerJob.APPLICATION_ID).partition();
+        return topics.names().contains(replays.topic())
+                ? requireNonNull(topics.endOffsets(Set.of(replays)).get(replays))
                 : 0;
     }
 

@@ -1,0 +1,12 @@
+package io.streamwright.task.replay;
+
+/** What has become of a {@link Replay}. The names are stored. */
+public enum ReplayState {
+    /** Its task has not taken it yet. */
+    QUEUED,
+    APPLIED,
+    /** It was kept from the tables, because its key has a later record. */
+    SUPERSEDED,
+    /** It was left out, because a table may have a newer row. It can be queued again. */
+    UNORDERED
+}

@@ -1,0 +1,420 @@
+package io.streamwright.runtime;
+
+import static com.google.common.base.Preconditions.checkState;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.streamwright.StreamsBuilder;
+import io.streamwright.Topology;
+import io.streamwright.errors.LogAndContinueExceptionHandler;
+import io.streamwright.errors.LogAndContinueProcessingExceptionHandler;
+import io.streamwright.errors.LogAndContinueProductionExceptionHandler;
+import io.streamwright.kstream.Async;
+import io.streamwright.kstream.Consumed;
+import io.streamwright.kstream.Delayed;
+import io.streamwright.kstream.Joined;
+import io.streamwright.kstream.KStream;
+import io.streamwright.kstream.KTable;
+import io.streamwright.kstream.Materialized;
+import io.streamwright.log.LogClient;
+import io.streamwright.log.LogProvider;
+import io.streamwright.log.LogReader;
+import io.streamwright.log.Logs;
+import io.streamwright.log.simulated.Proxies;
+import io.streamwright.processor.api.ContextualProcessor;
+import io.streamwright.processor.api.Record;
+import io.streamwright.processor.api.RecordMetadata;
+import io.streamwright.replay.DeadLetter.Status;
+import io.streamwright.replay.DeadLetterQueue;
+import io.streamwright.reset.ApplicationReset;
+import io.streamwright.reset.StartingPoint;
+import io.streamwright.savepoint.Rescaling;
+import io.streamwright.savepoint.RestoreOptions;
+import io.streamwright.savepoint.Savepoint;
+import io.streamwright.savepoint.Savepoints;
+import io.streamwright.sink.RecordRejectedBySinkException;
+import io.streamwright.sink.SinkPosition;
+import io.streamwright.sink.SinkWriter;
+import io.streamwright.state.KeyValueStore;
+import io.streamwright.state.Stores;
+import io.streamwright.testing.InMemorySink;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.Serde;
+import org.apache.kafka.common.serialization.Serdes;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.kafka.common.utils.Bytes;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A replay reaches only its own task, and leaves tables as their topics have them. Values that start with "bad" fail until the fix. */
+@Tag("slow")
+final class PrivateReplayTest {
+    private final StreamsBuilder builder = new StreamsBuilder();
+    private final List<String> warnings = new ArrayList<>();
+    private final Serde<String> picky = Serdes.serdeFrom(
+            new StringSerializer(), (topic, bytes) -> bytes == null ? null : checked(new String(bytes, UTF_8)));
+
+    private final Queue<Runnable> afterSearch = new ConcurrentLinkedQueue<>();
+
+    private Path directory;
+    private AppHarness harness;
+    private Properties settings;
+    private Topology topology;
+    private volatile boolean isFixed;
+
+    @BeforeEach
+    void createTopics(@TempDir(factory = InMemoryTempDir.class) Path temporary) {
+        directory = temporary;
+        harness =
+                new AppHarness(directory, Proxies.mapping(LogProvider.class, Logs.installed(), "open", this::watched));
+        List.of("in", "rows", "out", "dead").forEach(topic -> harness.createTopic(topic, 1));
+        settings = harness.settings(
+                "errors.skip.scope",
+                "record",
+                "errors.dead.letter.queue.topic.name",
+                "dead",
+                "deserialization.exception.handler",
+                LogAndContinueExceptionHandler.class.getName(),
+                "processing.exception.handler",
+                LogAndContinueProcessingExceptionHandler.class.getName());
+    }
+
+    private LogClient watched(LogClient log) {
+        return Proxies.mapping(
+                LogClient.class,
+                log,
+                "forBookkeeping",
+                (LogClient books) ->
+                        Proxies.mapping(LogClient.class, books, "openReader", this::runningActionAfterSearch));
+    }
+
+    private LogReader runningActionAfterSearch(LogReader reader) {
+        return Proxies.around(LogReader.class, reader, (method, arguments, call) -> {
+            if (method.equals("close")
+                    && !afterSearch.isEmpty()
+                    && reader.assignment().contains(new TopicPartition("rows", 0))) {
+                afterSearch.remove().run();
+            }
+            return call.get();
+        });
+    }
+
+    @AfterEach
+    void closeLog() {
+        harness.close();
+    }
+
+    @Test
+    void statelessApplicationRuns_takesTheRecordWithItsPosition() throws Exception {
+        var seen = new CompletableFuture<String>();
+        builder.stream("in", Consumed.with(null, picky))
+                .process(() -> new ContextualProcessor<Object, String, Void, Void>() {
+                    @Override
+                    public void process(Record<Object, String> record) {
+                        RecordMetadata at = context().recordMetadata().orElseThrow();
+                        if (record.value().equals("bad")) {
+                            seen.complete(at.topic() + "@" + at.offset()
+                                    + List.of(record.headers().toArray()));
+                        }
+                    }
+                });
+        harness.write("in", "ann", "1", "ann", "bad", "ann", "2");
+
+        try (StreamsApp app = start()) {
+            assertThat(app.awaitCaughtUp(AppHarness.LONG)).isTrue();
+            assertThat(harness.log().topics().names()).noneMatch(topic -> topic.contains("replay"));
+            fixAndReplay();
+            assertThat(seen).succeedsWithin(AppHarness.LONG).isEqualTo("in@1[]");
+        }
+
+        assertThat(harness.read("in")).hasSize(3);
+        Savepoints.of(settings).rescale(Rescaling.to(2), directory);
+        assertThat(statuses()).containsExactly(Status.REPLAYED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"table", "versioned", "toTable", "behind a call"})
+    void rowsHaveChangedSinceTheyFailed_onlyTheUnchangedOneReturns(String kind) throws InterruptedException {
+        KTable<String, String> table = switch (kind) {
+            case "table" -> builder.table("rows", Consumed.with(null, picky));
+            case "versioned" -> builder.table("rows", Consumed.with(null, picky), versioned("versions"));
+            case "toTable" ->
+                builder.<String, String>stream("rows").mapValues(this::checked).toTable();
+            default -> call(builder.stream("rows")).toTable();
+        };
+        table.toStream().to("out");
+        harness.write("rows", "ann", "bad", "bob", "bad", "cat", "bad 1", "cat", "bad 2", "ann", "new", "bob", null);
+        run();
+
+        fixAndReplay();
+
+        assertThat(run()).isEqualTo(Map.of("ann", "new", "cat", "bad 2"));
+        assertThat(warnings).anyMatch(warning -> warning.startsWith("3 left out as SUPERSEDED"));
+    }
+
+    @Test
+    void rowIsDeletedAfterTheCommand_staysDeleted_andAStreamOfItsTopicGetsIt() throws InterruptedException {
+        KStream<String, String> rows = builder.stream("rows", Consumed.with(null, picky));
+        rows.toTable().toStream().to("out");
+        rows.filter((key, value) -> value != null)
+                .selectKey((key, value) -> "event")
+                .to("out");
+        harness.write("rows", "ann", "bad");
+        run();
+
+        assertThat(fixAndReplay()).isOne();
+        harness.write("rows", "ann", null);
+
+        assertThat(run()).isEqualTo(Map.of("event", "bad"));
+        assertThat(statuses()).containsExactly(Status.SUPERSEDED);
+    }
+
+    @Test
+    void rowChangesAfterTheTaskHasSearchedItsTopic_keepsItsNewValue() throws InterruptedException {
+        var updated = new CompletableFuture<String>();
+        builder.table("rows", Consumed.with(null, picky))
+                .toStream()
+                .peek((key, value) -> updated.complete(value))
+                .to("out");
+        harness.write("rows", "ann", "bad");
+        run();
+        assertThat(fixAndReplay()).isOne();
+
+        afterSearch.add(() -> {
+            harness.write("rows", "ann", "new");
+            assertThat(updated).succeedsWithin(AppHarness.LONG);
+        });
+
+        assertThat(run()).isEqualTo(Map.of("ann", "new"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void topicCannotShowThatTheRowIsTheNewest_isLeftOutUntilAccepted(boolean hasNewKey) throws InterruptedException {
+        KStream<String, String> rows = builder.stream("rows", Consumed.with(null, picky));
+        (hasNewKey ? rows.selectKey((key, value) -> "ann") : rows)
+                .toTable()
+                .toStream()
+                .to("out");
+        harness.write("rows", "ann", "bad");
+        run();
+        harness.log().topics().deleteRecordsBefore(Map.of(new TopicPartition("rows", 0), hasNewKey ? 0L : 1L));
+
+        assertThat(fixAndReplay()).isZero();
+        assertThat(statuses()).containsExactly(Status.UNORDERED);
+
+        assertThat(DeadLetterQueue.of(settings).accepting("unordered-rows").replay(any -> true))
+                .isOne();
+        assertThat(run()).isEqualTo(Map.of("ann", "bad"));
+    }
+
+    @Test
+    void tableIsRestoredFromItsTopic_everyDiskFollowsTheReplayAndItsUndoing() throws InterruptedException {
+        settings.putAll(Map.of("errors.skip.scope", "step", "topology.optimization", "all"));
+        builder.<String, String>stream("in")
+                .leftJoin(builder.<String, String>table("rows", Consumed.with(null, picky)), (event, row) -> row)
+                .to("out");
+        harness.write("rows", "ann", "bad", "bob", "bad", "cat", "bad");
+        assertThat(rowsOn("old")).isEmpty();
+        Savepoint before = Savepoints.of(settings).create(directory.resolve("saved"));
+
+        isFixed = true;
+        DeadLetterQueue.of(settings).replay(letter -> letter.keyText().equals("bob"));
+        rowsOn("active");
+
+        for (String disk : List.of("active", "old", "empty")) {
+            assertThat(rowsOn(disk)).as(disk).isEqualTo(Map.of("bob", "bad"));
+        }
+        Savepoints.of(settings).restore(before, RestoreOptions.defaults().overwriting());
+        assertThat(rowsOn("active")).isEmpty();
+    }
+
+    private Map<String, String> rowsOn(String disk) throws InterruptedException {
+        settings.put("state.dir", directory.resolve(disk).toString());
+        harness.write("in", "ann", "?", "bob", "?", "cat", "?");
+        return run();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"joiner", "versioned", "lookup", "joiner rescaled", "lookup rescaled"})
+    void foreignKeyJoinHasFailed_resultsFollowThePresentTables(String kind) throws InterruptedException {
+        KTable<String, String> prices =
+                kind.equals("versioned") ? builder.table("rows", versioned("prices")) : builder.table("rows");
+        builder.<String, String>table("in")
+                .join(
+                        kind.startsWith("lookup") ? prices.mapValues(this::checked) : prices,
+                        (String product) -> product,
+                        (product, price) -> checked(price))
+                .toStream()
+                .to("out");
+        harness.write("rows", "tea", "bad", "rice", "bad", "salt", "bad", "oil", "7");
+        isFixed = true;
+        run();
+        isFixed = false;
+        harness.write("in", "ann", "tea", "bob", "rice", "cat", "salt", "dan", "salt", "eve", "salt", "fay", "salt");
+        assertThat(run()).isEmpty();
+        isFixed = true;
+        harness.write("rows", "tea", "5", "rice", null);
+        harness.write("in", "dan", "oil", "eve", null);
+        run();
+
+        assertThat(fixAndReplay()).isEqualTo(6);
+        if (kind.endsWith("rescaled")) {
+            Savepoints.of(settings).rescale(Rescaling.to(3), directory);
+        }
+
+        assertThat(run()).isEqualTo(Map.of("ann", "5", "cat", "bad", "dan", "7", "fay", "bad"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"grace", "delay", "call"})
+    void recordFailsAfterItHasWaited_andAgainInItsReplay_comesOutOnce(String kind) throws InterruptedException {
+        KStream<String, String> orders = builder.<String, String>stream("in").mapValues(value -> value + "!");
+        KStream<String, String> later = switch (kind) {
+            case "grace" ->
+                orders.leftJoin(
+                        builder.table("rows", versioned("prices")),
+                        (order, price) -> order,
+                        Joined.<String, String, String>as("priced").withGracePeriod(Duration.ofSeconds(1)));
+            case "delay" -> orders.delay(Delayed.inEventTime(Duration.ofSeconds(1)));
+            default -> call(orders);
+        };
+        later.mapValues(this::checked).to("out");
+        harness.write(
+                "in",
+                List.of(
+                        new ProducerRecord<>("in", 0, 0L, "ann", "bad"),
+                        new ProducerRecord<>("in", 0, 5_000L, "end", "0")));
+        run();
+        assertThat(DeadLetterQueue.of(settings).replay(any -> true)).isOne();
+        run();
+        assertThat(statuses()).containsExactly(Status.REPLAYED, Status.WAITING);
+
+        assertThat(fixAndReplay()).isOne();
+        run();
+
+        assertThat(harness.read("out"))
+                .filteredOn(record -> record.startsWith("ann"))
+                .singleElement()
+                .asString()
+                .startsWith("ann=bad!@");
+        assertThat(harness.readBytes("out")).allMatch(record -> record.headers().toArray().length == 0);
+        ApplicationReset.of(settings).readingAllInputs(StartingPoint.earliest()).run();
+        assertThat(statuses()).containsOnly(Status.VOID);
+    }
+
+    @Test
+    void replayedRecordsFailAgainAfterAWrite_eachIsSkippedWhole() throws InterruptedException {
+        KStream<String, String> in = builder.stream("in");
+        in.groupByKey().count().toStream().mapValues(count -> count.toString()).to("out");
+        in.foreach((key, value) -> checked(value));
+        harness.write("in", Collections.nCopies(20, new ProducerRecord<>("in", 0, 0L, "ann", "bad")));
+        run();
+
+        assertThat(DeadLetterQueue.of(settings).replay(any -> true)).isEqualTo(20);
+        assertThat(run()).isEmpty();
+
+        assertThat(fixAndReplay()).isEqualTo(20);
+        assertThat(run()).isEqualTo(Map.of("ann", "20"));
+    }
+
+    @Test
+    void databaseHasRejectedRows_getsOnlyThoseThatAreStillCurrent() throws InterruptedException {
+        var database = new InMemorySink<String, String>();
+        builder.<String, String>table("rows")
+                .toStream()
+                .writeTo("db", partition -> rejecting(database.open(partition)));
+        settings.put("production.exception.handler", LogAndContinueProductionExceptionHandler.class);
+        harness.write("rows", "ann", "bad", "bob", "bad", "ann", "new");
+        run();
+
+        assertThat(fixAndReplay()).isOne();
+        run();
+
+        assertThat(database.records()).map(row -> row.key() + "=" + row.value()).containsExactly("ann=new", "bob=bad");
+        assertThat(statuses()).containsExactly(Status.SUPERSEDED, Status.REPLAYED);
+    }
+
+    private SinkWriter<String, String> rejecting(SinkWriter<String, String> writer) {
+        return new SinkWriter<>() {
+            @Override
+            public Optional<SinkPosition> position() {
+                return writer.position();
+            }
+
+            @Override
+            public void write(List<Record<String, String>> rows, SinkPosition next) {
+                if (!isFixed && rows.stream().anyMatch(row -> row.value().equals("bad"))) {
+                    throw new RecordRejectedBySinkException("too long");
+                }
+                writer.write(rows, next);
+            }
+        };
+    }
+
+    private KStream<String, String> call(KStream<String, String> records) {
+        return records.mapValuesAsync(
+                (String key, String value) -> CompletableFuture.completedFuture(checked(value)),
+                Async.with(Serdes.String(), Serdes.String()));
+    }
+
+    private static Materialized<String, String, KeyValueStore<Bytes, byte[]>> versioned(String name) {
+        return Materialized.as(Stores.persistentVersionedKeyValueStore(name, Duration.ofDays(1)));
+    }
+
+    private String checked(String value) {
+        checkState(isFixed || value == null || !value.startsWith("bad"), "a bug");
+        return value;
+    }
+
+    private StreamsApp start() {
+        topology = topology == null ? builder.build(settings) : topology;
+        StreamsApp app = harness.app(topology, settings);
+        app.start();
+        return app;
+    }
+
+    /** Returns the rows of the output. */
+    private Map<String, String> run() throws InterruptedException {
+        try (StreamsApp app = start()) {
+            assertThat(app.awaitCaughtUp(AppHarness.LONG))
+                    .as("caught up: %s", app.failure())
+                    .isTrue();
+        }
+        Map<String, String> rows = new HashMap<>();
+        harness.readBytes("out")
+                .forEach(record -> rows.compute(
+                        new String(record.key(), UTF_8),
+                        (key, old) -> record.value() == null ? null : new String(record.value(), UTF_8)));
+        return rows;
+    }
+
+    private long fixAndReplay() {
+        isFixed = true;
+        return DeadLetterQueue.of(settings).withWarnings(warnings::add).replay(any -> true);
+    }
+
+    private List<Status> statuses() {
+        List<Status> all = new ArrayList<>();
+        DeadLetterQueue.of(settings).forEach(letter -> all.add(letter.status()));
+        return all;
+    }
+}
