@@ -125,6 +125,10 @@ final class Engine {
                 history,
                 services.localTasks().partitioner(),
                 definitions.fills(),
+                services.board().control(),
+                () -> layout.get().tasks().stream()
+                        .mapToInt(task -> task.inputs().size())
+                        .sum(),
                 new ReplayFeed(
                         services.topology(),
                         config,

@@ -12,6 +12,7 @@ import java.io.UncheckedIOException;
 import java.net.URL;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -39,6 +40,10 @@ final class InstanceMetrics {
         instance.gauge("topology-description", "The description of the topology", () -> topology);
         String version = version();
         instance.gauge("version", "The version of Streamwright", () -> version);
+        instance.gauge(
+                "drained",
+                "1 while a drain keeps the instance from reading its input, and otherwise 0",
+                () -> vitals.isDrained().getAsBoolean() ? 1 : 0);
         instance.gauge("alive-stream-threads", "The number of running threads", vitals.threads()::getAsInt);
         instance.value(
                 "failed-stream-threads",
@@ -87,5 +92,5 @@ final class InstanceMetrics {
     }
 
     /** Suppliers of an application's state, its running threads and its calls of the uncaught exception handler. */
-    record Vitals(Supplier<String> state, IntSupplier threads, LongSupplier uncaught) {}
+    record Vitals(Supplier<String> state, IntSupplier threads, LongSupplier uncaught, BooleanSupplier isDrained) {}
 }

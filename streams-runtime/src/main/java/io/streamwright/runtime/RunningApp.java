@@ -38,6 +38,7 @@ import io.streamwright.runtime.group.RebalanceParticipant;
 import io.streamwright.runtime.offsets.ExpiredOffsetsCheck;
 import io.streamwright.runtime.query.MetadataQueries;
 import io.streamwright.runtime.reading.Supervisor;
+import io.streamwright.runtime.request.RequestFeed;
 import io.streamwright.runtime.standby.StandbySupport;
 import io.streamwright.runtime.standby.Standbys;
 import io.streamwright.runtime.status.ProgressMeter;
@@ -88,6 +89,7 @@ final class RunningApp {
     private final Engine engine;
     private final Standbys standbys;
     private final WorkerPool workers;
+    private final RequestFeed requests;
     // Volatile: set by the thread that starts the workers.
     private volatile boolean hasStartedWorkers;
 
@@ -228,6 +230,14 @@ final class RunningApp {
                         () -> services.localTasks().assignedStandbys().size());
         this.workers = new WorkerPool(engine, layout, standbys, member.directories(), membership);
 
+        this.requests = new RequestFeed(
+                log.forBookkeeping(),
+                applicationId,
+                engine.repartitionTopics(),
+                services.board(),
+                services.clock(),
+                workers::wakeup);
+        requests.start(deployment.history(), UntracedLoops.of(loops, definitions));
         member.abandoned().start(threadName("cleaner"));
         member.startFailover(membership, engine.writers().committers(), UntracedLoops.of(loops, definitions));
         if (isRemote || !layout.patterns().isEmpty()) { // a topic of the embedded log keeps its partitions
@@ -255,11 +265,17 @@ final class RunningApp {
     private void everySecond(DiskSpaceWait diskSpace, FillEnd fillEnd, Readings readings, Executor background) {
         readings.poll();
         fillEnd.poll(background);
-        engine.replays().poll(services.clock().monotonicMs());
+        pollReplays();
         diskSpace.checkBlockedWrites();
         workers.isolateSlowTasks(background);
         participant.limitWaitForMovingTasks();
         log.forBookkeeping().pushMetrics(services.metrics().registry(), threadName(GlobalLoop.ROLE));
+    }
+
+    private void pollReplays() {
+        if (requests.mayHaveReplays()) {
+            engine.replays().poll(services.clock().monotonicMs());
+        }
     }
 
     private void createInternalTopics(TopicSetup topics, TaskLayout layout, StreamsConfig config) {
@@ -462,7 +478,7 @@ final class RunningApp {
 
     /** Applies the first assignment. Workers start once any global stores are restored. */
     void start() {
-        engine.replays().poll(services.clock().monotonicMs());
+        pollReplays();
         participant.begin(workers);
         engine.globalLoop()
                 .ifPresentOrElse(loop -> loop.start(this::startWorkers, workers::abandon), this::startWorkers);

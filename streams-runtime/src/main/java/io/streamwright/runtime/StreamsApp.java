@@ -193,7 +193,10 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
         TopologyCheck.checkNames(topology, this.config);
         topology.warnOfIgnoredSettings(this.config);
         var vitals = new InstanceMetrics.Vitals(
-                () -> lifecycle.state().name(), this::aliveThreads, lifecycle::uncaughtCount);
+                () -> lifecycle.state().name(),
+                this::aliveThreads,
+                lifecycle::uncaughtCount,
+                () -> board.control().limits().isDrain());
         this.metrics = InstanceMetrics.create(
                 config, settings, vitals, topology.describe().toString());
         cleanup.add(metrics::close);

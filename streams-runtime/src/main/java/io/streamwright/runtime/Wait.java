@@ -57,7 +57,9 @@ public record Wait(Kind kind, String sentence) {
         /** The task has had work and no commit for too long, and the cause is not known. */
         UNKNOWN,
         /** The task sends the rows of its tables to new operators, or applies forwarded edits, before it takes input. */
-        FILL
+        FILL,
+        /** The application is drained, and reads no input until it is resumed. */
+        DRAINED
     }
 
     @Override

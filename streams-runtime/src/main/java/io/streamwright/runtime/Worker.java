@@ -382,6 +382,7 @@ final class Worker {
         scheduled
                 .task()
                 .setPaused(services.supervisor().isPaused()
+                        || services.board().control().isPaused(nowMs)
                         || engine.globalLoop().filter(GlobalLoop::isStuck).isPresent());
         boolean worked =
                 standIn.call(scheduled.task().id(), () -> scheduled.task().step(nowMs));

@@ -7,6 +7,7 @@ import io.streamwright.task.fault.RecordFaults;
 import io.streamwright.task.graph.GraphNode;
 import io.streamwright.task.graph.Punctuations;
 import io.streamwright.task.graph.TaskContext;
+import java.util.function.BooleanSupplier;
 
 /** Runs the punctuations of a task that are due. Confined to the task's thread. */
 final class DuePunctuations {
@@ -15,8 +16,10 @@ final class DuePunctuations {
     private final TaskContext context;
     private final Punctuations scheduled;
     private final RecordFaults faults;
+    private final BooleanSupplier holdsWallClock;
 
-    DuePunctuations(TaskContext context, RecordFaults faults) {
+    DuePunctuations(TaskContext context, RecordFaults faults, BooleanSupplier holdsWallClock) {
+        this.holdsWallClock = holdsWallClock;
         this.context = context;
         this.scheduled = context.punctuations();
         this.faults = faults;
@@ -25,7 +28,7 @@ final class DuePunctuations {
     /** Returns in how many milliseconds the next wall-clock punctuation is due; {@link Long#MAX_VALUE} if there is none. */
     long untilWallClockMs() {
         long dueMs = scheduled.nextWallClockMs();
-        return dueMs == Long.MAX_VALUE
+        return dueMs == Long.MAX_VALUE || holdsWallClock.getAsBoolean()
                 ? Long.MAX_VALUE
                 : Math.max(0, dueMs - context.environment().clock().nowMs());
     }

@@ -5,15 +5,18 @@ import io.streamwright.task.fault.RunHistory;
 import io.streamwright.task.fill.Fills;
 import io.streamwright.task.graph.SharedWork;
 import io.streamwright.task.graph.Tracing;
+import io.streamwright.task.input.InputControl;
 import io.streamwright.task.input.MetadataLimit;
 import io.streamwright.task.replay.ReplayFeed;
 import io.streamwright.task.time.UpstreamMonitor;
 import java.util.Optional;
+import java.util.function.IntSupplier;
 
 /**
  * What all tasks of an instance share.
  *
  * @param upstream reports how far in event time upstream tasks have written the repartition topics
+ * @param inputPartitions counts those of all tasks of the application
  */
 public record InstanceServices(
         UpstreamMonitor upstream,
@@ -23,4 +26,6 @@ public record InstanceServices(
         RunHistory history,
         OutputPartitioner partitioner,
         Fills fills,
+        InputControl control,
+        IntSupplier inputPartitions,
         ReplayFeed replays) {}

@@ -67,6 +67,7 @@ final class RecordPipeline implements TransactionParticipant {
     final TaskOffsets offsets;
     final TransactionBudget budget;
     final DuePunctuations punctuations;
+    final TaskLimits limits;
 
     /** Null if timestamp order alone decides. */
     final @Nullable TableGate tables;
@@ -124,7 +125,6 @@ final class RecordPipeline implements TransactionParticipant {
         this.queues = inputs.queues();
         this.units = new WorkUnits(context, faults);
         this.budget = new TransactionBudget(context, settings, faults, writer);
-        this.punctuations = new DuePunctuations(context, faults);
         this.feeds = new StoreFeeds(definition, settings, context);
         this.time = new EventTime(
                 context.environment().taskId(),
@@ -136,6 +136,8 @@ final class RecordPipeline implements TransactionParticipant {
         this.offsets = new TaskOffsets(context, inputs, time, instance.metadataLimit());
         var gate = new TableGate(definition.subTopology(), definition.inputs(), inputs, time);
         this.tables = gate.isOpen() ? null : context.rollback().register(gate);
+        this.limits = offsets.add(new TaskLimits(instance.control(), instance.inputPartitions(), queues, time, tables));
+        this.punctuations = new DuePunctuations(context, faults, limits::isDraining);
         context.drops().warnOfUnmatchedWhile(gate::hasUnreadRows);
         context.clocks().limitEmissions(budget::takeResult);
         context.work().onAdd(this::useSteps);
@@ -171,6 +173,9 @@ final class RecordPipeline implements TransactionParticipant {
 
     /** Returns whether {@link #process} has anything to do. */
     boolean hasWork(long nowMs) {
+        if (!limits.apply()) {
+            return false;
+        }
         if (isBeforeInput) {
             return steps == null || steps.work.takesInput() || steps.work.untilDueMs() == 0;
         }
@@ -191,7 +196,8 @@ final class RecordPipeline implements TransactionParticipant {
                         && (steps == null || steps.work.takesInput())
                         && inputs.mayProcess(nowMs)
                         && (tables == null || tables.mayProcess()))
-                || punctuations.untilWallClockMs() == 0;
+                || punctuations.untilWallClockMs() == 0
+                || limits.hasChanged();
     }
 
     /**
@@ -215,7 +221,7 @@ final class RecordPipeline implements TransactionParticipant {
         hasInitWrites = false;
         time.transactionOpened(nowMs);
         budget.startEmission();
-        if (commitsStart) {
+        if (commitsStart || limits.hasChanged()) {
             commitsStart = false;
             context.requestCommit();
         }
@@ -240,7 +246,10 @@ final class RecordPipeline implements TransactionParticipant {
     }
 
     private boolean mayReplay(TaskReplays queued, long nowMs) {
-        return queued.poll(nowMs) && !context.clocks().isPaused() && (steps == null || steps.work.takesInput());
+        return !limits.isDraining()
+                && queued.poll(nowMs)
+                && !context.clocks().isPaused()
+                && (steps == null || steps.work.takesInput());
     }
 
     /** Returns whether the turn and the transaction have room for input. */

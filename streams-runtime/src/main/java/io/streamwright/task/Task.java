@@ -186,6 +186,10 @@ public final class Task {
         }
         pipeline.inputs.skipGaps();
         if (!pipeline.hasWork(nowMs) || paused) {
+            if (transaction.isOpen() && pipeline.limits.isAwaited(nowMs)) {
+                context.requestCommit();
+                return commitIfFull(nowMs);
+            }
             return context.stores().flushIfDue();
         }
         transaction.open(nowMs);

@@ -232,6 +232,9 @@ public record TaskAssembly(
         TaskEnvironment environment = pipeline.context.environment();
         var catchUp = new CatchUp<>(Long.MIN_VALUE);
         return wallClockMs -> {
+            if (pipeline.limits.isDraining()) {
+                return false;
+            }
             if (catchUp.reached() < wallClockMs) {
                 long nowMs = environment.clock().nowMs();
                 long arrivedMs = pipeline.time.completeAtMs(environment.clock().monotonicMs());

@@ -100,7 +100,7 @@ public final class TaskReporter {
         boolean waitsForOthers = pipeline.offsets.anyKeeper(OffsetKeeper::waitsForOtherTasks);
         List<TopicPartition> wanted = new ArrayList<>();
         for (InputQueue queue : queues.all()) {
-            if (queue.size() == 0 && !waitsForOthers) {
+            if (queue.size() == 0 && !waitsForOthers && !queue.isAtLimit()) {
                 wanted.add(queue.partition());
             }
         }

@@ -199,6 +199,11 @@ public final class DeploymentCheck {
         needsRecording = false;
     }
 
+    /** Returns the entries that the last check has read. */
+    public DeploymentTopic.Entries history() {
+        return deploymentTopic.lastRead();
+    }
+
     /** Returns what the tasks must fill. That is final once {@link #record} has returned. */
     public Fills fills() {
         return fills;

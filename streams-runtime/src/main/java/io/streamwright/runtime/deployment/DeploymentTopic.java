@@ -19,10 +19,13 @@ import io.streamwright.loop.Clock;
 import io.streamwright.loop.Nonces;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
@@ -52,6 +55,16 @@ public final class DeploymentTopic {
     private final LogClient log;
     private final Clock clock;
     private final TopicPartition partition;
+
+    // Volatile: set by any thread that reads.
+    private volatile Entries lastRead = new Entries(List.of(), OptionalLong.empty());
+
+    /**
+     * The entries of the history.
+     *
+     * @param endOffset up to which they were read; empty if the topic is missing or hidden
+     */
+    public record Entries(List<LogRecord> records, OptionalLong endOffset) {}
 
     DeploymentTopic(LogClient log, String applicationId, Clock clock) {
         this.log = log;
@@ -96,6 +109,15 @@ public final class DeploymentTopic {
         put(writer, applicationId, WITNESS, Deployment.ORPHAN + "witness=true");
     }
 
+    /** Writes an entry that replaces the former one of its name. */
+    public static void putEntry(TransactionalWriter writer, String applicationId, String name, String value) {
+        put(writer, applicationId, Deployment.HISTORY + name, value);
+    }
+
+    public static boolean isEntry(LogRecord record, String name) {
+        return keyOf(record).equals(Deployment.HISTORY + name);
+    }
+
     public static boolean isWitness(LogRecord record) {
         return keyOf(record).equals(WITNESS);
     }
@@ -130,21 +152,28 @@ public final class DeploymentTopic {
     private Deployment read(Consumer<LogRecord> history) {
         Map<String, StoreRecord> stores = new HashMap<>();
         Map<String, String> others = new HashMap<>();
-        forEach(record -> {
+        List<LogRecord> entries = new ArrayList<>();
+        OptionalLong end = forEach(record -> {
             if (keyOf(record).startsWith(Deployment.HISTORY)) {
-                history.accept(record);
+                entries.add(record);
             } else {
                 apply(record, stores, others);
             }
         });
+        entries.forEach(history);
+        lastRead = new Entries(entries, end);
         return new Deployment(stores, others);
     }
 
+    Entries lastRead() {
+        return lastRead;
+    }
+
     /**
-     * Visits the committed records, if the topic exists. Looks for it in the list of all topics, because listing needs
+     * Visits the committed records, if the topic exists, and returns their end. Looks for it in the list of all topics, because listing needs
      * no ACL, whereas describing a topic does.
      */
-    void forEach(Consumer<LogRecord> visitor) {
+    OptionalLong forEach(Consumer<LogRecord> visitor) {
         if (log.topics().names().contains(name())) {
             long end = Objects.requireNonNull(
                     log.topics().stableOffsets(Set.of(partition)).get(partition));
@@ -152,7 +181,9 @@ public final class DeploymentTopic {
                 visitor.accept(record);
                 return true;
             });
+            return OptionalLong.of(end);
         }
+        return OptionalLong.empty();
     }
 
     private void apply(LogRecord record, Map<String, StoreRecord> stores, Map<String, String> others) {
@@ -203,8 +234,8 @@ public final class DeploymentTopic {
         try (TransactionalWriter writer = openWriter()) {
             // Tasks may already follow another instance's fill. From here on, a further writer would fence this one.
             if (!RecordedFill.in(before.stores()).equals(RecordedFill.in(after.stores()))
-                    && !read().stores().equals(before.stores())) {
-                throw new TimeoutException("another instance has just changed it");
+                    && (hasOpenTransaction() || !read().stores().equals(before.stores()))) {
+                throw new TimeoutException("another instance or a command is changing topic " + name());
             }
             writer.begin();
             append(before, after, writer);

@@ -103,6 +103,7 @@ final class Diagnosis {
                         standstill + ", with " + count(lag(inputs), "offset") + " of " + names(partitions(inputs))
                                 + " to go; the cause is not known.");
             case EMPTY_PARTITION,
+                    DRAINED,
                     FILL,
                     OPEN_TRANSACTION,
                     RESTORE,
@@ -175,6 +176,7 @@ final class Diagnosis {
                 .or(() -> operator(status, OperatorWork.Kind.FILL, Kind.FILL))
                 .or(() -> operator(status, OperatorWork.Kind.SINK, Kind.SINK))
                 .or(() -> operator(status, OperatorWork.Kind.CALL, Kind.CALL))
+                .or(() -> drained(status))
                 .or(() -> table(status, inputs))
                 .or(() -> queuedRecords(task, status, inputs))
                 .or(() -> status.time().failure().map(Diagnosis::unreadableProgress))
@@ -338,7 +340,17 @@ final class Diagnosis {
                         new Wait(Kind.GLOBAL_RESTORE, "Continues when a global store that has failed has caught up."));
     }
 
+    private Optional<Wait> drained(TaskStatus status) {
+        return sources.board().control().limits().isDrain()
+                        && !status.workload().hasDueRecords()
+                ? found(Kind.DRAINED, "The application is drained, and reads no input until streamwright resume.")
+                : Optional.empty();
+    }
+
     private Optional<Wait> paused() {
+        if (sources.board().control().isPaused(seen.nowMs())) {
+            return found(Kind.PAUSED, "Pauses for a savepoint.");
+        }
         return sources.supervisor().isPaused()
                 ? found(Kind.PAUSED, "Fetches no input until the paused application is resumed.")
                 : Optional.empty();

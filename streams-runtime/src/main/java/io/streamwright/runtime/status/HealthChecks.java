@@ -68,6 +68,9 @@ final class HealthChecks {
         }
         return isRebalancing
                 ? new Health(false, "The application is rebalancing: it waits for its tasks to be assigned and opened.")
-                : new Health(true, "Running " + Wording.count(tasks.size(), "task") + ".");
+                : new Health(
+                        true,
+                        "Running " + Wording.count(tasks.size(), "task")
+                                + (board.control().limits().isDrain() ? " of a drained application." : "."));
     }
 }

@@ -1,5 +1,6 @@
 package io.streamwright.runtime.status;
 
+import com.google.common.collect.Sets;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.OffsetQuery;
@@ -13,10 +14,12 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
@@ -58,6 +61,9 @@ public final class LogProbe {
     /** The partitions for which the current look-up, or the last one if it failed, has no response. */
     private final Set<TopicPartition> unanswered = new HashSet<>();
 
+    /** The end offsets that others want with the next look-up. They play no part in finding outages. */
+    private final Map<TopicPartition, LongConsumer> wanted = new HashMap<>();
+
     private boolean lookingUp;
     private boolean identifying;
 
@@ -71,6 +77,17 @@ public final class LogProbe {
     /** For the next minute, makes look-ups more frequent and finds the transactional ids of open transactions. */
     public synchronized void watch() {
         watchedUntilMs = clock.monotonicMs() + WATCHED_FOR_MS;
+    }
+
+    /** Adds a partition to the requests of the next look-up, and passes its end offset on if that succeeds. */
+    public synchronized void include(TopicPartition partition, LongConsumer receiver) {
+        wanted.put(partition, receiver);
+    }
+
+    private synchronized Map<TopicPartition, LongConsumer> takeWanted() {
+        Map<TopicPartition, LongConsumer> taken = Map.copyOf(wanted);
+        wanted.clear();
+        return taken;
     }
 
     synchronized LogOffsets offsets() {
@@ -119,14 +136,14 @@ public final class LogProbe {
     private void lookUp(LogClient log, Map<TopicPartition, Long> positions) {
         boolean responded = true;
         try {
-            Map<TopicPartition, Long> end = offsetsOf(log.topics(), positions.keySet(), OffsetQuery.END);
+            Map<TopicPartition, Long> end = offsetsOf(log.topics(), positions.keySet(), OffsetQuery.END, takeWanted());
             List<TopicPartition> unread = end.keySet().stream()
                     .filter(partition -> positions.getOrDefault(partition, 0L) < end.getOrDefault(partition, 0L))
                     .toList();
             restartWait(unread);
             Map<TopicPartition, Long> stable = new HashMap<>(end);
             unread.forEach(stable::remove);
-            stable.putAll(offsetsOf(log.topics(), unread, OffsetQuery.STABLE));
+            stable.putAll(offsetsOf(log.topics(), unread, OffsetQuery.STABLE, Map.of()));
             if (update(stable, end)) {
                 log.blockingCalls().execute(() -> identify(log.topics()));
             }
@@ -145,9 +162,15 @@ public final class LogProbe {
 
     /** Leaves out the partitions that are deleted or denied, so that the lag of the others stays known. */
     private Map<TopicPartition, Long> offsetsOf(
-            LogTopics topics, Collection<TopicPartition> partitions, OffsetQuery query) {
-        Map<TopicPartition, CompletableFuture<Long>> results =
-                new HashMap<>(PartitionLookups.request(topics, partitions, query));
+            LogTopics topics,
+            Collection<TopicPartition> partitions,
+            OffsetQuery query,
+            Map<TopicPartition, LongConsumer> forOthers) {
+        Map<TopicPartition, CompletableFuture<Long>> results = new HashMap<>(
+                PartitionLookups.request(topics, Sets.union(Set.copyOf(partitions), forOthers.keySet()), query));
+        forOthers.forEach((partition, receiver) -> {
+            var unused = Objects.requireNonNull(results.remove(partition)).thenAccept(receiver::accept);
+        });
         synchronized (this) {
             awaits(partitions);
             results.replaceAll((partition, result) -> result.thenApply(offset -> answered(partition, offset)));

@@ -58,7 +58,9 @@ final class Standstills {
         Map<TaskId, Long> still = new HashMap<>();
         for (TaskId task : tasks) {
             TaskStatus status = seen.statuses().getOrDefault(task, TaskStatus.NONE);
-            if (sources.supervisor().isPaused() || !hasWork(task, status, seen)) {
+            if (sources.supervisor().isPaused()
+                    || sources.board().control().isPaused(seen.nowMs())
+                    || !hasWork(task, status, seen)) {
                 pending.remove(task);
                 continue;
             }

@@ -5,6 +5,7 @@ import io.streamwright.loop.Clock;
 import io.streamwright.processor.TaskId;
 import io.streamwright.task.TaskStatus;
 import io.streamwright.task.graph.TaskWatch;
+import io.streamwright.task.input.InputControl;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -30,6 +31,7 @@ public final class StatusBoard {
     private final Map<TaskId, OpenTask> open = new ConcurrentHashMap<>();
     private final LogProbe probe;
     private final MarkerProbe markers = new MarkerProbe();
+    private final InputControl control = new InputControl();
     private final ErrorTimeline errors;
     private final HungWorkers hungWorkers;
     /**
@@ -60,6 +62,10 @@ public final class StatusBoard {
 
     public LogProbe probe() {
         return probe;
+    }
+
+    public InputControl control() {
+        return control;
     }
 
     MarkerProbe markers() {

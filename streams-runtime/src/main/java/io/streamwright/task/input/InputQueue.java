@@ -34,6 +34,10 @@ public final class InputQueue {
     private int nextInFirst;
     private long bytes;
     private int size;
+    private InputLimits limits = InputLimits.NONE;
+
+    /** The number of records at the back of the queue that are beyond its limit. */
+    private int hidden;
 
     /**
      * The number of records at the front of the queue whose keys {@link #lookAhead} has already returned for
@@ -78,8 +82,38 @@ public final class InputQueue {
         source = wrapper;
     }
 
+    /** Returns the number of records that may be processed. */
     public int size() {
-        return size;
+        return size - hidden;
+    }
+
+    /** Returns the number of records that wait for a higher limit. */
+    public int hidden() {
+        return hidden;
+    }
+
+    public InputLimits limits() {
+        return limits;
+    }
+
+    public void limitBy(InputLimits next) {
+        limits = next;
+        countHidden();
+    }
+
+    public boolean isAtLimit() {
+        return consumedOffset() >= limits.limitOf(partition);
+    }
+
+    private void countHidden() {
+        long limit = limits.limitOf(partition);
+        hidden = limit >= fetchedOffset
+                ? 0
+                : (int) fetched.stream()
+                        .flatMap(batch -> batch.records.stream())
+                        .skip(nextInFirst)
+                        .filter(record -> record.offset() >= limit)
+                        .count();
     }
 
     /** Returns the highest timestamp processed; -1 before the first. */
@@ -99,6 +133,7 @@ public final class InputQueue {
         bytes = 0;
         nextInFirst = 0;
         size = 0;
+        hidden = 0;
         lookedAhead = 0;
         fetchedOffset = offset;
         offsetBeforeHanded = NOT_HANDED;
@@ -148,6 +183,7 @@ public final class InputQueue {
         nextInFirst = 0;
         lookedAhead = 0;
         partitionTime = earlierPartitionTime;
+        countHidden();
         keepFrom(offset);
         return true;
     }
@@ -168,6 +204,7 @@ public final class InputQueue {
         int count = append(all, maxBytes);
         fetchedOffset =
                 count == all.size() ? records.nextOffset() : all.get(count).offset();
+        countHidden();
         if (handOver != null) {
             refill(handOver);
         }
@@ -250,7 +287,7 @@ public final class InputQueue {
     /** Returns the next record without removing it, or null if there is none. Skips records that the source drops. */
     @Nullable
     public Record<@Nullable Object, @Nullable Object> peek() {
-        while (firstBatch.head == null && size > 0) {
+        while (firstBatch.head == null && size > hidden) {
             if (nextInFirst % PREFETCHED_RECORDS == 0 && size >= Prefetch.MIN_BATCH) {
                 firstBatch.prefetch(nextInFirst);
             }
@@ -261,7 +298,7 @@ public final class InputQueue {
                 drop();
             }
         }
-        return firstBatch.head;
+        return size > hidden ? firstBatch.head : null;
     }
 
     /** Returns the timestamp of the record that {@link #peek} returned. */
@@ -276,7 +313,7 @@ public final class InputQueue {
 
     /** Returns whether {@link #peek} would deserialize nothing, and so call no exception handler. */
     boolean isPeeked() {
-        return size == 0 || firstBatch.head != null;
+        return size == hidden || firstBatch.head != null;
     }
 
     /** Takes the record that {@link #peek} returned. */

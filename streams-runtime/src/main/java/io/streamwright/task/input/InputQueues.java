@@ -154,7 +154,9 @@ public final class InputQueues {
             return true;
         }
         for (InputQueue queue : queues) {
-            if (queue.size() == 0 && lag.apply(queue.partition()).orElse(1) > 0) {
+            if (queue.size() == 0
+                    && queue.fetchedOffset() < queue.limits().endOf(queue.partition())
+                    && (queue.hidden() > 0 || lag.apply(queue.partition()).orElse(1) > 0)) {
                 return false;
             }
         }

@@ -242,7 +242,10 @@ public final class TableGate implements TransactionalState {
                     && !upstream.mayLackRows(stream.queue, table.queue, Long.MAX_VALUE)) {
                 endOffset = OptionalLong.of(table.queue.consumedOffset());
             }
-            return table.queue.consumedOffset() < endOffset.orElse(Long.MAX_VALUE)
+            return table.queue.consumedOffset()
+                            < Math.min(
+                                    endOffset.orElse(Long.MAX_VALUE),
+                                    table.queue.limits().endOf(table.queue.partition()))
                     || !loaded.poll(true, () -> true, upstream.workBefore(stream.queue, table.queue));
         }
     }

@@ -68,7 +68,9 @@ public final class TaskInputs {
     /** Returns whether a partition can be read and its queue is below the limits in records and in bytes. */
     public boolean hasRoom(TopicPartition partition, long maxBytes) {
         InputQueue queue = queues.queue(partition);
-        return queue.size() < maxBufferedRecords && queue.bytes() < maxBytes && !lost.containsKey(partition);
+        return queue.size() + queue.hidden() < maxBufferedRecords
+                && queue.bytes() < maxBytes
+                && !lost.containsKey(partition);
     }
 
     /**
@@ -95,9 +97,11 @@ public final class TaskInputs {
         return queue.bytes() - bytesBefore;
     }
 
-    /** Returns whether a partition had more records on the log at its last fetch. */
+    /** Returns whether a partition had more records on the log at its last fetch, and may read them. */
     public boolean isLagging() {
-        return !lagging.isEmpty();
+        return !lagging.isEmpty()
+                && lagging.stream()
+                        .anyMatch(partition -> queues.queue(partition).hidden() == 0);
     }
 
     /** Returns whether a record is queued and no partition has to be waited for. */

@@ -6,6 +6,7 @@ import com.google.common.collect.Maps;
 import com.google.common.math.LongMath;
 import io.streamwright.processor.TaskId;
 import io.streamwright.task.input.CatchUp;
+import io.streamwright.task.input.InputLimits;
 import io.streamwright.task.input.InputQueue;
 import io.streamwright.task.input.SavedTimes;
 import io.streamwright.task.input.TableGate;
@@ -435,7 +436,32 @@ public final class EventTime implements TableGate.Upstream {
             return false;
         }
         long completeOffset = input(table).complete().endOffsets().getOrDefault(stream.partition(), 0L);
-        return input(table).timeMs() < timestamp && stream.consumedOffset() >= completeOffset;
+        return input(table).timeMs() < timestamp
+                && stream.consumedOffset() >= completeOffset
+                && !hasRowsBelowEnds(stream, table);
+    }
+
+    /** Under limits, no reading becomes complete. A record from below their ends needs only the rows from below them. */
+    private boolean hasRowsBelowEnds(InputQueue stream, InputQueue table) {
+        InputLimits limits = stream.limits();
+        return stream.consumedOffset() < limits.endOffsets().getOrDefault(stream.partition(), 0L)
+                && table.consumedOffset() >= progress.reading().endOffset(table.partition())
+                && haveWritersReached(limits, table.partition().topic());
+    }
+
+    private boolean haveWritersReached(InputLimits limits, String topic) {
+        WatermarkLayout.Topic written = layout.topics.get(topic);
+        Reading now = progress.reading();
+        return written == null
+                || (written.inputs().stream()
+                                .allMatch(input -> now.position(input).processedOffset()
+                                        >= (layout.topics.containsKey(input.topic())
+                                                ? now.endOffset(input)
+                                                : limits.endOf(input)))
+                        && written.inputs().stream()
+                                .map(TopicPartition::topic)
+                                .distinct()
+                                .allMatch(input -> haveWritersReached(limits, input)));
     }
 
     @Override
@@ -466,7 +492,7 @@ public final class EventTime implements TableGate.Upstream {
 
     /** Returns whether, as of {@link #progressVersion}, nothing is due and time cannot advance without new records. */
     public boolean isSettled() {
-        return !clocks.isPaused() && !isBusy() && passAfterMs.isEmpty() && !canInputsAdvance();
+        return !hasPendingResults() && passAfterMs.isEmpty() && !canInputsAdvance();
     }
 
     /** Returns the version of the last progress that this task has seen; {@link Long#MAX_VALUE} if its time needs none. */
@@ -519,6 +545,11 @@ public final class EventTime implements TableGate.Upstream {
 
     private boolean canInputsAdvance() {
         return awaited.stream().anyMatch(input -> input.canAdvance(inputs.values()));
+    }
+
+    /** Returns whether results are outstanding that need neither input nor a later time. */
+    public boolean hasPendingResults() {
+        return clocks.isPaused() || isBusy();
     }
 
     private boolean isBusy() {

@@ -8,7 +8,7 @@ import io.streamwright.task.input.SavedTimes;
  * Advances the event time of a source partition at the pace of the wall clock while it is caught up and silent, so that
  * windows close without new records.
  *
- * <p>Time counts only while readings show no unread input. Downtime, outages and backlogs therefore close no window.
+ * <p>Time counts only while readings show no unread input. Downtime, outages, drains and backlogs therefore close no window.
  *
  * <p>Confined to the task's thread.
  */
@@ -41,7 +41,8 @@ final class IdleAdvance {
         boolean hadOutage = reading.outages() != last.outages();
         long nowMs = reading.wallClockMs();
         last = reading;
-        if (queue.consumedOffset() < reading.endOffset(queue.partition())) {
+        if (queue.consumedOffset() < reading.endOffset(queue.partition())
+                || queue.limits().isDrain()) {
             silentAtPosition = -1;
         } else if (!isSilent || hadOutage) {
             silentAtPosition = position;

@@ -18,6 +18,7 @@ const KINDS = new Map([
   ['GLOBAL_RESTORE', ['Global restore', 'warn']],
   ['REBALANCE', ['Rebalance', 'warn']],
   ['PAUSED', ['Paused', 'warn']],
+  ['DRAINED', ['Drained', 'warn']],
   ['UPSTREAM', ['Upstream task', 'info']],
   ['THROTTLED', ['Throttled', 'info']],
   ['TABLE', ['Joined table', 'info']],

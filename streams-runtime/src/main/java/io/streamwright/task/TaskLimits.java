@@ -1,0 +1,114 @@
+package io.streamwright.task;
+
+import io.streamwright.task.input.DrainMark;
+import io.streamwright.task.input.InputControl;
+import io.streamwright.task.input.InputLimits;
+import io.streamwright.task.input.InputQueues;
+import io.streamwright.task.input.OffsetKeeper;
+import io.streamwright.task.input.SavedTimes;
+import io.streamwright.task.input.TableGate;
+import io.streamwright.task.time.EventTime;
+import java.util.Optional;
+import java.util.concurrent.Future;
+import java.util.function.IntSupplier;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies the instance's {@link InputLimits} to one task, which answers a drain with a {@link DrainMark}.
+ *
+ * <p>Confined to the task's thread.
+ */
+final class TaskLimits implements OffsetKeeper {
+    private final InputControl control;
+    private final IntSupplier allPartitions;
+    private final InputQueues queues;
+    private final EventTime time;
+    private final @Nullable TableGate tables;
+
+    private InputLimits applied = InputLimits.NONE;
+    private long partitions;
+    private Optional<DrainMark> saved = Optional.empty();
+
+    /** Set until {@link #apply} succeeds, if the task's former owner may have known of a request that has not reached this instance yet. */
+    private @Nullable Future<?> refresh;
+
+    TaskLimits(
+            InputControl control,
+            IntSupplier allPartitions,
+            InputQueues queues,
+            EventTime time,
+            @Nullable TableGate tables) {
+        this.control = control;
+        this.allPartitions = allPartitions;
+        this.queues = queues;
+        this.time = time;
+        this.tables = tables;
+    }
+
+    /** Applies the latest limits. Returns false if they are not known yet, so that the task must do nothing. */
+    @SuppressWarnings("ReferenceEquality") // the limits are replaced whenever they change
+    boolean apply() {
+        if (refresh != null && !refresh.isDone()) {
+            return false;
+        }
+        refresh = null;
+        InputLimits latest = control.limits();
+        if (latest != applied) {
+            applied = latest;
+            partitions = allPartitions.getAsInt();
+            queues.all().forEach(queue -> queue.limitBy(latest));
+        }
+        return true;
+    }
+
+    boolean isDraining() {
+        return applied.isDrain();
+    }
+
+    /** Returns whether a command waits for the task's work, which must then not wait for the commit interval. */
+    boolean isAwaited(long nowMs) {
+        return isDraining() || control.isPaused(nowMs);
+    }
+
+    /** Returns whether the mark needs a commit. */
+    boolean hasChanged() {
+        return !saved.equals(mark());
+    }
+
+    private Optional<DrainMark> mark() {
+        if (!isDraining()) {
+            return Optional.empty();
+        }
+        boolean waits = (tables != null && tables.isWaiting() && queues.size() > 0)
+                || queues.awaited().stream()
+                        .anyMatch(input -> queues.queue(input).hidden() > 0);
+        return Optional.of(new DrainMark(
+                applied.drainId().getAsLong(),
+                partitions,
+                waits
+                        ? DrainMark.State.WAITING
+                        : time.hasPendingResults() ? DrainMark.State.BUSY : DrainMark.State.IDLE));
+    }
+
+    @Override
+    public boolean hasState() {
+        return saved.isPresent() || isDraining();
+    }
+
+    @Override
+    public void save(TopicPartition input, SavedTimes metadata) {
+        if (refresh == null) {
+            saved = mark();
+        }
+        saved.ifPresent(mark -> mark.saveIn(metadata));
+    }
+
+    @Override
+    public void restore(SavedTimes committed) {
+        saved = DrainMark.in(committed);
+        if (saved.isPresent() && !isDraining()) {
+            refresh = control.refresh();
+        }
+    }
+}

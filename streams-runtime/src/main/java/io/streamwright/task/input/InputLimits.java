@@ -1,0 +1,39 @@
+package io.streamwright.task.input;
+
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * How far tasks may read. Records beyond a limit are fetched as usual, and stay hidden in their {@link InputQueue}.
+ *
+ * <p>A limited partition without an end stops where it is, and records that must come after its unread ones wait. One with an end is
+ * read up to there, and then holds no other record back. Event time waits for the unread records in both cases.
+ *
+ * @param isLimited tests the name of a topic
+ * @param endOffsets that of a topic which is not limited says that its earlier records derive from input below the ends
+ * @param drainId present if the limits are those of a drain, which also holds back replays and all work by the wall clock
+ */
+public record InputLimits(Predicate<String> isLimited, Map<TopicPartition, Long> endOffsets, OptionalLong drainId) {
+    public static final long NO_END = Long.MAX_VALUE;
+    public static final InputLimits NONE = new InputLimits(topic -> false, Map.of(), OptionalLong.empty());
+
+    public InputLimits {
+        endOffsets = Map.copyOf(endOffsets);
+    }
+
+    /** Returns the first offset that may not be read. */
+    long limitOf(TopicPartition partition) {
+        return isLimited.test(partition.topic()) ? endOffsets.getOrDefault(partition, 0L) : NO_END;
+    }
+
+    /** Returns the first offset for which no other record waits. */
+    public long endOf(TopicPartition partition) {
+        return isLimited.test(partition.topic()) ? endOffsets.getOrDefault(partition, NO_END) : NO_END;
+    }
+
+    public boolean isDrain() {
+        return drainId.isPresent();
+    }
+}
