@@ -280,6 +280,20 @@ public interface LogTopics {
         return Set.of();
     }
 
+    /** Returns the partitions of each member of a group, by a name for people; none if the log does not describe groups. */
+    default Map<String, Set<TopicPartition>> groupMembers(String groupId) {
+        return Map.of();
+    }
+
+    /**
+     * Returns whether a group has members that are no instances of Streamwright, such as those of Kafka Streams or a command.
+     *
+     * @throws org.apache.kafka.common.errors.RebalanceInProgressException if that cannot be told now
+     */
+    default boolean hasForeignMembers(String groupId) {
+        return false;
+    }
+
     /** Returns whether {@link #groupIds} is known to be complete. */
     default boolean listsAllGroups() {
         return false;

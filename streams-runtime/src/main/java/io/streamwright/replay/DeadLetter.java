@@ -17,6 +17,7 @@ import org.apache.kafka.common.TopicPartition;
 
 /** A record in a dead letter topic, with what the headers of the built-in handlers say about it. Immutable. */
 public final class DeadLetter {
+    private final TopicPartition partition;
     private final LogRecord record;
     private final DeadLetterHeaders headers;
     private final Status status;
@@ -59,18 +60,19 @@ public final class DeadLetter {
         }
     }
 
-    DeadLetter(LogRecord record) {
-        this(record, new DeadLetterHeaders(record.headers()), Status.WAITING);
+    DeadLetter(TopicPartition partition, LogRecord record) {
+        this(partition, record, new DeadLetterHeaders(record.headers()), Status.WAITING);
     }
 
-    private DeadLetter(LogRecord record, DeadLetterHeaders headers, Status status) {
+    private DeadLetter(TopicPartition partition, LogRecord record, DeadLetterHeaders headers, Status status) {
+        this.partition = partition;
         this.record = record;
         this.headers = headers;
         this.status = status;
     }
 
     DeadLetter with(Status other) {
-        return new DeadLetter(record, headers, other);
+        return new DeadLetter(partition, record, headers, other);
     }
 
     /** Returns the dead letter itself, which has the key, value and timestamp of the failed record if they fit its topic. */
@@ -135,7 +137,7 @@ public final class DeadLetter {
                 source().orElseThrow(),
                 sourceOffset(),
                 headers.text(DeadLetterHeaders.TOPIC_ID),
-                history.positionOf(headers));
+                history.positionOf(headers, partition, record.offset()));
     }
 
     /** Returns the input record; empty if it did not fit. */

@@ -129,7 +129,7 @@ public final class DeadLetterQueue {
             var scan = new DeadLetterScan(application, topic, accepted.contains(UNORDERED_ROWS), /* isExact= */ false);
             Set<String> doubts = new TreeSet<>();
             scan.forEach((deadLetter, input) -> {
-                input.flatMap(any -> scan.history().doubtAbout(deadLetter.headers()))
+                input.flatMap(any -> scan.history().doubtAbout(deadLetter.headers(), topic))
                         .ifPresent(doubts::add);
                 visitor.accept(deadLetter);
             });
@@ -252,7 +252,7 @@ public final class DeadLetterQueue {
             if (isFirst.test(deadLetter)) {
                 sources.add(deadLetter.source().orElseThrow());
             }
-            scan.history().askAbout(deadLetter.headers(), check);
+            scan.history().askAbout(deadLetter.headers(), topic, check);
             if (deadLetter.mayHaveEffects()) {
                 withEffects.add(deadLetter.inputId());
             }

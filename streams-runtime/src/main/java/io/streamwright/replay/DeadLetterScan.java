@@ -348,7 +348,7 @@ final class DeadLetterScan {
                 .sorted(Comparator.comparingInt(end -> end.getKey().partition()))
                 .forEach(end -> CommittedScan.scan(application.log(), end.getKey(), end.getValue(), record -> {
                     if (record.offset() < end.getValue()) {
-                        visitor.accept(new DeadLetter(record));
+                        visitor.accept(new DeadLetter(end.getKey(), record));
                     }
                     return true;
                 }));

@@ -7,8 +7,8 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.TopicSpec;
-import io.streamwright.log.client.CommittedScan;
 import io.streamwright.loop.Clock;
+import io.streamwright.reset.running.GroupReading;
 import io.streamwright.reset.stopped.Inventory;
 import io.streamwright.reset.stopped.OwnTopics;
 import io.streamwright.reset.stopped.Preflight;
@@ -26,7 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
@@ -35,9 +34,14 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
-/** Copies the state of a stopped application from its log to files. */
+/** Makes the files and the manifest of a savepoint from a cut of an application. */
 record Capture(Inventory inventory, DraftDirectory draft, Consumer<String> progress) {
-    private static final int RECORDS_PER_REPORT = 1_000_000;
+    /**
+     * Where all topics stood at one moment.
+     *
+     * @param inputEnds the end offsets of the inputs
+     */
+    record Cut(GroupReading reading, Map<TopicPartition, Long> starts, Map<TopicPartition, Long> inputEnds) {}
 
     /** Checks the ACLs, and waits for the transactions of a crashed instance. The caller has joined the group. */
     static Inventory prepare(Preflight check) {
@@ -51,13 +55,34 @@ record Capture(Inventory inventory, DraftDirectory draft, Consumer<String> progr
         return Inventory.take(check, Set.of());
     }
 
-    /** Saves the state, or for a quick check all but the rows of the stores. */
+    /** Saves the state of a stopped application, or for a quick check all but the rows of the stores. */
     Manifest run(boolean withRows) {
+        StoppedApplication application = inventory.application();
+        LogTopics topics = application.log().topics();
+        Set<TopicPartition> inputs = partitionsOf(Role.INPUT);
+        Set<TopicPartition> internal = partitionsOf(Role.REPARTITION, Role.CHANGELOG);
+        var reading = new GroupReading(inventory.offsets(), topics.stableOffsets(internal), false, Set.of());
+        try (var copy = new TopicCopy(application.log(), draft, Clock.system(), progress)) {
+            copy.assign(withRows ? internal : partitionsOf(Role.REPARTITION));
+            copy.catchUp(reading, Clock.system().monotonicMs());
+            return finish(
+                    new Cut(reading, topics.startOffsets(Sets.union(inputs, internal)), topics.endOffsets(inputs)),
+                    copy);
+        }
+    }
+
+    Set<TopicPartition> partitionsOf(Role... wanted) {
+        return inventory
+                .application()
+                .partitionsOf(
+                        Maps.filterValues(roles(), List.of(wanted)::contains).keySet());
+    }
+
+    private Map<String, Role> roles() {
         StoppedApplication application = inventory.application();
         String id = application.id();
         OwnTopics own = inventory.own();
         Map<String, StoreRecord> deployment = inventory.deployment().stores();
-        Map<TopicPartition, OffsetAndMetadata> offsets = inventory.offsets();
         Map<String, Role> roles = new TreeMap<>();
         inventory.inputs().forEach(input -> roles.put(input, Role.INPUT));
         deployment.values().stream()
@@ -73,6 +98,13 @@ record Capture(Inventory inventory, DraftDirectory draft, Consumer<String> progr
         roles.remove(DeploymentTopic.nameFor(id));
         roles.keySet().retainAll(application.log().topics().names());
 
+        return roles;
+    }
+
+    /** Completes the files of a copy that has reached a cut. */
+    Manifest finish(Cut cut, TopicCopy copy) {
+        String id = inventory.application().id();
+        Map<String, StoreRecord> deployment = inventory.deployment().stores();
         // The older records of a key are a versioned store's history, and a store that is not described may be one.
         Set<String> compacted = Maps.filterEntries(
                         deployment,
@@ -84,44 +116,39 @@ record Capture(Inventory inventory, DraftDirectory draft, Consumer<String> progr
                 .map(StoreRecord::topic)
                 .collect(Collectors.toSet());
         List<SavedTopic> topics = new ArrayList<>();
-        roles.forEach((topic, role) -> topics.add(save(
-                topic,
-                role,
-                offsets,
-                role == Role.REPARTITION || (withRows && role == Role.CHANGELOG),
-                compacted.contains(topic) || topic.equals(new ReplayTopic(id).name()))));
+        roles().forEach((topic, role) -> topics.add(
+                save(topic, role, cut, copy, compacted.contains(topic) || topic.equals(new ReplayTopic(id).name()))));
         return SavedEdits.withoutFinished(
                 new Manifest(
                         id,
                         Clock.system().nowMs(),
                         deployment,
                         topics,
-                        omissions(own, deployment),
+                        omissions(inventory.own(), deployment),
                         inventory.recorded()),
                 draft);
     }
 
-    private SavedTopic save(
-            String name,
-            Role role,
-            Map<TopicPartition, OffsetAndMetadata> offsets,
-            boolean hasRecords,
-            boolean compacts) {
+    private SavedTopic save(String name, Role role, Cut cut, TopicCopy copy, boolean compacts) {
         LogTopics topics = inventory.application().log().topics();
         TopicSpec spec = topics.describe(name).orElseThrow();
         List<TopicPartition> all = IntStream.range(0, spec.partitions())
                 .mapToObj(number -> new TopicPartition(name, number))
+                .filter(cut.starts()::containsKey)
                 .toList();
-        Map<TopicPartition, Long> starts = topics.startOffsets(all);
-        Map<TopicPartition, Long> ends = role == Role.INPUT ? topics.endOffsets(all) : topics.stableOffsets(all);
         List<SavedTopic.Partition> partitions = new ArrayList<>();
         for (TopicPartition partition : all) {
-            OffsetAndMetadata committed =
-                    offsets.getOrDefault(partition, new OffsetAndMetadata(requireNonNull(starts.get(partition))));
-            long endOffset = requireNonNull(ends.get(partition));
-            RecordFile file = hasRecords
-                    ? copy(partition, committed, endOffset)
-                    : draft.newFile().finish();
+            OffsetAndMetadata committed = cut.reading()
+                    .offsets()
+                    .getOrDefault(
+                            partition,
+                            new OffsetAndMetadata(requireNonNull(cut.starts().get(partition))));
+            long endOffset = role == Role.INPUT
+                    ? requireNonNull(cut.inputEnds().get(partition))
+                    : cut.reading().endOf(partition);
+            LongPredicate isSkipped = FormerTopic.skippedIn(
+                    CommittedTime.decode(committed.metadata()).saved());
+            RecordFile file = copy.finish(partition, offset -> offset >= committed.offset() && !isSkipped.test(offset));
             partitions.add(
                     new SavedTopic.Partition(committed, endOffset, compacts ? Compaction.of(file, draft) : file));
         }
@@ -133,23 +160,6 @@ record Capture(Inventory inventory, DraftDirectory draft, Consumer<String> progr
                 partitions);
         progress.accept("saved " + (role == Role.INPUT ? "the offsets" : saved.describeRecords()) + " of " + name);
         return saved;
-    }
-
-    private RecordFile copy(TopicPartition partition, OffsetAndMetadata committed, long endOffset) {
-        LongPredicate isSkipped =
-                FormerTopic.skippedIn(CommittedTime.decode(committed.metadata()).saved());
-        RecordFile.Writer file = draft.newFile();
-        var count = new AtomicLong();
-        CommittedScan.scan(inventory.application().log(), partition, committed.offset(), endOffset, record -> {
-            if (!isSkipped.test(record.offset())) {
-                file.add(record);
-            }
-            if (count.incrementAndGet() % RECORDS_PER_REPORT == 0) {
-                progress.accept("reading " + partition + ": offset " + record.offset() + " of " + endOffset);
-            }
-            return true;
-        });
-        return file.finish();
     }
 
     private List<String> omissions(OwnTopics own, Map<String, StoreRecord> deployment) {

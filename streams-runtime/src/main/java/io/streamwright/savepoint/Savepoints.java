@@ -8,8 +8,11 @@ import io.streamwright.log.LogProvider;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.Logs;
 import io.streamwright.log.TransactionalWriter;
+import io.streamwright.reset.running.CommandTime;
+import io.streamwright.reset.running.RunningInstances;
 import io.streamwright.reset.stopped.History;
 import io.streamwright.reset.stopped.Inventory;
+import io.streamwright.reset.stopped.OutputEnds;
 import io.streamwright.reset.stopped.Preflight;
 import io.streamwright.reset.stopped.Repair;
 import io.streamwright.reset.stopped.StoppedApplication;
@@ -31,10 +34,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Saves, restores and rescales the state of one application, which must be stopped. Immutable.
+ * Saves, restores and rescales the state of one application. Immutable.
  *
- * <p>Its methods throw a {@link org.apache.kafka.common.errors.GroupMaxSizeReachedException} while an instance runs, and can be repeated
- * after any failure.
+ * <p>A restore or rescale throws a {@link org.apache.kafka.common.errors.GroupMaxSizeReachedException} while an instance runs. All
+ * methods can be repeated after any failure.
  */
 public final class Savepoints {
     private static final Logger LOG = LoggerFactory.getLogger(Savepoints.class);
@@ -71,26 +74,50 @@ public final class Savepoints {
 
     /**
      * Writes the application's stores, offsets, event time and unread internal records to a new directory. It changes no topic
-     * but that of the history, where it notes which dead letters the state includes.
+     * but that of the history, where it notes which dead letters the state includes. A running application pauses briefly.
      *
      * @throws IllegalArgumentException if no such application has run
-     * @throws SavepointException if the directory has files, or cannot be written
+     * @throws SavepointException if the directory has files or cannot be written, or if an instance does not pause
      */
-    @SuppressWarnings("try") // the membership keeps instances from starting
     public Savepoint create(Path directory) {
+        return create(directory, CommandTime.SYSTEM);
+    }
+
+    Savepoint create(Path directory, CommandTime time) {
         if (provider.isEmpty()) {
             StoppedApplication.requireLog(settings, "saved");
         }
         try (var draft = new DraftDirectory(directory);
                 StoppedApplication application = open(settings.bootstrapServers())) {
             application.requireKnown(settings.bootstrapServers(), "saved");
-            try (GroupMembership membership = application.join("saved");
-                    TransactionalWriter writer = writerIfAllowed(application)) {
-                Inventory inventory = Capture.prepare(new Preflight(application, Set.of(), SavepointException::new));
-                Manifest manifest = new Capture(inventory, draft, progress).run(true);
-                noteInHistory(manifest, application, writer);
+            try (GroupMembership membership = application.joinIfStopped()) {
+                Manifest manifest =
+                        membership == null ? saveRunning(application, draft, time) : saveStopped(application, draft);
                 return new Savepoint(draft.commit(manifest), manifest);
             }
+        }
+    }
+
+    private Manifest saveStopped(StoppedApplication application, DraftDirectory draft) {
+        try (TransactionalWriter writer = writerIfAllowed(application)) {
+            Inventory inventory = Capture.prepare(new Preflight(application, Set.of(), SavepointException::new));
+            Manifest manifest = new Capture(inventory, draft, progress).run(true);
+            noteInHistory(manifest, Optional.empty(), application, writer);
+            return manifest;
+        }
+    }
+
+    private Manifest saveRunning(StoppedApplication application, DraftDirectory draft, CommandTime time) {
+        try (var instances = new RunningInstances(application, time, settings.topicSettings());
+                var copy = new TopicCopy(application.log(), draft, time.clock(), progress)) {
+            var capture = new LiveCapture(application, settings, instances, draft, copy, time, progress);
+            LiveCapture.Saved saved = capture.run();
+            noteInHistory(
+                    saved.manifest(),
+                    Optional.of(saved.outputs()),
+                    application,
+                    capture.mayWrite() ? instances.writer() : null);
+            return saved.manifest();
         }
     }
 
@@ -265,11 +292,14 @@ public final class Savepoints {
 
     /** The writer was opened before the capture, so this fails if a replay has run since. */
     private void noteInHistory(
-            Manifest manifest, StoppedApplication application, @Nullable TransactionalWriter writer) {
+            Manifest manifest,
+            Optional<OutputEnds> ifRunning,
+            StoppedApplication application,
+            @Nullable TransactionalWriter writer) {
         if (writer != null) {
             try {
                 History.noteSavepoint(
-                        writer, application, manifest.recorded().commonWith(settings), manifest.createdMs());
+                        writer, application, manifest.recorded().commonWith(settings), manifest.createdMs(), ifRunning);
             } catch (ApiException refused) {
                 if (!LogErrors.isDenied(refused)) {
                     throw refused;

@@ -220,6 +220,16 @@ final class FaultyTopics implements LogTopics {
     }
 
     @Override
+    public Map<String, Set<TopicPartition>> groupMembers(String groupId) {
+        return topics.groupMembers(groupId);
+    }
+
+    @Override
+    public boolean hasForeignMembers(String groupId) {
+        return topics.hasForeignMembers(groupId);
+    }
+
+    @Override
     public Map<TopicPartition, Long> tombstoneHorizons(Collection<TopicPartition> partitions) {
         return topics.tombstoneHorizons(partitions);
     }

@@ -195,7 +195,6 @@ final class SavepointTest {
         try (StreamsApp app = harness.app(concatenation(), harness.settings())) {
             app.start();
 
-            assertThatThrownBy(() -> save("running")).hasMessageContaining("while it runs");
             assertThatThrownBy(() -> tool().restore(savepoint, OVERWRITING)).hasMessageContaining("while it runs");
         }
         assertThat(directory.toFile().list()).containsExactlyInAnyOrder("saved", "state");

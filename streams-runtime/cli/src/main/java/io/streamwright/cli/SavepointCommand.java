@@ -35,9 +35,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The command line of {@link Savepoints} and {@link SavepointEdit}. */
-@Command(
-        name = "savepoint",
-        header = "Saves the state of a stopped application as files; reads, changes and restores them.")
+@Command(name = "savepoint", header = "Saves the state of an application as files; reads, changes and restores them.")
 final class SavepointCommand {
     private static final String DIRECTORY = "The savepoint's directory.";
     private static final String BY_KEY = "Confirm that the keys have the same schema id in the store as in its input.";
@@ -49,7 +47,9 @@ final class SavepointCommand {
         this.streams = streams;
     }
 
-    @Command(header = "Writes stores, offsets, event time and unread internal records to a new directory.")
+    @Command(
+            header = "Writes stores, offsets, event time and unread internal records to a new directory.",
+            description = "A running application pauses briefly.")
     void create(
             @Parameters(paramLabel = "SAVEPOINT", description = DIRECTORY) Path directory,
             @Mixin ApplicationOptions application) {

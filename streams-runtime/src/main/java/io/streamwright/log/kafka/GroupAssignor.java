@@ -24,6 +24,9 @@ public final class GroupAssignor implements ConsumerPartitionAssignor, Configura
     /** The consumer setting through which this assignor receives its {@link Rebalances} callbacks. */
     static final String REBALANCES = "streamwright.member.rebalances";
 
+    /** The assignment protocol of instances. */
+    static final String PROTOCOL = "streamwright";
+
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
     private Rebalances rebalances = new Unconfigured();
@@ -113,7 +116,7 @@ public final class GroupAssignor implements ConsumerPartitionAssignor, Configura
     private static final class Unconfigured implements Rebalances {
         @Override
         public String protocol() {
-            return "streamwright";
+            return PROTOCOL;
         }
 
         @Override

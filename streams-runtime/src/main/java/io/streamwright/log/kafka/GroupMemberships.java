@@ -66,7 +66,7 @@ final class GroupMemberships implements AutoCloseable {
 
     /** Joins a consumer group that may have several members, with {@code participant} as the rebalance callbacks. */
     GroupMembership share(MemberOptions options, GroupParticipant participant) {
-        return take(options, new MemberRebalances("streamwright", participant), false);
+        return take(options, new MemberRebalances(GroupAssignor.PROTOCOL, participant), false);
     }
 
     private GroupMembership take(MemberOptions options, MemberRebalances rebalances, boolean exclusive) {

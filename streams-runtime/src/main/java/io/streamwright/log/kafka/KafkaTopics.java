@@ -4,6 +4,7 @@ import static io.streamwright.log.kafka.KafkaFailures.await;
 
 import com.google.common.collect.Collections2;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import com.google.common.primitives.Ints;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.OffsetQuery;
@@ -38,6 +39,7 @@ import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.admin.CreatePartitionsOptions;
 import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.DescribeTopicsResult;
@@ -65,6 +67,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.GroupAuthorizationException;
+import org.apache.kafka.common.errors.RebalanceInProgressException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.TopicExistsException;
@@ -595,6 +598,31 @@ record KafkaTopics(
     @Override
     public Set<String> groupIds() {
         return KafkaFailures.unlessRefused(() -> VersionedCalls.groupIds(admin)).orElse(Set.of());
+    }
+
+    @Override
+    public Map<String, Set<TopicPartition>> groupMembers(String groupId) {
+        return group(groupId).members().stream()
+                .collect(Collectors.toMap(
+                        member -> member.clientId() + " on host " + member.host(),
+                        member -> member.assignment().topicPartitions(),
+                        Sets::union));
+    }
+
+    @Override
+    public boolean hasForeignMembers(String groupId) {
+        ConsumerGroupDescription group = group(groupId);
+        if (group.members().isEmpty()) {
+            return false;
+        }
+        if (group.partitionAssignor().isEmpty()) {
+            throw new RebalanceInProgressException("group " + groupId + " is rebalancing");
+        }
+        return !group.partitionAssignor().equals(GroupAssignor.PROTOCOL);
+    }
+
+    private ConsumerGroupDescription group(String groupId) {
+        return await(admin.describeConsumerGroups(Set.of(groupId)).describedGroups(), groupId);
     }
 
     @Override

@@ -16,6 +16,7 @@ import io.streamwright.runtime.deployment.Deployment;
 import io.streamwright.runtime.deployment.DeploymentTopic;
 import io.streamwright.runtime.deployment.LedgerTopic;
 import io.streamwright.runtime.deployment.RecordedTopics;
+import io.streamwright.runtime.request.Requests;
 import io.streamwright.task.replay.ReplayTopic;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,7 +27,9 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthorizationException;
 
@@ -34,7 +37,8 @@ import org.apache.kafka.common.errors.AuthorizationException;
  * What commands have done to an application. They append to it in the {@link DeploymentTopic}, and never delete an entry. Immutable.
  *
  * <p><b>Rule:</b> work counts until a {@link Rewind} undoes it. Positions order all events. That of an entry follows from its offset,
- * and that of a dead letter from the end offset when its instance started; no instance runs during a savepoint or rewind. All commands
+ * and that of a dead letter from the end offset when its instance started; no instance runs during a rewind. If one runs
+ * during a savepoint, its dead letters behind the {@link OutputEnds} come after that. All commands
  * write under one transactional id, so one that opens its writer before it reads commits only if nothing was added meanwhile.
  *
  * <p>Release 43e9629b kept such entries in the {@link LedgerTopic}. They come first, with their offsets there as positions, and the
@@ -42,7 +46,7 @@ import org.apache.kafka.common.errors.AuthorizationException;
  *
  * <ul>
  *   <li>{@code begin TOPIC_ID}, with the id of the deployment topic.
- *   <li>{@code savepoint CREATED_MS}.
+ *   <li>{@code savepoint CREATED_MS}, and {@code running} with the {@link OutputEnds} if instances ran.
  *   <li>{@code rewind BACK_TO REPEATS_INTERNAL}, and {@code TOPIC PARTITION TOPIC_ID START END} for each range.
  *   <li>{@code grown TOPIC TOPIC_ID FORMER_COUNT IS_HASHED END_OFFSET...}, for a {@link GrownInput}.
  *   <li>{@code intermediate TOPIC}, for an input whose records a rewind has skipped. It then counts as internal.
@@ -63,7 +67,8 @@ public final class History {
     private static final String INTERMEDIATE = "intermediate";
     private static final String TOPICS = "topics";
     private static final String LEDGER = "ledger";
-    private static final String REPLAYS = "replays";
+    private static final String REPLAYS = Requests.REPLAYS;
+    private static final String RUNNING = "running";
     private static final String GAP = "gap";
     private static final String FORMER = "former";
     private static final String IMPORTED = "imported";
@@ -76,6 +81,8 @@ public final class History {
     private final long end;
     private final NavigableMap<Long, Rewind> rewinds = new TreeMap<>();
     private final Map<Long, Long> savepointsByCreatedMs = new HashMap<>();
+    private final NavigableMap<Long, OutputEnds> cuts = new TreeMap<>();
+    private final Map<String, String> outputIds = new ConcurrentHashMap<>();
     private final NavigableMap<Long, Long> firstPositionsByTimeMs = new TreeMap<>();
     private final Map<String, Long> resetsByFormerId = new HashMap<>();
     private final List<GrownInput> grownInputs = new ArrayList<>();
@@ -99,7 +106,7 @@ public final class History {
         Deployment deployment = DeploymentTopic.of(application.log(), application.id(), record -> {
             if (DeploymentTopic.isWitness(record)) {
                 hasWitness = record.value() != null;
-            } else {
+            } else if (!Requests.isAboutPause(record) && !Requests.isAboutDrain(record)) {
                 add(FIRST_POSITION + record.offset(), record.timestamp(), fieldsOf(record));
             }
         });
@@ -151,7 +158,12 @@ public final class History {
                 begin = Math.min(begin, position);
                 hasGap |= !mayBeSame(fields.get(1), id); // a copy has other offsets
             }
-            case SAVEPOINT -> savepointsByCreatedMs.put(Long.parseLong(fields.get(1)), position);
+            case SAVEPOINT -> {
+                savepointsByCreatedMs.put(Long.parseLong(fields.get(1)), position);
+                if (fields.size() > 2) {
+                    cuts.put(position, OutputEnds.fromFields(fields.subList(3, fields.size())));
+                }
+            }
             case Rewind.KIND -> rewinds.put(position, Rewind.fromFields(fields));
             case GrownInput.KIND -> grownInputs.add(GrownInput.fromFields(fields));
             case INTERMEDIATE -> intermediate.add(fields.get(1));
@@ -238,11 +250,16 @@ public final class History {
     }
 
     /** Returns a finding unless this is the history that a dead letter names, and it is whole. */
-    public Optional<String> doubtAbout(DeadLetterHeaders headers) {
+    public Optional<String> doubtAbout(DeadLetterHeaders headers, String topic) {
         long formerReset = resetsByFormerId.getOrDefault(headers.text(DeadLetterHeaders.DEPLOYMENT), Rewind.NO_ENTRY);
         if (!isNamedBy(headers) && rewinds.higherKey(formerReset) == null) {
             return Optional.of("some records failed before topic " + topic()
                     + " was deleted with the history in it, as by Kafka's reset tool");
+        }
+        if (!isOrderedByCuts(headers, topic)) {
+            return Optional.of(
+                    "some dead letters do not show whether they precede a restored savepoint, which was taken while the application ran"
+                            + " and does not have the end of topic " + topic);
         }
         return gap().or(() -> isOrdered(headers)
                 ? Optional.empty()
@@ -253,8 +270,8 @@ public final class History {
     }
 
     /** Asks before the replay of a dead letter that is {@linkplain #doubtAbout in doubt}. */
-    public void askAbout(DeadLetterHeaders headers, Preflight check) {
-        doubtAbout(headers)
+    public void askAbout(DeadLetterHeaders headers, String topic, Preflight check) {
+        doubtAbout(headers, topic)
                 .ifPresent(
                         doubt -> check.ask(
                                 Question.LOST_HISTORY.answer(),
@@ -270,14 +287,35 @@ public final class History {
     }
 
     /** Returns the position of a dead letter; the earliest possible one unless it {@link #isOrdered}. */
-    public long positionOf(DeadLetterHeaders headers) {
+    public long positionOf(DeadLetterHeaders headers, TopicPartition partition, long offset) {
+        long start = startOf(headers);
+        return cuts.tailMap(start, true).descendingMap().entrySet().stream()
+                .filter(cut -> cut.getValue()
+                        .precedes(
+                                partition, outputIds.computeIfAbsent(partition.topic(), application::topicId), offset))
+                .map(cut -> cut.getKey() + 1)
+                .findFirst()
+                .orElse(start);
+    }
+
+    /** Returns false if the state has gone back to a cut within the dead letter's run, and that does not cover its topic. */
+    private boolean isOrderedByCuts(DeadLetterHeaders headers, String topic) {
+        long start = startOf(headers);
+        Map<Long, OutputEnds> inRun = cuts.subMap(start, requireNonNullElse(rewinds.ceilingKey(start), start));
+        return rewinds.values().stream()
+                .flatMap(rewind -> Stream.ofNullable(inRun.get(rewind.backTo())))
+                .allMatch(cut -> cut.topics().containsKey(topic));
+    }
+
+    /** Returns the position at which the instance of a dead letter started. */
+    private long startOf(DeadLetterHeaders headers) {
         long position = FIRST_POSITION + number(headers, DeadLetterHeaders.DEPLOYMENT_OFFSET);
         return isNamedBy(headers) && position > begin ? position : number(headers, DeadLetterHeaders.HISTORY);
     }
 
     /** Returns false if a dead letter may be from before or after a rewind. */
     public boolean isOrdered(DeadLetterHeaders headers) {
-        long position = positionOf(headers);
+        long position = startOf(headers);
         boolean isHidden = number(headers, DeadLetterHeaders.DEPLOYMENT_OFFSET) == LedgerTopic.HIDDEN
                 || (position == LedgerTopic.HIDDEN && formerEnd > 0);
         // Release 43e9629b names only an offset of the ledger, which has stood still since the import.
@@ -357,8 +395,17 @@ public final class History {
 
     /** Notes a savepoint, in a transaction of its own. Takes the {@code topic.} settings for a missing topic. */
     public static void noteSavepoint(
-            TransactionalWriter writer, StoppedApplication application, Map<String, String> common, long createdMs) {
-        of(application.log(), application.id()).commit(writer, common, List.of(SAVEPOINT, createdMs));
+            TransactionalWriter writer,
+            StoppedApplication application,
+            Map<String, String> common,
+            long createdMs,
+            Optional<OutputEnds> ifRunning) {
+        List<Object> entry = new ArrayList<>(List.of(SAVEPOINT, createdMs));
+        ifRunning.ifPresent(ends -> {
+            entry.add(RUNNING);
+            entry.addAll(ends.toFields());
+        });
+        of(application.log(), application.id()).commit(writer, common, entry);
     }
 
     /** Returns whether the application's state includes a {@link ReplayTopic}. */

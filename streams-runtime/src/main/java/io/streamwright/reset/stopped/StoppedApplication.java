@@ -11,6 +11,7 @@ import io.streamwright.log.LogClient;
 import io.streamwright.log.Logs;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.WriterOptions;
+import io.streamwright.log.client.LogInUseException;
 import io.streamwright.loop.Pause;
 import io.streamwright.runtime.deployment.DeploymentTopic;
 import io.streamwright.runtime.deployment.LedgerTopic;
@@ -98,6 +99,15 @@ public record StoppedApplication(String id, LogClient log) implements AutoClosea
         } catch (GroupMaxSizeReachedException running) {
             throw new GroupMaxSizeReachedException(
                     "application " + id + " cannot be " + participle + " while it runs: " + running.getMessage());
+        }
+    }
+
+    /** Like {@link #join}, but returns null if an instance may run. */
+    public @Nullable GroupMembership joinIfStopped() {
+        try {
+            return log.join(id);
+        } catch (GroupMaxSizeReachedException | LogInUseException running) {
+            return null;
         }
     }
 
@@ -199,11 +209,16 @@ public record StoppedApplication(String id, LogClient log) implements AutoClosea
 
     /** Opens the writer of all tools, which fences a running replay and ends the transaction of a tool that was killed. */
     public TransactionalWriter openWriter() {
+        return openWriter(LIMIT);
+    }
+
+    public TransactionalWriter openWriter(Duration transactionTimeout) {
         // Not the changelogs: a restore's last transaction writes none, and after an earlier one they are deleted
         // again.
         Set<String> written = new HashSet<>(Set.of(LedgerTopic.of(id).topic(), DeploymentTopic.nameFor(id)));
         written.addAll(Inventory.topicsOf(offsets().keySet()));
-        return log.openWriter(new WriterOptions(transactionalId(), LIMIT, LIMIT), written, Optional.of(id));
+        return log.openWriter(
+                new WriterOptions(transactionalId(), transactionTimeout, LIMIT), written, Optional.of(id));
     }
 
     String transactionalId() {

@@ -1,6 +1,7 @@
 package io.streamwright.log.embedded.shared;
 
 import io.streamwright.log.LogClient;
+import io.streamwright.log.client.LogInUseException;
 import io.streamwright.log.embedded.socket.Connection;
 import io.streamwright.log.embedded.socket.ConnectionLostException;
 import io.streamwright.log.embedded.socket.Request;
@@ -134,6 +135,8 @@ public final class SharedDirectory implements AutoCloseable {
                     owner.call(Request.HAND_OVER, Request.None.NONE);
                 } catch (IOException | UnsupportedOperationException | ConnectionLostException gone) {
                     unreachable = gone;
+                } catch (InvalidConfigurationException refusal) {
+                    throw new LogInUseException(refusal);
                 }
             }
         }

@@ -1,0 +1,326 @@
+package io.streamwright.savepoint;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+import io.streamwright.StreamsConfig;
+import io.streamwright.log.LogErrors;
+import io.streamwright.log.LogTopics;
+import io.streamwright.reset.running.CommandTime;
+import io.streamwright.reset.running.GroupReading;
+import io.streamwright.reset.running.RunningInstances;
+import io.streamwright.reset.stopped.Inventory;
+import io.streamwright.reset.stopped.Origin;
+import io.streamwright.reset.stopped.OutputEnds;
+import io.streamwright.reset.stopped.Preflight;
+import io.streamwright.reset.stopped.StoppedApplication;
+import io.streamwright.runtime.deployment.RecordedTopics;
+import io.streamwright.runtime.request.Requests;
+import io.streamwright.runtime.request.Requests.Stage;
+import io.streamwright.savepoint.SavedTopic.Role;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.ApiException;
+
+/**
+ * Finds a cut of a running application, while it copies the internal topics.
+ *
+ * <p>Safety rests only on two equal {@link GroupReading}s, between which the copy is completed: nothing was written meanwhile, so
+ * neither compaction nor a purge has removed a record of the cut. A pause just makes the readings equal, and an instance that misses
+ * it costs another try.
+ *
+ * <p>Confined to one thread.
+ */
+final class LiveCapture {
+    private static final int MAX_PAUSES = 6;
+
+    /** The time between the first two pauses. It doubles, so that all tries outlast a failover. */
+    private static final long BACKOFF_MS = 1_000;
+
+    /** How long a pause waits for the last commits. */
+    private static final long SETTLING_MS = 1_000;
+
+    /** However slow the log is, a pause lasts for this many readings. */
+    private static final int MIN_READINGS = 3;
+
+    private static final long PAUSED_POLL_MS = 30;
+    private static final long RUNNING_POLL_MS = 200;
+
+    private final StoppedApplication application;
+    private final LogTopics topics;
+    private final RunningInstances instances;
+    private final Set<String> configuredOutputs;
+    private final DraftDirectory draft;
+    private final TopicCopy copy;
+    private final CommandTime time;
+    private final Consumer<String> progress;
+
+    private Layout layout;
+    private Optional<ApiException> denial = Optional.empty();
+    private long announcedAtMs;
+
+    /** The readings since the last pause began. */
+    private final List<GroupReading> readings = new ArrayList<>();
+
+    /** The result, with the ends of the outputs at its cut. */
+    record Saved(Manifest manifest, OutputEnds outputs) {}
+
+    private record Found(Capture.Cut cut, OutputEnds outputs) {}
+
+    /** What a cut refers to. A deployment or another command can change it. */
+    private record Layout(
+            Inventory inventory,
+            Set<TopicPartition> inputs,
+            Set<TopicPartition> repartitions,
+            Set<TopicPartition> internal,
+            Set<TopicPartition> deployment,
+            Set<TopicPartition> outputs,
+            Map<String, Uuid> ids,
+            Map<String, Long> tombstoneRetentionsMs) {
+
+        boolean isSame(Layout other) {
+            return inventory.deployment().equals(other.inventory.deployment())
+                    && inputs.equals(other.inputs)
+                    && internal.equals(other.internal)
+                    && outputs.equals(other.outputs)
+                    && ids.equals(other.ids);
+        }
+    }
+
+    LiveCapture(
+            StoppedApplication application,
+            StreamsConfig settings,
+            RunningInstances instances,
+            DraftDirectory draft,
+            TopicCopy copy,
+            CommandTime time,
+            Consumer<String> progress) {
+        this.application = application;
+        this.topics = application.log().topics();
+        this.instances = instances;
+        this.configuredOutputs = RecordedTopics.outputsIn(settings);
+        this.draft = draft;
+        this.copy = copy;
+        this.time = time;
+        this.progress = progress;
+        this.layout = readLayout();
+    }
+
+    private Layout readLayout() {
+        var check = new Preflight(application, Set.of(), SavepointException::new);
+        Inventory inventory = Inventory.take(check, Set.of());
+        inventory.needToSave();
+        check.conclude();
+        application.requireWholeState();
+        var capture = new Capture(inventory, draft, progress);
+        Set<String> listed = topics.names();
+        Set<TopicPartition> inputs = capture.partitionsOf(Role.INPUT);
+        Set<TopicPartition> changelogs = capture.partitionsOf(Role.CHANGELOG);
+        Set<TopicPartition> repartitions = capture.partitionsOf(Role.REPARTITION);
+        Set<TopicPartition> internal = Sets.union(changelogs, repartitions);
+        Set<TopicPartition> outputs = application.partitionsOf(
+                Sets.intersection(Sets.union(inventory.recorded().outputs(), configuredOutputs), listed));
+        Map<String, Long> retentionsMs = new HashMap<>();
+        if (topics.tombstoneHorizons(changelogs).isEmpty()) {
+            Inventory.topicsOf(changelogs)
+                    .forEach(topic -> topics.tombstoneRetentionMs(topic).ifPresent(ms -> retentionsMs.put(topic, ms)));
+        }
+        return new Layout(
+                inventory,
+                inputs,
+                repartitions,
+                internal,
+                application.partitionsOf(Sets.intersection(Set.of(inventory.deploymentTopic()), listed)),
+                outputs,
+                topics.topicIds(Inventory.topicsOf(Sets.union(internal, outputs))),
+                retentionsMs);
+    }
+
+    /** Returns false if the ACLs allow this user only to read. */
+    boolean mayWrite() {
+        return denial.isEmpty();
+    }
+
+    @SuppressWarnings("try") // a failure to end the pause must not hide an earlier one
+    Saved run() {
+        instances.requireOwn("saved");
+        announce();
+        Found found;
+        try (Closing unused = () -> ask(Stage.ENDED)) {
+            progress.accept("copying the internal topics while application " + application.id() + " runs");
+            found = findCut();
+        }
+        return new Saved(new Capture(layout.inventory(), draft, progress).finish(found.cut(), copy), found.outputs());
+    }
+
+    private interface Closing extends AutoCloseable {
+        @Override
+        void close();
+    }
+
+    private void announce() {
+        try {
+            ask(Stage.ANNOUNCED);
+        } catch (ApiException refused) {
+            if (!LogErrors.isDenied(refused)) {
+                throw refused;
+            }
+            denial = Optional.of(refused);
+        }
+        announcedAtMs = time.monotonicMs();
+    }
+
+    private void ask(Stage stage) {
+        if (mayWrite()) {
+            instances.ask(stage);
+        }
+    }
+
+    private Found findCut() {
+        String obstacle = "";
+        for (int pauses = 0; pauses < (mayWrite() ? MAX_PAUSES : 1); pauses++) {
+            copy.assign(layout.internal());
+            Optional<Found> found =
+                    follow(pauses == 0 ? 0 : BACKOFF_MS << (pauses - 1)).or(this::cutInPause);
+            Layout before = layout;
+            layout = readLayout();
+            if (found.isPresent() && layout.isSame(before)) {
+                return found.get();
+            }
+            if (!Maps.difference(layout.ids(), before.ids()).entriesDiffering().isEmpty()) {
+                copy.assign(Set.of());
+            }
+            obstacle = found.isPresent() ? "its deployment has changed meanwhile" : describeObstacle();
+            progress.accept("no consistent cut yet: " + obstacle);
+        }
+        throw new SavepointException("there is no savepoint of application " + application.id() + ", because "
+                + denial.map(refused -> "it is busy, and cannot be asked to pause: " + refused.getMessage())
+                        .orElse(obstacle
+                                + ". An instance does not pause if it hangs, runs an earlier release or cannot read topic "
+                                + layout.inventory().deploymentTopic() + ". Restart or upgrade it, and try again"));
+    }
+
+    /** Copies until all instances expect the pause and the passes get no shorter. An application that is quiet needs no pause. */
+    private Optional<Found> follow(long minMs) {
+        long earliestMs = time.monotonicMs() + minMs;
+        long noticeMs = Requests.lookupIntervalMs(topics) + SETTLING_MS;
+        long lastPassMs = Long.MAX_VALUE;
+        while (true) {
+            long startMs = time.monotonicMs();
+            if (startMs - announcedAtMs > Requests.ANNOUNCEMENT_MS / 2) {
+                announce();
+            }
+            readings.clear();
+            Optional<Found> found = tryCut().filter(this::hasAllOutputs);
+            long passMs = time.monotonicMs() - startMs;
+            if (found.isPresent()
+                    || (startMs >= Math.max(earliestMs, announcedAtMs + noticeMs)
+                            && (passMs <= RUNNING_POLL_MS || passMs >= lastPassMs))) {
+                return found;
+            }
+            lastPassMs = passMs;
+            time.sleepMs(RUNNING_POLL_MS);
+        }
+    }
+
+    private Optional<Found> cutInPause() {
+        ask(Stage.PAUSED);
+        long startMs = time.monotonicMs();
+        readings.clear();
+        Optional<Found> found = Optional.empty();
+        while (found.filter(this::hasAllOutputs).isEmpty()
+                && (readings.size() < MIN_READINGS || time.monotonicMs() - startMs < SETTLING_MS)) {
+            time.sleepMs(PAUSED_POLL_MS);
+            found = tryCut();
+        }
+        ask(Stage.ANNOUNCED);
+        if (mayWrite()) {
+            progress.accept("paused the application for " + (time.monotonicMs() - startMs) + " ms");
+        }
+        return found;
+    }
+
+    private Optional<Found> tryCut() {
+        long startMs = time.monotonicMs();
+        GroupReading first = read();
+        readings.add(first);
+        copy.catchUp(first, startMs);
+        if (!first.isSettled()) {
+            return Optional.empty();
+        }
+        copy.verify(first, layout.tombstoneRetentionsMs(), Requests.PAUSE_MS - SETTLING_MS);
+        Map<TopicPartition, Long> ends = topics.endOffsets(Sets.union(layout.inputs(), layout.outputs()));
+        Map<TopicPartition, Long> starts = topics.startOffsets(Sets.union(layout.inputs(), layout.internal()));
+        // Others may write to an output. Its end belongs to the cut if all transactions below it end before the second
+        // reading.
+        Set<String> undecided = Inventory.topicsOf(Maps.filterEntries(
+                        topics.stableOffsets(layout.outputs()),
+                        stable -> stable.getValue() < requireNonNull(ends.get(stable.getKey())))
+                .keySet());
+        return Collections.disjoint(undecided, Inventory.topicsOf(layout.inputs())) && isUnchanged(first)
+                ? Optional.of(new Found(new Capture.Cut(first, starts, ends), outputEnds(ends, undecided)))
+                : Optional.empty();
+    }
+
+    /** A cut without the end of some output is taken only if a whole pause gives no better one. */
+    private boolean hasAllOutputs(Found found) {
+        return found.outputs().topics().keySet().equals(Inventory.topicsOf(layout.outputs()));
+    }
+
+    private boolean isUnchanged(GroupReading first) {
+        return read().equals(first);
+    }
+
+    private GroupReading read() {
+        return GroupReading.take(
+                application,
+                Sets.union(layout.inputs(), layout.repartitions()),
+                Sets.union(layout.internal(), layout.deployment()));
+    }
+
+    private OutputEnds outputEnds(Map<TopicPartition, Long> ends, Set<String> undecided) {
+        return new OutputEnds(Maps.toMap(
+                Sets.difference(Inventory.topicsOf(layout.outputs()), undecided),
+                topic -> new OutputEnds.Topic(
+                        Origin.textOf(layout.ids().getOrDefault(topic, Uuid.ZERO_UUID)),
+                        layout.outputs().stream()
+                                .filter(output -> output.topic().equals(topic))
+                                .sorted(Comparator.comparingInt(TopicPartition::partition))
+                                .map(output -> requireNonNull(ends.get(output)))
+                                .toList())));
+    }
+
+    /** The instances that follow a pause have stopped by its middle. */
+    private String describeObstacle() {
+        GroupReading middle = readings.get(readings.size() / 2);
+        GroupReading last = Iterables.getLast(readings);
+        Set<TopicPartition> read = Maps.difference(middle.offsets(), last.offsets())
+                .entriesDiffering()
+                .keySet();
+        if (!read.isEmpty()) {
+            return instances.name(own -> !Collections.disjoint(own, read)) + " kept reading "
+                    + RunningInstances.list(read);
+        }
+        // An instance that is stuck has not read on since the pause.
+        Map<TopicPartition, OffsetAndMetadata> now = application.offsets();
+        String stuck = instances.name(own -> !own.isEmpty()
+                && own.stream()
+                        .allMatch(input ->
+                                Objects.equals(now.get(input), last.offsets().get(input))));
+        return stuck + " did not finish writing"
+                + (last.open().isEmpty() ? "" : " " + RunningInstances.list(last.open()));
+    }
+}
