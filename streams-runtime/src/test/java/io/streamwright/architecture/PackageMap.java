@@ -64,9 +64,10 @@ final class PackageMap {
             micrometer    : loop runtime
             reset         : . errors topology loop log assign runtime task.replay
             savepoint     : . errors topology loop lock log assign task.input task.time task.sink task.timer store dsl runtime reset rows task.replay
+            drain         : . errors log loop runtime reset task.input
             replay        : . log runtime reset loop topology task.replay
             testing       : PUBLIC topology loop metrics log log.embedded store store.rocksdb transaction task task.input task.fault assign inspect runtime task.time
-            cli           : PUBLIC log log.embedded reset savepoint replay
+            cli           : PUBLIC log log.embedded reset savepoint replay drain
             jdbc          : PUBLIC
             opentelemetry : PUBLIC topology
             s3            : . store

@@ -35,6 +35,8 @@ public final class Streamwright {
                 new TransactionsCommand(streams),
                 new CheckCommand(streams),
                 new SavepointCommand(streams),
+                new DrainCommand(streams),
+                new ResumeCommand(streams),
                 new RescaleCommand(streams),
                 new BackupCommand(streams),
                 new RepairCommand(streams));

@@ -1,0 +1,138 @@
+package io.streamwright.drain;
+
+import com.google.common.collect.Streams;
+import io.streamwright.StreamsConfig;
+import io.streamwright.log.GroupMembership;
+import io.streamwright.log.LogProvider;
+import io.streamwright.log.LogRecord;
+import io.streamwright.log.Logs;
+import io.streamwright.reset.running.CommandTime;
+import io.streamwright.reset.running.RunningInstances;
+import io.streamwright.reset.stopped.StoppedApplication;
+import io.streamwright.runtime.deployment.DeploymentTopic;
+import io.streamwright.runtime.request.Requests;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes an application stop reading its inputs, so that its internal topics and pending calls run empty while the producers keep
+ * writing. It stays so across restarts until it is resumed, and still answers queries.
+ *
+ * <p>Immutable. Its methods can be repeated after any failure.
+ */
+public final class ApplicationDrain {
+    private static final Logger LOG = LoggerFactory.getLogger(ApplicationDrain.class);
+
+    private final StreamsConfig settings;
+    private final Optional<LogProvider> provider;
+    private final Consumer<String> progress;
+
+    private ApplicationDrain(StreamsConfig settings, Optional<LogProvider> provider, Consumer<String> progress) {
+        settings.checkApplicationId();
+        this.settings = settings;
+        this.provider = provider;
+        this.progress = progress;
+    }
+
+    /**
+     * Selects an application.
+     *
+     * @param settings the application's: {@code application.id}, {@code bootstrap.servers} and client settings
+     */
+    public static ApplicationDrain of(Map<?, ?> settings) {
+        return new ApplicationDrain(new StreamsConfig(settings), Optional.empty(), LOG::info);
+    }
+
+    /** Like {@link #of(Map)}, for an application that was given its log provider. */
+    public static ApplicationDrain of(Map<?, ?> settings, LogProvider provider) {
+        return new ApplicationDrain(new StreamsConfig(settings), Optional.of(provider), LOG::info);
+    }
+
+    /** Returns a copy that reports its progress in lines of text, instead of logging it. */
+    public ApplicationDrain withProgress(Consumer<String> listener) {
+        return new ApplicationDrain(settings, provider, listener);
+    }
+
+    /**
+     * Drains the application, and returns when nothing is left in it. After any failure but a {@link DrainException}, it may stay
+     * drained.
+     *
+     * @throws IllegalArgumentException if no such application runs
+     * @throws DrainException if the drain does not end in time, or cannot end. The application is then resumed, unless it was
+     *     drained before
+     */
+    public void drain(Duration timeout) {
+        drain(timeout, CommandTime.SYSTEM);
+    }
+
+    void drain(Duration timeout, CommandTime time) {
+        if (timeout.isNegative() || timeout.isZero()) {
+            throw new IllegalArgumentException("the timeout of a drain must be positive: " + timeout);
+        }
+        try (StoppedApplication application = open("drained");
+                var instances = new RunningInstances(application, time, settings.topicSettings())) {
+            requireRunning(application);
+            instances.requireOwn("drained");
+            application.requireWholeState();
+            var run = new DrainRun(application, instances, time, progress);
+            boolean wasDrained = isDrained(application, instances);
+            run.obstacleAfter(TimeUnit.MILLISECONDS.convert(timeout)).ifPresent(obstacle -> {
+                if (!wasDrained) {
+                    instances.ask(Optional.empty());
+                }
+                throw new DrainException("the drain of application " + application.id() + " was given up, and it "
+                        + (wasDrained ? "still reads no input: " : "reads its input again: ") + obstacle);
+            });
+        }
+    }
+
+    private void requireRunning(StoppedApplication application) {
+        try (GroupMembership membership = application.joinIfStopped()) {
+            if (membership != null) {
+                application.requireKnown(settings.bootstrapServers(), "drained");
+                throw new IllegalArgumentException("no instance of application " + application.id()
+                        + " runs, so nothing would empty its topics. Start it, and drain it then");
+            }
+        }
+    }
+
+    /**
+     * Lets the application read its inputs again, whether it runs or not.
+     *
+     * @return false if it was not drained
+     * @throws IllegalArgumentException if no such application has run
+     */
+    public boolean resume() {
+        try (StoppedApplication application = open("resumed");
+                var instances = new RunningInstances(application, CommandTime.SYSTEM, settings.topicSettings())) {
+            application.requireKnown(settings.bootstrapServers(), "resumed");
+            application.requireWholeState();
+            boolean wasDrained = isDrained(application, instances);
+            instances.ask(Optional.empty()); // an open transaction of an instance can hide the drain
+            return wasDrained;
+        }
+    }
+
+    private static boolean isDrained(StoppedApplication application, RunningInstances instances) {
+        var unused = instances.writer(); // decides the last transaction of a command that was killed
+        List<LogRecord> entries = new ArrayList<>();
+        DeploymentTopic.of(application.log(), application.id(), entries::add);
+        return Streams.findLast(entries.stream().filter(Requests::isAboutDrain))
+                .flatMap(Requests::drainIn)
+                .isPresent();
+    }
+
+    private StoppedApplication open(String participle) {
+        if (provider.isEmpty()) {
+            StoppedApplication.requireLog(settings, participle);
+        }
+        return StoppedApplication.open(settings, provider.isPresent() ? provider.get()::open : Logs::open);
+    }
+}
