@@ -65,7 +65,8 @@ final class ArrowsTest {
                     "io.streamwright.reset..",
                     "io.streamwright.savepoint",
                     "io.streamwright.replay",
-                    "io.streamwright.runtime.deployment")
+                    "io.streamwright.runtime.deployment",
+                    "io.streamwright.runtime.request")
             .should()
             .dependOnClassesThat()
             .areAssignableTo(TransactionalWriter.class);
