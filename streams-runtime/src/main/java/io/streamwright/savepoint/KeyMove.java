@@ -138,7 +138,7 @@ final class KeyMove<K, R> {
             case REQUESTS, RESPONSES ->
                 forEach((row, former) -> {
                     throw refusal(
-                            "it has unread records of a foreign-key join. Run the application until its lag is 0");
+                            "it has unread records of a foreign-key join. Run streamwright drain, and take another savepoint");
                 });
             case TABLE, VERSIONS, RECORDS, COMBINED, SINKS, CHANGES -> forEach((row, former) -> send(row, former, out));
         }

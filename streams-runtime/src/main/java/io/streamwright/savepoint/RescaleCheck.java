@@ -40,7 +40,7 @@ record RescaleCheck(Manifest manifest, TopicGrowth growth, Rescaling rescaling, 
                         && growth.used.values().stream()
                                 .anyMatch(store -> store.inputs().containsKey(topic.name())))
                 .forEach(topic -> problems.add("topic " + topic.name() + " has " + topic.records()
-                        + " unread records. Stop the producers, and run the application until its lag is 0"));
+                        + " unread records. Start the application, run streamwright drain, and stop it"));
         checkUnread(check);
         problems.addAll(check.findings());
         if (!problems.isEmpty()) {

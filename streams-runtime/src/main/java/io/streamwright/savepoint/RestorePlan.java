@@ -361,7 +361,7 @@ final class RestorePlan {
                     Question.LOSE_UNREAD,
                     input.name(),
                     "the application had written records to topic " + input.name()
-                            + " that it had not read yet, and this log lacks them. Use a savepoint with lag 0. To lose them");
+                            + " that it had not read yet, and this log lacks them. Take the savepoint after streamwright drain. To lose them");
         }
     }
 

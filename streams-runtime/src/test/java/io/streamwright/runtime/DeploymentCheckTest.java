@@ -232,7 +232,7 @@ final class DeploymentCheckTest {
         run(concatenation(combined));
         harness.write(former, "u", "en");
 
-        assertRefused(concatenation(!combined), "topic " + former + ": it has unread records", "Stop the producers");
+        assertRefused(concatenation(!combined), "topic " + former + ": it has unread records", "streamwright drain");
 
         run(concatenation(combined));
         harness.write(in, "u", " ", "u", "age");

@@ -17,6 +17,9 @@ import org.slf4j.LoggerFactory;
  * <p>Confined to the thread that runs the {@link DeploymentCheck}.
  */
 public final class DeploymentReport {
+    static final String DRAIN =
+            "start the previous version and run streamwright drain; then stop it, start this one and run streamwright resume";
+
     private static final Logger LOG = LoggerFactory.getLogger(DeploymentReport.class);
 
     private final String applicationId;
@@ -64,7 +67,10 @@ public final class DeploymentReport {
         incompatible(
                 store,
                 "it holds " + work.pendingWork().orElse("windows that are emitted only when they close") + ", but "
-                        + reason + ", or run the previous version until nothing is pending");
+                        + reason
+                        + (work == RowKind.CALLS
+                                ? ", or " + DRAIN
+                                : ", or run the previous version until nothing is pending"));
     }
 
     void unforwarded(String store) {
@@ -77,7 +83,7 @@ public final class DeploymentReport {
     void unwritten(String sink, long offsets) {
         concernsAddition = true;
         incompatible.add("sink " + sink + ": it is no longer in the topology, but has not written the last " + offsets
-                + " offsets of its topic. Keep it under that name until its lag is 0.");
+                + " offsets of its topic. Keep it under that name, or " + DRAIN + ".");
     }
 
     void misread(String topic, String reason) {
@@ -93,14 +99,13 @@ public final class DeploymentReport {
         }
         incompatible.add(
                 "topic " + topic + ": it is no longer in the topology, but has unread records or an open transaction."
-                        + " Keep its name, or run the previous version until its lag is 0.");
+                        + " Keep its name, or " + DRAIN + ".");
     }
 
-    void replacedTooEarly(String former, String successor, String reason) {
+    void replacedTooEarly(String former, String successor, String reason, String remedy) {
         concernsAddition = true;
         incompatible.add("topic " + former + ": " + reason + ", but a change of combining replaces it with " + successor
-                + ". Stop the producers of the input, run the previous version until its lag has been 0 for 10 s plus"
-                + " watermark.idle.ms, stop it, and then start this one.");
+                + ". To switch, " + remedy + ".");
     }
 
     void warning(String text) {

@@ -154,10 +154,16 @@ record PendingWorkCheck(LogClient log, String applicationId) {
                 continue;
             }
             if (hasUnreadRecords(former)) {
-                report.replacedTooEarly(former, name, "it has unread records or an open transaction");
+                report.replacedTooEarly(
+                        former, name, "it has unread records or an open transaction", DeploymentReport.DRAIN);
             } else if (committedOffsets(former).values().stream()
                     .anyMatch(offset -> waitsForOlderRecords(offset, before.keySet()))) {
-                report.replacedTooEarly(former, name, "event time behind it still waits for older records");
+                report.replacedTooEarly(
+                        former,
+                        name,
+                        "event time behind it still waits for older records",
+                        "stop the producers of the input, run the previous version without a drain until its lag has been 0 for 10 s plus"
+                                + " watermark.idle.ms, stop it, and then start this one");
             }
         }
     }

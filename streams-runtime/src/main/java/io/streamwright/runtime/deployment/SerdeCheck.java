@@ -138,8 +138,7 @@ final class SerdeCheck {
         result.conflict.ifPresent(
                 acceptedChanges.contains(topic)
                         ? warn
-                        : text -> report.misread(
-                                topic, text + ". Or run the previous version until the topic's lag is 0"));
+                        : text -> report.misread(topic, text + ". Or " + DeploymentReport.DRAIN));
         return readings.addTo(now.following(before, result.serdes), before);
     }
 

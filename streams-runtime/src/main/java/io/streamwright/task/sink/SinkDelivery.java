@@ -377,7 +377,7 @@ public final class SinkDelivery implements OperatorWork {
                 .forEach(sink -> starts.refuseUnlessAccepted(
                         sink,
                         "it no longer shares that topic, which has unwritten records for it."
-                                + " Run the previous topology until its lag is 0"));
+                                + " Start the previous topology, and run streamwright drain"));
     }
 
     private void skip(Entry first) {
