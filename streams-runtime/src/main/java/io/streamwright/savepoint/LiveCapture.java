@@ -88,6 +88,7 @@ final class LiveCapture {
             Set<TopicPartition> internal,
             Set<TopicPartition> deployment,
             Set<TopicPartition> outputs,
+            Set<String> missingOutputs,
             Map<String, Uuid> ids,
             Map<String, Long> tombstoneRetentionsMs) {
 
@@ -131,8 +132,9 @@ final class LiveCapture {
         Set<TopicPartition> changelogs = capture.partitionsOf(Role.CHANGELOG);
         Set<TopicPartition> repartitions = capture.partitionsOf(Role.REPARTITION);
         Set<TopicPartition> internal = Sets.union(changelogs, repartitions);
-        Set<TopicPartition> outputs = application.partitionsOf(
-                Sets.intersection(Sets.union(inventory.recorded().outputs(), configuredOutputs), listed));
+        Set<String> written = Sets.union(
+                Sets.union(inventory.recorded().outputs(), inventory.recorded().routable()), configuredOutputs);
+        Set<TopicPartition> outputs = application.partitionsOf(Sets.intersection(written, listed));
         Map<String, Long> retentionsMs = new HashMap<>();
         if (topics.tombstoneHorizons(changelogs).isEmpty()) {
             Inventory.topicsOf(changelogs)
@@ -145,6 +147,7 @@ final class LiveCapture {
                 internal,
                 application.partitionsOf(Sets.intersection(Set.of(inventory.deploymentTopic()), listed)),
                 outputs,
+                Set.copyOf(Sets.filter(written, topic -> check.presenceOf(topic) == Preflight.Presence.ABSENT)),
                 topics.topicIds(Inventory.topicsOf(Sets.union(internal, outputs))),
                 retentionsMs);
     }
@@ -224,7 +227,7 @@ final class LiveCapture {
                 announce();
             }
             readings.clear();
-            Optional<Found> found = tryCut().filter(this::hasAllOutputs);
+            Optional<Found> found = tryCut(Long.MAX_VALUE).filter(this::hasAllOutputs);
             long passMs = time.monotonicMs() - startMs;
             if (found.isPresent()
                     || (startMs >= Math.max(earliestMs, announcedAtMs + noticeMs)
@@ -244,7 +247,7 @@ final class LiveCapture {
         while (found.filter(this::hasAllOutputs).isEmpty()
                 && (readings.size() < MIN_READINGS || time.monotonicMs() - startMs < SETTLING_MS)) {
             time.sleepMs(PAUSED_POLL_MS);
-            found = tryCut();
+            found = tryCut(startMs + Requests.PAUSE_MS);
         }
         ask(Stage.ANNOUNCED);
         if (mayWrite()) {
@@ -253,31 +256,51 @@ final class LiveCapture {
         return found;
     }
 
-    private Optional<Found> tryCut() {
+    private Optional<Found> tryCut(long deadlineMs) {
         long startMs = time.monotonicMs();
         GroupReading first = read();
         readings.add(first);
         copy.catchUp(first, startMs);
-        if (!first.isSettled()) {
+        Set<TopicPartition> doubtful = copy.doubtful(layout.tombstoneRetentionsMs());
+        if (!first.isSettled() || (!doubtful.isEmpty() && !isUnchanged(first))) {
             return Optional.empty();
         }
-        copy.verify(first, layout.tombstoneRetentionsMs(), Requests.PAUSE_MS - SETTLING_MS);
+        copy.verify(doubtful, first, deadlineMs);
         Map<TopicPartition, Long> ends = topics.endOffsets(Sets.union(layout.inputs(), layout.outputs()));
         Map<TopicPartition, Long> starts = topics.startOffsets(Sets.union(layout.inputs(), layout.internal()));
-        // Others may write to an output. Its end belongs to the cut if all transactions below it end before the second
-        // reading.
-        Set<String> undecided = Inventory.topicsOf(Maps.filterEntries(
-                        topics.stableOffsets(layout.outputs()),
-                        stable -> stable.getValue() < requireNonNull(ends.get(stable.getKey())))
-                .keySet());
-        return Collections.disjoint(undecided, Inventory.topicsOf(layout.inputs())) && isUnchanged(first)
+        Set<String> undecided = awaitTransactionsBelow(ends);
+        return Collections.disjoint(
+                                undecided,
+                                Sets.intersection(
+                                        layout.inventory().recorded().outputs(), Inventory.topicsOf(layout.inputs())))
+                        && isUnchanged(first)
                 ? Optional.of(new Found(new Capture.Cut(first, starts, ends), outputEnds(ends, undecided)))
                 : Optional.empty();
     }
 
+    /**
+     * Others may write to an output. Its end belongs to the cut if all transactions below it end before the second reading.
+     *
+     * @return the outputs in which one stays open
+     */
+    private Set<String> awaitTransactionsBelow(Map<TopicPartition, Long> ends) {
+        long startMs = time.monotonicMs();
+        Set<TopicPartition> open = layout.outputs();
+        while (true) {
+            open = Set.copyOf(Maps.filterEntries(
+                            topics.stableOffsets(open),
+                            stable -> stable.getValue() < requireNonNull(ends.get(stable.getKey())))
+                    .keySet());
+            if (open.isEmpty() || time.monotonicMs() - startMs >= SETTLING_MS / MIN_READINGS) {
+                return Inventory.topicsOf(open);
+            }
+            time.sleepMs(PAUSED_POLL_MS);
+        }
+    }
+
     /** A cut without the end of some output is taken only if a whole pause gives no better one. */
     private boolean hasAllOutputs(Found found) {
-        return found.outputs().topics().keySet().equals(Inventory.topicsOf(layout.outputs()));
+        return found.outputs().topics().keySet().containsAll(Inventory.topicsOf(layout.outputs()));
     }
 
     private boolean isUnchanged(GroupReading first) {
@@ -293,7 +316,7 @@ final class LiveCapture {
 
     private OutputEnds outputEnds(Map<TopicPartition, Long> ends, Set<String> undecided) {
         return new OutputEnds(Maps.toMap(
-                Sets.difference(Inventory.topicsOf(layout.outputs()), undecided),
+                Sets.union(Sets.difference(Inventory.topicsOf(layout.outputs()), undecided), layout.missingOutputs()),
                 topic -> new OutputEnds.Topic(
                         Origin.textOf(layout.ids().getOrDefault(topic, Uuid.ZERO_UUID)),
                         layout.outputs().stream()
@@ -313,6 +336,9 @@ final class LiveCapture {
         if (!read.isEmpty()) {
             return instances.name(own -> !Collections.disjoint(own, read)) + " kept reading "
                     + RunningInstances.list(read);
+        }
+        if (last.isSettled() && last.equals(middle)) {
+            return "a transaction stays open in a topic that it both reads and writes. streamwright transactions --open shows whose it is";
         }
         // An instance that is stuck has not read on since the pause.
         Map<TopicPartition, OffsetAndMetadata> now = application.offsets();

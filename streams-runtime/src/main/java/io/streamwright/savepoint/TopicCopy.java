@@ -2,6 +2,7 @@ package io.streamwright.savepoint;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import com.google.common.primitives.ImmutableLongArray;
 import io.streamwright.log.FetchedRecords;
@@ -73,9 +74,20 @@ final class TopicCopy implements AutoCloseable {
      * @param readAtMs a time before the reading was taken
      */
     void catchUp(GroupReading reading, long readAtMs) {
-        partitions.keySet().stream()
-                .filter(partition -> reader.position(partition) < reading.offsetOf(partition))
-                .forEach(partition -> reader.seek(partition, reading.offsetOf(partition)));
+        Set<TopicPartition> all = Set.copyOf(partitions.keySet());
+        Set<TopicPartition> whole = Set.copyOf(Sets.filter(
+                all,
+                partition -> requireNonNull(partitions.get(partition)).skippedBelow <= reading.offsetOf(partition)));
+        if (!whole.equals(all)) { // a sink goes back if its database has lost commits
+            assign(whole);
+            assign(all);
+        }
+        partitions.forEach((partition, copy) -> {
+            if (reader.position(partition) < reading.offsetOf(partition)) {
+                copy.skippedBelow = reading.offsetOf(partition);
+                reader.seek(partition, copy.skippedBelow);
+            }
+        });
         readUpTo(reading, Long.MAX_VALUE, (partition, offset) -> {});
         for (Partition copy : partitions.values()) {
             copy.maxDelayMs = Math.max(copy.maxDelayMs, clock.monotonicMs() - copy.completeAtMs);
@@ -84,22 +96,26 @@ final class TopicCopy implements AutoCloseable {
     }
 
     /**
-     * Reads the partitions again that may have missed a tombstone, to learn which of their records compaction has removed. The
-     * result holds if nothing was written since the last pass.
+     * Returns the partitions that may have missed a tombstone.
      *
      * @param retentionsMs how long each topic keeps its tombstones, unless it keeps them for this reader
      */
-    void verify(GroupReading reading, Map<String, Long> retentionsMs, long maxMs) {
-        Map<TopicPartition, ImmutableLongArray.Builder> found = new HashMap<>();
-        partitions.forEach((partition, copy) -> {
-            if (copy.maxDelayMs >= retentionsMs.getOrDefault(partition.topic(), Long.MAX_VALUE)) {
-                found.put(partition, ImmutableLongArray.builder());
-            }
-        });
+    Set<TopicPartition> doubtful(Map<String, Long> retentionsMs) {
+        return Set.copyOf(Maps.filterEntries(
+                        partitions,
+                        copy -> copy.getValue().maxDelayMs
+                                >= retentionsMs.getOrDefault(copy.getKey().topic(), Long.MAX_VALUE))
+                .keySet());
+    }
+
+    /** Reads partitions again, to learn which records compaction has removed. That holds if nothing was written since the last pass. */
+    void verify(Set<TopicPartition> doubtful, GroupReading reading, long deadlineMs) {
+        Map<TopicPartition, ImmutableLongArray.Builder> found =
+                new HashMap<>(Maps.toMap(doubtful, any -> ImmutableLongArray.builder()));
         topics.startOffsets(found.keySet()).forEach(reader::seek);
         if (!readUpTo(
                 reading,
-                clock.monotonicMs() + maxMs,
+                deadlineMs,
                 (partition, offset) -> found.computeIfPresent(partition, (any, offsets) -> offsets.add(offset)))) {
             throw new SavepointException(
                     "there is no savepoint, because the copy took longer than the delete.retention.ms of "
@@ -189,6 +205,7 @@ final class TopicCopy implements AutoCloseable {
     private static final class Partition {
         private final RecordFile.Writer file;
         private long nextOffset;
+        private long skippedBelow;
 
         /** A time at which the log had no record that is still unread, or else the start of the copy. */
         private long completeAtMs;

@@ -18,7 +18,7 @@ import org.apache.kafka.common.TopicPartition;
  * @param topics lacks those whose ends are not known
  */
 public record OutputEnds(Map<String, Topic> topics) {
-    /** The end offsets of a topic's partitions. */
+    /** The end offsets of a topic's partitions; none if it did not exist. */
     public record Topic(String id, List<Long> offsets) {}
 
     /** Returns whether a record is known to be behind the cut, given the id that its topic has now. */
