@@ -21,8 +21,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Asks for a drain, and waits until two equal {@link GroupReading}s show that every task follows it and has nothing left.
@@ -55,6 +57,8 @@ final class DrainRun {
 
     private RecordedTopics recorded;
     private int rounds;
+    private @Nullable GroupReading last;
+    private long changedAtMs;
 
     DrainRun(StoppedApplication application, RunningInstances instances, CommandTime time, Consumer<String> progress) {
         this.application = application;
@@ -79,11 +83,13 @@ final class DrainRun {
         long reportedAtMs = startMs;
         while (rounds <= MAX_ROUNDS) {
             GroupReading reading = read();
-            Optional<String> obstacle = missingAnswer(reading).or(() -> advance(reading));
-            time.sleepMs(obstacle.isEmpty() ? QUIET_MS : POLL_MS);
-            if (obstacle.isEmpty() && reading.isSettled() && read().equals(reading)) {
+            boolean isQuiet = hasLasted(reading);
+            Optional<String> obstacle = missingAnswer(reading).or(() -> advance(reading, isQuiet));
+            if (obstacle.isEmpty() && isQuiet) {
+                warnOfChosenTopics();
                 return Optional.empty();
             }
+            time.sleepMs(POLL_MS);
             String reason = obstacle.orElse("its tasks keep committing, or a transaction stays open");
             long nowMs = time.monotonicMs();
             if (nowMs - startMs >= timeoutMs) {
@@ -97,12 +103,30 @@ final class DrainRun {
             }
         }
         return Optional.of(
-                "it both reads and writes " + Inventory.topicsOf(Sets.filter(answered, this::isIntermediate))
+                "it both reads and writes " + intermediateTopics()
                         + ", where new records keep arriving. Either they go round in a cycle, or other producers write there too and must be stopped");
     }
 
+    private boolean hasLasted(GroupReading reading) {
+        if (!reading.equals(last) || !reading.isSettled()) {
+            last = reading;
+            changedAtMs = time.monotonicMs();
+            return false;
+        }
+        return time.monotonicMs() - changedAtMs >= QUIET_MS;
+    }
+
+    private void warnOfChosenTopics() {
+        Set<String> possible = Sets.difference(recorded.routable(), recorded.outputs());
+        if (!possible.isEmpty()) {
+            progress.accept(
+                    "WARNING: the application chooses topics for each record. What it has written to its inputs "
+                            + possible + ", if anything, stays unread");
+        }
+    }
+
     private void ask() {
-        instances.ask(Optional.of(new Requests.Drain(id, ends)));
+        instances.ask(Optional.of(new Requests.Drain(id, ends, intermediateTopics())));
     }
 
     private GroupReading read() {
@@ -138,11 +162,13 @@ final class DrainRun {
     }
 
     /** Moves the ends if that is necessary, and returns what is left to do. */
-    private Optional<String> advance(GroupReading reading) {
+    private Optional<String> advance(GroupReading reading, boolean isQuiet) {
         Map<TopicPartition, DrainMark> marks = marksIn(reading.offsets());
         Map<TopicPartition, Long> before = Map.copyOf(ends);
-        if (marks.values().stream().anyMatch(mark -> mark.state() == State.WAITING)) {
-            if (!ends.keySet().containsAll(answered)) {
+        Set<State> states = marks.values().stream().map(DrainMark::state).collect(Collectors.toSet());
+        if (states.contains(State.WAITING)) {
+            // Most waits end by themselves.
+            if (isQuiet && !states.contains(State.BUSY) && !ends.keySet().containsAll(answered)) {
                 progress.accept(
                         "records wait for earlier input, so the application first reads all input that exists now");
                 application.log().topics().stableOffsets(answered).forEach(ends::putIfAbsent);
@@ -181,6 +207,10 @@ final class DrainRun {
 
     private String ownersOf(Set<TopicPartition> inputs) {
         return instances.name(own -> !Collections.disjoint(own, inputs));
+    }
+
+    private Set<String> intermediateTopics() {
+        return Inventory.topicsOf(Sets.filter(answered, this::isIntermediate));
     }
 
     private boolean isInternal(TopicPartition input) {

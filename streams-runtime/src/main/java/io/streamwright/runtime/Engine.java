@@ -117,6 +117,7 @@ final class Engine {
                 membership::requestRound,
                 background);
         upstream.awaitRows((task, committed) -> definitions.fills().plan().owesRows(task.id(), committed));
+        upstream.ignoreSilenceWhile(() -> services.board().control().limits().isDrain());
         this.forTasks = new InstanceServices(
                 upstream,
                 new MetadataLimit(log),
@@ -126,9 +127,6 @@ final class Engine {
                 services.localTasks().partitioner(),
                 definitions.fills(),
                 services.board().control(),
-                () -> layout.get().tasks().stream()
-                        .mapToInt(task -> task.inputs().size())
-                        .sum(),
                 new ReplayFeed(
                         services.topology(),
                         config,

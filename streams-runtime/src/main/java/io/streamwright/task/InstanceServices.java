@@ -10,13 +10,11 @@ import io.streamwright.task.input.MetadataLimit;
 import io.streamwright.task.replay.ReplayFeed;
 import io.streamwright.task.time.UpstreamMonitor;
 import java.util.Optional;
-import java.util.function.IntSupplier;
 
 /**
  * What all tasks of an instance share.
  *
  * @param upstream reports how far in event time upstream tasks have written the repartition topics
- * @param inputPartitions counts those of all tasks of the application
  */
 public record InstanceServices(
         UpstreamMonitor upstream,
@@ -27,5 +25,5 @@ public record InstanceServices(
         OutputPartitioner partitioner,
         Fills fills,
         InputControl control,
-        IntSupplier inputPartitions,
+
         ReplayFeed replays) {}

@@ -136,7 +136,8 @@ final class RecordPipeline implements TransactionParticipant {
         this.offsets = new TaskOffsets(context, inputs, time, instance.metadataLimit());
         var gate = new TableGate(definition.subTopology(), definition.inputs(), inputs, time);
         this.tables = gate.isOpen() ? null : context.rollback().register(gate);
-        this.limits = offsets.add(new TaskLimits(instance.control(), instance.inputPartitions(), queues, time, tables));
+        this.limits = offsets.add(
+                new TaskLimits(instance.control(), instance.upstream()::inputPartitions, queues, time, tables));
         this.punctuations = new DuePunctuations(context, faults, limits::isDraining);
         context.drops().warnOfUnmatchedWhile(gate::hasUnreadRows);
         context.clocks().limitEmissions(budget::takeResult);
@@ -205,6 +206,9 @@ final class RecordPipeline implements TransactionParticipant {
      * due even without input; {@link Long#MAX_VALUE} if there is none.
      */
     long untilTimerMs() {
+        if (!limits.areKnown()) {
+            return Long.MAX_VALUE;
+        }
         return Longs.min(
                 isBeforeInput ? Long.MAX_VALUE : punctuations.untilWallClockMs(),
                 steps == null ? Long.MAX_VALUE : steps.work.untilDueMs(),

@@ -27,7 +27,7 @@ final class TaskLimits implements OffsetKeeper {
     private final @Nullable TableGate tables;
 
     private InputLimits applied = InputLimits.NONE;
-    private long partitions;
+
     private Optional<DrainMark> saved = Optional.empty();
 
     /** Set until {@link #apply} succeeds, if the task's former owner may have known of a request that has not reached this instance yet. */
@@ -56,10 +56,14 @@ final class TaskLimits implements OffsetKeeper {
         InputLimits latest = control.limits();
         if (latest != applied) {
             applied = latest;
-            partitions = allPartitions.getAsInt();
+
             queues.all().forEach(queue -> queue.limitBy(latest));
         }
         return true;
+    }
+
+    boolean areKnown() {
+        return refresh == null;
     }
 
     boolean isDraining() {
@@ -85,10 +89,10 @@ final class TaskLimits implements OffsetKeeper {
                         .anyMatch(input -> queues.queue(input).hidden() > 0);
         return Optional.of(new DrainMark(
                 applied.drainId().getAsLong(),
-                partitions,
-                waits
-                        ? DrainMark.State.WAITING
-                        : time.hasPendingResults() ? DrainMark.State.BUSY : DrainMark.State.IDLE));
+                allPartitions.getAsInt(),
+                time.hasPendingResults()
+                        ? DrainMark.State.BUSY
+                        : waits ? DrainMark.State.WAITING : DrainMark.State.IDLE));
     }
 
     @Override
@@ -98,7 +102,7 @@ final class TaskLimits implements OffsetKeeper {
 
     @Override
     public void save(TopicPartition input, SavedTimes metadata) {
-        if (refresh == null) {
+        if (areKnown()) {
             saved = mark();
         }
         saved.ifPresent(mark -> mark.saveIn(metadata));

@@ -109,18 +109,21 @@ final class DrainTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void joinedTableHasAnEarlierUnreadRow_readsThatFirst(boolean isRepartitioned) {
-        KTable<String, String> rows = isRepartitioned
+    @ValueSource(strings = {"source", "repartitioned", "intermediate"})
+    void joinedTableHasAnEarlierUnreadRow_readsThatFirst(String kind) {
+        KTable<String, String> rows = kind.equals("repartitioned")
                 ? builder.<String, String>stream("rows").repartition().toTable()
                 : builder.table("rows");
+        if (kind.equals("intermediate")) {
+            builder.stream("mid").to("rows");
+        }
         call(builder.stream("in"))
                 .repartition()
                 .leftJoin(rows, (order, row) -> order + "+" + row)
                 .to("out");
         Runnable producer = () -> harness.write("rows", List.of(new ProducerRecord<>("rows", null, 50L, "bob", "row")));
 
-        drainAround(() -> harness.write("rows", "ann", "row"), producer);
+        drainAround(() -> harness.write("rows", "ann", "row"), kind.equals("intermediate") ? () -> {} : producer);
 
         assertThat(harness.read("out")).containsExactly("ann=order+row@100");
     }

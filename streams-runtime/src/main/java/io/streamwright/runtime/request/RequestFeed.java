@@ -180,8 +180,11 @@ public final class RequestFeed implements SteppedLoop {
     }
 
     private void endRefreshes() {
-        refreshes.forEach(refresh -> refresh.complete(true));
-        refreshes.clear();
+        if (!refreshes.isEmpty()) {
+            refreshes.forEach(refresh -> refresh.complete(true));
+            refreshes.clear();
+            onChange.run();
+        }
     }
 
     private void read() {
@@ -230,7 +233,10 @@ public final class RequestFeed implements SteppedLoop {
             LOG.info("application {} is resumed, and reads its input again", applicationId);
         }
         control.limit(request.map(drain -> new InputLimits(
-                        topic -> !internalTopics.contains(topic), drain.endOffsets(), OptionalLong.of(drain.id())))
+                        topic -> !internalTopics.contains(topic),
+                        drain.endOffsets(),
+                        drain.intermediate(),
+                        OptionalLong.of(drain.id())))
                 .orElse(InputLimits.NONE));
         onChange.run();
     }

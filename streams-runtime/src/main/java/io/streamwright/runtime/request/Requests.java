@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.base.Joiner;
 import com.google.common.base.Splitter;
+import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Lists;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.LogTopics;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -22,7 +24,7 @@ import org.apache.kafka.common.TopicPartition;
  *
  * <ul>
  *   <li>{@code pause} is {@code STAGE TIME_MS}.
- *   <li>{@code drain} is {@code resume}, or {@code drain ID} and then {@code TOPIC PARTITION OFFSET} for each end.
+ *   <li>{@code drain} is {@code resume}, or {@code drain ID INTERMEDIATE,INTERMEDIATE...} and then {@code TOPIC PARTITION OFFSET} for each end.
  * </ul>
  */
 public final class Requests {
@@ -49,7 +51,7 @@ public final class Requests {
     }
 
     /** A drain. {@link io.streamwright.task.input.InputLimits} explains the ends. */
-    public record Drain(long id, Map<TopicPartition, Long> endOffsets) {}
+    public record Drain(long id, Map<TopicPartition, Long> endOffsets, Set<String> intermediate) {}
 
     /** Returns how often an instance that expects no request looks for one. */
     public static long lookupIntervalMs(LogTopics topics) {
@@ -67,7 +69,7 @@ public final class Requests {
     }
 
     private static String textOf(Drain drain) {
-        List<Object> fields = new ArrayList<>(List.of(DRAIN, drain.id()));
+        List<Object> fields = new ArrayList<>(List.of(DRAIN, drain.id(), String.join(",", drain.intermediate())));
         drain.endOffsets().forEach((input, offset) -> fields.addAll(List.of(input.topic(), input.partition(), offset)));
         return Joiner.on(' ').join(fields);
     }
@@ -96,10 +98,13 @@ public final class Requests {
             return Optional.empty();
         }
         Map<TopicPartition, Long> ends = new HashMap<>();
-        Lists.partition(fields.subList(2, fields.size()), 3)
+        Lists.partition(fields.subList(3, fields.size()), 3)
                 .forEach(end -> ends.put(
                         new TopicPartition(end.get(0), Integer.parseInt(end.get(1))), Long.parseLong(end.get(2))));
-        return Optional.of(new Drain(Long.parseLong(fields.get(1)), ends));
+        return Optional.of(new Drain(
+                Long.parseLong(fields.get(1)),
+                ends,
+                ImmutableSet.copyOf(Splitter.on(',').omitEmptyStrings().split(fields.get(2)))));
     }
 
     private static List<String> fieldsOf(LogRecord entry) {

@@ -2,6 +2,7 @@ package io.streamwright.task.input;
 
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 
@@ -13,11 +14,16 @@ import org.apache.kafka.common.TopicPartition;
  *
  * @param isLimited tests the name of a topic
  * @param endOffsets that of a topic which is not limited says that its earlier records derive from input below the ends
+ * @param intermediate the topics that the application writes itself. Their ends will rise, so their unread records are waited for
  * @param drainId present if the limits are those of a drain, which also holds back replays and all work by the wall clock
  */
-public record InputLimits(Predicate<String> isLimited, Map<TopicPartition, Long> endOffsets, OptionalLong drainId) {
+public record InputLimits(
+        Predicate<String> isLimited,
+        Map<TopicPartition, Long> endOffsets,
+        Set<String> intermediate,
+        OptionalLong drainId) {
     public static final long NO_END = Long.MAX_VALUE;
-    public static final InputLimits NONE = new InputLimits(topic -> false, Map.of(), OptionalLong.empty());
+    public static final InputLimits NONE = new InputLimits(topic -> false, Map.of(), Set.of(), OptionalLong.empty());
 
     public InputLimits {
         endOffsets = Map.copyOf(endOffsets);
@@ -30,7 +36,9 @@ public record InputLimits(Predicate<String> isLimited, Map<TopicPartition, Long>
 
     /** Returns the first offset for which no other record waits. */
     public long endOf(TopicPartition partition) {
-        return isLimited.test(partition.topic()) ? endOffsets.getOrDefault(partition, NO_END) : NO_END;
+        return isLimited.test(partition.topic()) && !intermediate.contains(partition.topic())
+                ? endOffsets.getOrDefault(partition, NO_END)
+                : NO_END;
     }
 
     public boolean isDrain() {

@@ -153,12 +153,17 @@ public final class InputQueues {
             waitingSinceMs = NOT_WAITING;
             return true;
         }
+        boolean expectsRecords = false;
         for (InputQueue queue : queues) {
-            if (queue.size() == 0
-                    && queue.fetchedOffset() < queue.limits().endOf(queue.partition())
-                    && (queue.hidden() > 0 || lag.apply(queue.partition()).orElse(1) > 0)) {
-                return false;
+            if (queue.size() == 0 && queue.fetchedOffset() < queue.limits().endOf(queue.partition())) {
+                if (queue.hidden() > 0 || lag.apply(queue.partition()).orElse(1) > 0) {
+                    return false;
+                }
+                expectsRecords = true;
             }
+        }
+        if (!expectsRecords && queues[0].limits().isDrain()) {
+            return true;
         }
         if (waitingSinceMs == NOT_WAITING) {
             waitingSinceMs = nowMs;

@@ -454,14 +454,17 @@ public final class EventTime implements TableGate.Upstream {
         Reading now = progress.reading();
         return written == null
                 || (written.inputs().stream()
-                                .allMatch(input -> now.position(input).processedOffset()
-                                        >= (layout.topics.containsKey(input.topic())
-                                                ? now.endOffset(input)
-                                                : limits.endOf(input)))
+                                .allMatch(input -> now.position(input).processedOffset() >= neededOffset(limits, input))
                         && written.inputs().stream()
                                 .map(TopicPartition::topic)
                                 .distinct()
                                 .allMatch(input -> haveWritersReached(limits, input)));
+    }
+
+    /** A topic that the application writes may have got further records from input below the ends. */
+    private long neededOffset(InputLimits limits, TopicPartition input) {
+        long given = limits.endOffsets().getOrDefault(input, InputLimits.NO_END);
+        return Math.min(limits.endOf(input), Math.max(given, progress.reading().endOffset(input)));
     }
 
     @Override

@@ -20,6 +20,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.KafkaException;
@@ -119,6 +120,16 @@ public final class UpstreamMonitor {
     public void awaitRows(BiPredicate<TaskSpec, SavedTimes> areOwed) {
         owesRows = areOwed;
         layout = new WatermarkLayout(timedNodes, tasks.get(), layout.settings, areOwed);
+    }
+
+    /** Keeps partitions from becoming idle, so that no window closes by the wall clock. */
+    public synchronized void ignoreSilenceWhile(BooleanSupplier condition) {
+        reader.ignoreSilenceWhile(condition);
+    }
+
+    /** Returns how many input partitions all tasks of the application have. */
+    public int inputPartitions() {
+        return layout().inputPartitions;
     }
 
     WatermarkLayout layout() {

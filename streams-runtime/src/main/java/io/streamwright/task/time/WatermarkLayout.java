@@ -31,6 +31,7 @@ final class WatermarkLayout {
     final Set<String> sharedKeys = new HashSet<>();
 
     final SetMultimap<String, Writer> writers = LinkedHashMultimap.create();
+    final int inputPartitions;
     final TimeSettings settings;
 
     private final Map<Integer, TimedNodes> timedNodes;
@@ -54,6 +55,8 @@ final class WatermarkLayout {
                 .toList();
         this.timedNodes = timedNodes;
         this.tasks = tasks;
+        this.inputPartitions =
+                tasks.stream().mapToInt(task -> task.inputs().size()).sum();
         this.settings = settings;
         for (TaskSpec task : tasks) {
             for (TopicPartition input : task.inputs().keySet()) {
