@@ -177,7 +177,7 @@ final class SinkLowering {
                         .flatMapToInt(sink -> sink.topic.partitions().stream())
                         .max()));
         for (Sink sink : members) {
-            String writer = sink.name() + "-shared-writer";
+            String writer = SinkTopic.sharedWriterOf(sink.name());
             sink.sharedWriter = Optional.of(writer);
             sink.after = names.subList(0, members.indexOf(sink));
             graph.addSink(new SinkNode(

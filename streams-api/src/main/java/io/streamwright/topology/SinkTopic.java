@@ -2,10 +2,13 @@ package io.streamwright.topology;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.primitives.Bytes;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
+import org.apache.kafka.common.header.internals.RecordHeaders;
 
 /**
  * An internal topic whose records are written to transactional sinks.
@@ -36,6 +39,11 @@ public record SinkTopic(String name, List<SinkDefinition<?, ?>> sinks, Set<Strin
         return fullName.substring(0, prefixLength) + sink + SinkDefinition.TOPIC_SUFFIX;
     }
 
+    /** Returns the name of the node that writes a sink's records to a shared topic. */
+    public static String sharedWriterOf(String sink) {
+        return sink + "-shared-writer";
+    }
+
     public static Header header(String sink, int taskPartition) {
         return new RecordHeader(HEADER, (sink + "/" + taskPartition).getBytes(UTF_8));
     }
@@ -43,6 +51,13 @@ public record SinkTopic(String name, List<SinkDefinition<?, ?>> sinks, Set<Strin
     public static String sinkOf(Header header) {
         String text = new String(header.value(), UTF_8);
         return text.substring(0, text.lastIndexOf('/'));
+    }
+
+    /** Returns the sink that the headers of a record name; empty unless its topic is shared. */
+    public static Optional<String> sinkIn(Header[] headers) {
+        return Optional.ofNullable(new RecordHeaders(headers).lastHeader(HEADER))
+                .filter(header -> header.value() != null && Bytes.contains(header.value(), (byte) '/'))
+                .map(SinkTopic::sinkOf);
     }
 
     public static int taskPartitionOf(Header header) {

@@ -173,6 +173,7 @@ public final class DeadLetter {
                                 inputId().toString(),
                                 occasion(),
                                 headers.text(DeadLetterHeaders.HISTORY),
+                                headers.text(DeadLetterHeaders.DEPLOYMENT),
                                 headers.text(DeadLetterHeaders.DEPLOYMENT_OFFSET)),
                         UTF_8);
     }

@@ -27,6 +27,8 @@ import io.streamwright.task.replay.LaterRecords;
 import io.streamwright.task.replay.Replay;
 import io.streamwright.task.replay.ReplayState;
 import io.streamwright.task.replay.ReplayTopic;
+import io.streamwright.task.sink.ReplayedRows;
+import io.streamwright.task.sink.TaskSink;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -68,6 +70,9 @@ final class DeadLetterScan {
     private final boolean acceptsUnordered;
     private final ReplayPlacement placement;
     private final long replaysEndOffset;
+
+    /** The ends of the topics of sinks before they were searched for newer rows. */
+    private final Map<TopicPartition, Long> searchedBelow = new HashMap<>();
 
     /** The records that do not simply wait. */
     private final Map<Identity, Status> decided = new HashMap<>();
@@ -122,23 +127,14 @@ final class DeadLetterScan {
                         .get(replays))
                 : 0;
 
-        Map<HashCode, ReplayState> states = new HashMap<>();
-        CommittedScan.scan(application.log(), replays, replaysEndOffset, entry -> {
-            states.put(ReplayTopic.idOf(entry), ReplayTopic.stateOf(entry));
-            return true;
-        });
         Set<String> otherApplications = new HashSet<>();
         read(deadLetter -> {
-            String failedIn = deadLetter.headers().text(DeadLetterHeaders.REPLAY);
             if (isOfOther(deadLetter)) {
                 otherApplications.add(deadLetter.application());
-            } else if (!failedIn.isEmpty() && statusOf(deadLetter) == Status.WAITING) {
-                // This dead letter stands for the record now, also if a reset has deleted the entry.
-                states.put(HashCode.fromString(failedIn), ReplayState.APPLIED);
             }
         });
         formerCopies(otherApplications).forEach(identity -> decided.put(identity, Status.REPLAYED));
-        decideAll(states);
+        decideAll(new ReplayTopic(application.id()).states(application.log(), replaysEndOffset));
     }
 
     /** Returns the records that earlier releases have appended to their topics. */
@@ -175,7 +171,7 @@ final class DeadLetterScan {
             }
             ReplayState state = states.get(deadLetter.replayId());
             String row = deadLetter.headers().text(DeadLetterHeaders.ROW);
-            if (state != null) {
+            if (state != null && state != ReplayState.WITHDRAWN) {
                 decide(identitiesOf(deadLetter), state);
             } else if (row.equals(DeadLetterHeaders.UNORDERED)) {
                 decide(identitiesOf(deadLetter), ReplayState.UNORDERED);
@@ -208,6 +204,7 @@ final class DeadLetterScan {
     private void decide(List<Identity> identities, ReplayState state) {
         Status status = switch (state) {
             case QUEUED, APPLIED -> Status.REPLAYED;
+            case WITHDRAWN -> Status.WAITING;
             case SUPERSEDED -> Status.SUPERSEDED;
             case UNORDERED -> acceptsUnordered ? Status.WAITING : Status.UNORDERED;
         };
@@ -227,13 +224,31 @@ final class DeadLetterScan {
 
     Replay replayOf(DeadLetter deadLetter, LogRecord input) {
         TopicPartition source = deadLetter.source().orElseThrow();
-        return placement.place(new Replay(
+        Replay replay = placement.place(new Replay(
                 deadLetter.replayId(),
                 source,
                 source.partition(),
                 input,
                 deadLetter.held().map(HeldRecord::store).orElse(""),
+                deadLetter.headers().text(DeadLetterHeaders.AGGREGATIONS),
                 acceptsUnordered));
+        boolean isRowOfSink = TaskSink.isSinkTopic(source)
+                && !deadLetter.headers().text(DeadLetterHeaders.ROW).isEmpty();
+        return isRowOfSink
+                ? replay.with(
+                        ReplayedRows.marked(input, searchedBelow.computeIfAbsent(replay.input(), this::stableOffset)))
+                : replay;
+    }
+
+    /** Returns 0 for a partition that does not exist. */
+    private long stableOffset(TopicPartition partition) {
+        return application.partitionsOf(Set.of(partition.topic())).contains(partition)
+                ? requireNonNull(application
+                        .log()
+                        .topics()
+                        .stableOffsets(Set.of(partition))
+                        .get(partition))
+                : 0;
     }
 
     /** Visits each dead letter, with its input record if it is waiting. */
@@ -325,13 +340,8 @@ final class DeadLetterScan {
     private Optional<LogRecord> fetch(DeadLetter deadLetter) {
         TopicPartition source = deadLetter.source().orElseThrow();
         long offset = deadLetter.sourceOffset();
-        if (!application.partitionsOf(Set.of(source.topic())).contains(source)) {
-            return Optional.empty();
-        }
-        long end = requireNonNull(
-                application.log().topics().stableOffsets(Set.of(source)).get(source));
         List<LogRecord> found = new ArrayList<>();
-        CommittedScan.scan(application.log(), source, offset, Math.min(end, offset + 1), found::add);
+        CommittedScan.scan(application.log(), source, offset, Math.min(stableOffset(source), offset + 1), found::add);
         // Either timestamp may be the failed one: an extractor can differ from the first, and a broker replace the
         // second.
         return found.stream()

@@ -2,14 +2,19 @@ package io.streamwright.reset;
 
 import static org.apache.kafka.common.acl.AclOperation.DELETE;
 import static org.apache.kafka.common.acl.AclOperation.READ;
+import static org.apache.kafka.common.acl.AclOperation.WRITE;
 
 import com.google.common.collect.ImmutableListMultimap;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
+import com.google.common.hash.HashCode;
 import io.streamwright.StreamsConfig;
 import io.streamwright.log.GroupMembership;
+import io.streamwright.log.LogRecord;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.TransactionalWriter;
+import io.streamwright.loop.Clock;
 import io.streamwright.reset.stopped.InputCheck;
 import io.streamwright.reset.stopped.Inventory;
 import io.streamwright.reset.stopped.Offsets;
@@ -24,6 +29,8 @@ import io.streamwright.runtime.deployment.Deployment;
 import io.streamwright.runtime.deployment.DeploymentTopic;
 import io.streamwright.runtime.deployment.RepairMark;
 import io.streamwright.runtime.disk.StateDirectory;
+import io.streamwright.task.replay.ReplayState;
+import io.streamwright.task.replay.ReplayTopic;
 import io.streamwright.topology.SinkDefinition;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,6 +54,11 @@ final class Reset {
     private final Inventory inventory;
     private final Repair repair;
     private final InputCheck inputs;
+    private final ReplayTopic replays;
+
+    /** That topic, if it exists. It stays, or the records that are not read again could be replayed twice. */
+    private final Set<String> kept;
+
     private final Rewind rewind;
     private final ResetPlan plan;
 
@@ -62,6 +74,9 @@ final class Reset {
                 inventory,
                 inventory.recorded().commonWith(settings),
                 options.inputTopics().isEmpty());
+        this.replays = new ReplayTopic(application.id());
+        this.kept = Sets.intersection(Set.of(replays.name()), inventory.stateTopics());
+        kept.forEach(topic -> check.need(topic, READ, WRITE));
         SortedSet<String> internal = selected(inventory.own());
         repair.needToDelete(internal);
         named.forEach(topic -> check.need(topic, READ));
@@ -120,7 +135,8 @@ final class Reset {
         LogTopics topics = application.log().topics();
         Optional<StateDirectory> state = plan.state().map(StateDirectory::new);
         state.ifPresent(StateDirectory::requireUnused);
-        application.awaitTransactions(plan.emptiedTopics()); // a topic can be emptied only up to an open transaction
+        // A topic can be emptied or read only up to an open transaction.
+        application.awaitTransactions(Sets.union(plan.emptiedTopics(), kept));
         // The event time in the metadata belongs to the deleted state.
         repair.begin(
                 first,
@@ -132,9 +148,12 @@ final class Reset {
                         0),
                 inputs,
                 options.internalTopics().isPresent() ? inventory.inputOffsets() : inventory.inputOffsetsWithoutTime(),
-                Set.of());
+                kept);
         try (TransactionalWriter writer = repair.commitMark(first)) {
             repair.delete(writer, membership, plan.deletedTopics());
+            if (!kept.isEmpty()) {
+                withdrawQueuedReplays(writer);
+            }
             state.ifPresent(StateDirectory::delete);
             Map<TopicPartition, Long> emptied = topics.stableOffsets(application.partitionsOf(plan.emptiedTopics()));
             topics.deleteRecordsBefore(emptied);
@@ -149,6 +168,22 @@ final class Reset {
                     Deployment.EMPTY,
                     Maps.transformValues(offsets, OffsetAndMetadata::new));
         }
+    }
+
+    private void withdrawQueuedReplays(TransactionalWriter writer) {
+        long endOffset = Iterables.getOnlyElement(application
+                .log()
+                .topics()
+                .endOffsets(Set.of(replays.partition()))
+                .values());
+        Set<HashCode> queued = Maps.filterValues(
+                        replays.states(application.log(), endOffset), ReplayState.QUEUED::equals)
+                .keySet();
+        byte[] withdrawn = ReplayTopic.encode(ReplayState.WITHDRAWN);
+        writer.begin();
+        queued.forEach(id -> writer.append(
+                replays.partition(), Clock.system().nowMs(), id.asBytes(), withdrawn, LogRecord.NO_HEADERS));
+        StoppedApplication.commit(writer);
     }
 
     private void requireExisting(Set<String> named) {
@@ -215,12 +250,14 @@ final class Reset {
             throw new IllegalArgumentException("topics " + foreign + " are not internal topics of application "
                     + application.id() + ", which are " + own.names());
         }
-        return Sets.filter(own.names(), topic -> named.contains(topic) && !topic.equals(inventory.deploymentTopic()));
+        return Sets.filter(
+                own.names(),
+                topic -> named.contains(topic) && !kept.contains(topic) && !topic.equals(inventory.deploymentTopic()));
     }
 
     private List<String> notes(OwnTopics own, Set<String> selected, Path state) {
         List<String> notes = new ArrayList<>();
-        Sets.difference(own.names(), Sets.union(selected, Set.of(inventory.deploymentTopic())))
+        Sets.difference(own.names(), Sets.union(selected, Set.of(inventory.deploymentTopic(), replays.name())))
                 .forEach(topic -> notes.add(
                         own.unrecorded().contains(topic)
                                 ? "topic " + topic

@@ -14,6 +14,9 @@ import io.streamwright.runtime.deployment.StoreRecord;
 import io.streamwright.savepoint.SavedTopic.Role;
 import io.streamwright.store.RowEdits;
 import io.streamwright.task.input.CommittedTime;
+import io.streamwright.task.replay.Replay;
+import io.streamwright.task.replay.ReplayState;
+import io.streamwright.task.replay.ReplayTopic;
 import io.streamwright.topology.HeldData;
 import io.streamwright.topology.RowKind;
 import java.nio.file.Path;
@@ -330,15 +333,7 @@ public final class SavepointEdit implements AutoCloseable {
             if (!described.containsValue(topic)
                     && !manifest.edits().containsValue(topic)
                     && !manifest.holdsReplays(topic)) {
-                images.add(new StoreImage(
-                        draft.path(),
-                        manifest,
-                        topic.name(),
-                        HeldData.WHOLE,
-                        StoreRecord.ofNewStore(topic.name()),
-                        topic,
-                        new RowFormat(RowKind.TABLE),
-                        false));
+                images.add(plainImage(topic, RowKind.TABLE));
             }
         }
         // A suppressed update has the old value that the operators behind it last saw. The forwarded deletion replaces
@@ -346,7 +341,40 @@ public final class SavepointEdit implements AutoCloseable {
         images.removeIf(image -> forwards && image.kind() == RowKind.SUPPRESSED);
         Map<String, Long> counts = new TreeMap<>();
         images.forEach(image -> counts.put(image.name(), delete(image, key)));
+        manifest.topics().stream()
+                .filter(manifest::holdsReplays)
+                .forEach(topic -> counts.put(topic.name(), eraseQueued(topic, key)));
         return ImmutableMap.copyOf(Maps.filterValues(counts, count -> count > 0));
+    }
+
+    /** An entry remains of each, so that its dead letter does not wait again. */
+    private long eraseQueued(SavedTopic saved, KeyMatch key) {
+        var replays = new ReplayTopic(manifest.applicationId());
+        Map<String, StoreImage> sources = new HashMap<>();
+        manifest.topics(Role.INPUT).forEach(topic -> sources.put(topic.name(), plainImage(topic, RowKind.RECORDS)));
+        manifest.topics(Role.REPARTITION).forEach(topic -> sources.put(topic.name(), image(topic.name())));
+        StoreImage entries = plainImage(saved, RowKind.RECORDS);
+        Predicate<Replay> isErased =
+                replay -> key.matches(sources.getOrDefault(replay.source().topic(), entries), replay.record());
+        byte[] erased = ReplayTopic.encode(ReplayState.SUPERSEDED);
+        return rewrite(
+                entries,
+                (partition, entry) -> Optional.of(
+                        replays.queuedIn(entry).filter(isErased).isPresent()
+                                ? new LogRecord(entry.offset(), entry.timestamp(), entry.key(), erased, entry.headers())
+                                : entry));
+    }
+
+    private StoreImage plainImage(SavedTopic topic, RowKind kind) {
+        return new StoreImage(
+                draft.path(),
+                manifest,
+                topic.name(),
+                HeldData.WHOLE,
+                StoreRecord.ofNewStore(topic.name()),
+                topic,
+                new RowFormat(kind),
+                false);
     }
 
     /**

@@ -30,6 +30,7 @@ import io.streamwright.task.output.TransactionOutput.Appending;
 import io.streamwright.task.replay.TaskReplays;
 import io.streamwright.task.sink.TaskSink;
 import io.streamwright.task.time.NodeTime;
+import io.streamwright.topology.SinkTopic;
 import io.streamwright.transaction.TransactionEvent;
 import io.streamwright.transaction.TransactionResources;
 import java.util.List;
@@ -126,9 +127,10 @@ public record TaskAssembly(
                 environment.applicationId(),
                 instance.history(),
                 Maps.toMap(definition.inputs().keySet(), input.lookups()::topicId));
-        deadLetters.describeRows(Suppliers.memoize(() -> Map.copyOf(Maps.transformEntries(
-                definition.inputs(),
-                (partition, source) -> instance.replays().paths().describe(source, partition)))));
+        deadLetters.describeRows((partition, headers) -> Optional.ofNullable(
+                        definition.inputs().get(partition))
+                .map(source -> instance.replays().paths().describe(source, SinkTopic.sinkIn(headers)))
+                .orElse(Map.of()));
         var faults = new RecordFaults(handlers, output, deadLetters);
         faults.skipWholeRecords(settings.skipsWholeRecords());
         return faults;
@@ -160,12 +162,16 @@ public record TaskAssembly(
     }
 
     /** The topic of a sink must not be purged before its processor starts. A mirror asks for the sink when it does. */
-    private static void connectSink(RecordPipeline pipeline) {
+    private void connectSink(RecordPipeline pipeline) {
         TaskContext context = pipeline.context;
         TaskEnvironment environment = context.environment();
         Supplier<TaskSink> sink = Suppliers.memoize(() -> pipeline.offsets.add(context.rollback()
                 .register(new TaskSink(
-                        pipeline.inputs, context::requestCommit, environment.configs(), environment.clock()::nowMs))));
+                        pipeline.inputs,
+                        context::requestCommit,
+                        environment.configs(),
+                        environment.clock()::nowMs,
+                        instance.replays()::lookUp))));
         context.connectSink(sink);
         if (pipeline.inputs().stream().anyMatch(TaskSink::isSinkTopic)) {
             var unused = sink.get();

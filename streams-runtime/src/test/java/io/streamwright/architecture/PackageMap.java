@@ -48,7 +48,7 @@ final class PackageMap {
             rows          : PUBLIC topology log store dsl task.timer
             transaction   : PUBLIC topology loop metrics log store
             task          : PUBLIC topology loop metrics log store transaction task.input task.output task.fault task.time task.rollback task.graph task.sink task.fill task.replay
-            task.replay : PUBLIC topology dsl loop log assign task.input task.output task.rollback task.graph
+            task.replay   : PUBLIC topology dsl loop log assign task.input task.output task.rollback task.graph
             task.fill     : PUBLIC topology loop log store transaction task.input task.graph dsl
             task.sink     : PUBLIC topology log transaction task.input task.rollback
             task.timer    : PUBLIC topology log store
@@ -65,7 +65,7 @@ final class PackageMap {
             reset         : . errors topology loop log assign runtime task.replay
             savepoint     : . errors topology loop lock log assign task.input task.time task.sink task.timer store dsl runtime reset rows task.replay
             drain         : . errors log loop runtime reset task.input
-            replay        : . log runtime reset loop topology task.replay
+            replay        : . log runtime reset loop topology task.replay task.sink
             testing       : PUBLIC topology loop metrics log log.embedded store store.rocksdb transaction task task.input task.fault assign inspect runtime task.time
             cli           : PUBLIC log log.embedded reset savepoint replay drain
             jdbc          : PUBLIC

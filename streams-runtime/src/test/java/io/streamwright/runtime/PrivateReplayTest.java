@@ -3,7 +3,9 @@ package io.streamwright.runtime;
 import static com.google.common.base.Preconditions.checkState;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
+import io.streamwright.KeyValue;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
 import io.streamwright.errors.LogAndContinueExceptionHandler;
@@ -12,10 +14,13 @@ import io.streamwright.errors.LogAndContinueProductionExceptionHandler;
 import io.streamwright.kstream.Async;
 import io.streamwright.kstream.Consumed;
 import io.streamwright.kstream.Delayed;
+import io.streamwright.kstream.Grouped;
 import io.streamwright.kstream.Joined;
+import io.streamwright.kstream.KGroupedTable;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Materialized;
+import io.streamwright.kstream.Repartitioned;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogProvider;
 import io.streamwright.log.LogReader;
@@ -31,10 +36,14 @@ import io.streamwright.reset.StartingPoint;
 import io.streamwright.savepoint.Rescaling;
 import io.streamwright.savepoint.RestoreOptions;
 import io.streamwright.savepoint.Savepoint;
+import io.streamwright.savepoint.SavepointEdit;
 import io.streamwright.savepoint.Savepoints;
+import io.streamwright.sink.MirrorSink;
 import io.streamwright.sink.RecordRejectedBySinkException;
 import io.streamwright.sink.SinkPosition;
+import io.streamwright.sink.SinkSystem;
 import io.streamwright.sink.SinkWriter;
+import io.streamwright.sink.TransactionalSink;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.Stores;
 import io.streamwright.testing.InMemorySink;
@@ -48,6 +57,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -353,6 +363,216 @@ final class PrivateReplayTest {
         assertThat(statuses()).containsExactly(Status.SUPERSEDED, Status.REPLAYED);
     }
 
+    @Test
+    void rejectedRowChangesDuringTheReplay_databaseKeepsTheNewOne() throws InterruptedException {
+        var database = new InMemorySink<String, String>();
+        builder.<String, String>table("rows")
+                .toStream()
+                .writeTo("db", partition -> rejecting(database.open(partition)));
+        settings.put("production.exception.handler", LogAndContinueProductionExceptionHandler.class);
+        harness.write("rows", "ann", "bad", "bob", "bad");
+        run();
+        isFixed = true;
+
+        DeadLetterQueue.of(settings).replay(letter -> {
+            if (database.records().isEmpty()) {
+                harness.write("rows", "ann", "new");
+                assertThatCode(this::run).doesNotThrowAnyException();
+            }
+            return true;
+        });
+        run();
+
+        assertThat(database.records()).map(row -> row.key() + "=" + row.value()).containsExactly("ann=new", "bob=bad");
+        assertThat(database.records()).allMatch(row -> row.headers().toArray().length == 0);
+    }
+
+    @Test
+    void sinksShareATopic_onlyTheMirrorsOwnRowsSupersede() throws InterruptedException {
+        var events = new InMemorySink<String, String>();
+        var mirrored = new InMemorySink<String, String>();
+        var system = new OneByOne();
+        class Member implements TransactionalSink<String, String> {
+            @Override
+            public SinkWriter<String, String> open(TopicPartition partition) {
+                return rejecting((this instanceof MirrorSink ? mirrored : events).open(partition));
+            }
+
+            @Override
+            public Optional<SinkSystem> system() {
+                return Optional.of(system);
+            }
+        }
+        class Mirror extends Member implements MirrorSink<String, String> {
+            @Override
+            public long revision() {
+                return 0;
+            }
+        }
+        KStream<String, String> rows = builder.stream("rows");
+        rows.writeTo("mirror", new Mirror());
+        rows.writeTo("events", new Member());
+        settings.put("production.exception.handler", LogAndContinueProductionExceptionHandler.class);
+        harness.write("rows", "ann", "bad 1", "bob", "bad 2", "ann", "new");
+        run();
+
+        fixAndReplay();
+        run();
+
+        assertThat(mirrored.records()).map(Record::value).containsExactly("new", "bad 2");
+        assertThat(events.records()).map(Record::value).containsExactly("new", "bad 1", "bad 2");
+    }
+
+    /** Rejects a batch before it writes any of it. */
+    private final class OneByOne implements SinkSystem {
+        @Override
+        public void write(List<Run<?, ?>> runs, Map<SinkWriter<?, ?>, SinkPosition> next) {
+            runs.forEach(run -> rejectBad(run.records()));
+            next.forEach((writer, position) -> write(writer, runs, position));
+        }
+
+        @SuppressWarnings("unchecked") // a run has the types of its writer
+        private <K, V> void write(SinkWriter<K, V> writer, List<Run<?, ?>> runs, SinkPosition next) {
+            writer.write(
+                    runs.stream()
+                            .filter(run -> run.writer().equals(writer))
+                            .flatMap(run -> ((Run<K, V>) run).records().stream())
+                            .toList(),
+                    next);
+        }
+
+        @Override
+        public Map<Integer, SinkPosition> positions(String topic) {
+            return Map.of();
+        }
+    }
+
+    private void rejectBad(List<? extends Record<?, ?>> rows) {
+        if (!isFixed && rows.stream().anyMatch(row -> row.value().toString().startsWith("bad"))) {
+            throw new RecordRejectedBySinkException("too long");
+        }
+    }
+
+    @Test
+    void topicHasStartedOverWithANewerRow_olderDeletionIsLeftOut() throws InterruptedException {
+        builder.<String, String>stream("rows")
+                .repartition()
+                .peek((key, value) -> checkState(isFixed || value != null, "a bug"))
+                .toTable()
+                .toStream()
+                .to("out");
+        harness.write("rows", "ann", "1", "ann", null);
+        run();
+        Savepoints tool = Savepoints.of(settings);
+        tool.restore(
+                tool.create(directory.resolve("saved")),
+                RestoreOptions.defaults().overwriting());
+        harness.write("rows", "ann", "new", "bob", "2", "cat", "3");
+        run();
+
+        assertThat(fixAndReplay()).isZero();
+        assertThat(run()).containsEntry("ann", "new");
+    }
+
+    @Test
+    void aggregationWasFilledAfterAnUpdateFailed_countsItOnce() throws InterruptedException {
+        topology = counting("old");
+        harness.write("rows", "ann", "1", "bob", "bad");
+        run();
+        isFixed = true;
+        topology = counting("old", "new");
+        assertThat(run()).isEqualTo(Map.of("old", "x", "new", "xx"));
+
+        assertThat(fixAndReplay()).isOne();
+
+        assertThat(run()).isEqualTo(Map.of("old", "xx", "new", "xx"));
+    }
+
+    private Topology counting(String... stores) {
+        var version = new StreamsBuilder();
+        KGroupedTable<String, String> all = version.<String, String>table("rows", Materialized.as("table"))
+                .groupBy((key, value) -> KeyValue.pair("all", value), Grouped.with("all", Serdes.String(), picky));
+        for (String store : stores) {
+            all.aggregate(
+                            () -> "",
+                            (key, value, tally) -> tally + "x",
+                            (key, value, tally) -> tally.substring(1),
+                            Materialized.as(store))
+                    .toStream((key, tally) -> store)
+                    .to("out");
+        }
+        return version.build(settings);
+    }
+
+    @Test
+    void resetReadsNoInputAgain_onlyTheUntakenRecordWaitsAgain() throws InterruptedException {
+        builder.stream("in", Consumed.with(null, picky)).to("out");
+        harness.write("in", "ann", "bad", "bob", "bad");
+        run();
+        isFixed = true;
+        DeadLetterQueue.of(settings).replay(letter -> letter.sourceOffset() == 0);
+        run();
+        fixAndReplay();
+
+        ApplicationReset.of(settings).run();
+
+        assertThat(statuses()).containsExactly(Status.REPLAYED, Status.WAITING);
+        fixAndReplay();
+        run();
+        assertThat(harness.read("out")).hasSize(2);
+    }
+
+    @Test
+    void partialResetReadsAQueuedRecordAgain_itComesOutOnce() throws InterruptedException {
+        builder.stream("in", Consumed.with(null, picky))
+                .repartition(Repartitioned.as("moved"))
+                .to("out");
+        harness.write("in", "ann", "bad");
+        run();
+        fixAndReplay();
+
+        ApplicationReset.of(settings)
+                .readingAllInputs(StartingPoint.earliest())
+                .deletingOnly(Set.of("app-moved-repartition"))
+                .run();
+        run();
+
+        assertThat(harness.read("out")).hasSize(1);
+    }
+
+    @Test
+    void keyIsErasedWhileItsRecordIsQueued_doesNotReturn() throws InterruptedException {
+        builder.table("rows", Consumed.with(null, picky), Materialized.as("table"))
+                .toStream()
+                .to("out");
+        harness.write("rows", "ann", "bad", "bob", "bad");
+        run();
+        fixAndReplay();
+        Savepoints tool = Savepoints.of(settings);
+
+        try (SavepointEdit edit = tool.create(directory.resolve("saved")).edit(directory.resolve("erased"))) {
+            edit.erase("ann", new StringSerializer());
+            tool.restore(edit.commit(), RestoreOptions.defaults().overwriting());
+        }
+
+        assertThat(run()).isEqualTo(Map.of("bob", "bad"));
+        assertThat(statuses()).containsExactly(Status.SUPERSEDED, Status.REPLAYED);
+    }
+
+    @Test
+    void replayedRecordsAreInCallsWhileOthersAreSkipped_eachComesOutOnce() throws InterruptedException {
+        KStream<String, String> in = builder.stream("in", Consumed.with(null, picky));
+        call(in).to("out");
+        in.foreach((key, value) -> checkState(!key.equals("worse"), "another bug"));
+        harness.write("in", "ann", "bad 1", "worse", "bad", "ann", "bad 2", "worse", "bad", "bob", "bad 3");
+        run();
+        fixAndReplay();
+        harness.write("in", "cat", "4", "worse", "5");
+
+        assertThat(run()).isEqualTo(Map.of("ann", "bad 2", "bob", "bad 3", "cat", "4"));
+        assertThat(harness.read("out")).hasSize(4);
+    }
+
     private SinkWriter<String, String> rejecting(SinkWriter<String, String> writer) {
         return new SinkWriter<>() {
             @Override
@@ -362,9 +582,7 @@ final class PrivateReplayTest {
 
             @Override
             public void write(List<Record<String, String>> rows, SinkPosition next) {
-                if (!isFixed && rows.stream().anyMatch(row -> row.value().equals("bad"))) {
-                    throw new RecordRejectedBySinkException("too long");
-                }
+                rejectBad(rows);
                 writer.write(rows, next);
             }
         };

@@ -73,6 +73,9 @@ public final class DeadLetterHeaders {
     /** Lets a command tell which rows of tables their task would leave out: {@link #ORDERED} or {@link #UNORDERED}. */
     public static final String ROW = OWN + "row";
 
+    /** For an update of a regrouped table, the stores that it was meant for, with commas between. */
+    public static final String AGGREGATIONS = OWN + "aggregations";
+
     /** The record is nothing but a row, which the next record of its key replaces. */
     public static final String ORDERED = "ordered";
 

@@ -174,7 +174,7 @@ public final class Repair {
      *
      * @param writer opened before the checks, so that the commit fails if a replay has begun since
      * @param offsets the input offsets that carry the mark, with the metadata to keep
-     * @param newTopics the internal topics that this attempt creates, which a later one must find
+     * @param newTopics the internal topics that this attempt creates or keeps, which a later one must find
      */
     public void begin(
             TransactionalWriter writer,

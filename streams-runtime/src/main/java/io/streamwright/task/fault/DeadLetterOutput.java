@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
+import java.util.function.BiFunction;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.KafkaException;
@@ -50,7 +50,7 @@ public final class DeadLetterOutput {
     /** The topics that have rejected a null key. Without DESCRIBE_CONFIGS, each rejection costs aborts. */
     private final Set<String> keyedTopics = new HashSet<>();
 
-    private Supplier<Map<TopicPartition, String>> rows = Map::of;
+    private BiFunction<TopicPartition, Header[], Map<String, String>> rows = (input, headers) -> Map.of();
 
     /** Creates an instance for processors outside a task, which name no application. */
     public DeadLetterOutput(Output output, Clock clock) {
@@ -75,8 +75,8 @@ public final class DeadLetterOutput {
         this.topicIds = topicIds;
     }
 
-    /** Sets the {@link DeadLetterHeaders#ROW} of each input, which is empty for a stream. */
-    public void describeRows(Supplier<Map<TopicPartition, String>> ofInputs) {
+    /** Sets the source of the headers that describe the tables behind an input record. */
+    public void describeRows(BiFunction<TopicPartition, Header[], Map<String, String>> ofInputs) {
         rows = ofInputs;
     }
 
@@ -140,9 +140,8 @@ public final class DeadLetterOutput {
         Optional.ofNullable(at.headers().lastHeader(DeadLetterHeaders.REPLAY_MARK))
                 .ifPresent(mark -> headers.add(DeadLetterHeaders.REPLAY, mark.value()));
         Optional.ofNullable(at.source())
-                .map(source -> rows.get().get(source))
-                .filter(row -> !row.isEmpty())
-                .ifPresent(row -> add(headers, DeadLetterHeaders.ROW, row));
+                .map(source -> rows.apply(source, at.headers().toArray()))
+                .ifPresent(described -> described.forEach((name, value) -> add(headers, name, value)));
         Header mark = deadLetter.headers().lastHeader(HeldRecord.MARK);
         if (mark != null && at.isDerived()) {
             HeldRecord held = HeldRecord.parse(new String(mark.value(), UTF_8));

@@ -8,13 +8,14 @@ import com.google.common.hash.HashCode;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.client.CommittedScan;
+import io.streamwright.topology.SinkTopic;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.utils.Bytes;
@@ -33,7 +34,7 @@ public final class LaterRecords {
         this.log = log;
     }
 
-    /** Returns the ids of the records that must not become rows, each with the reason.  */
+    /** Returns the ids of the records that must not become rows, each with the reason. */
     public static Map<HashCode, ReplayState> objectionsTo(Collection<Replay> replays, LogClient log) {
         var search = new LaterRecords(log);
         replays.stream()
@@ -59,39 +60,68 @@ public final class LaterRecords {
     }
 
     private void search(TopicPartition partition, List<Replay> replays) {
-        ListMultimap<Bytes, Replay> byKey = Multimaps.index(
-                replays, replay -> Bytes.wrap(requireNonNull(replay.record().key())));
         long fromOffset = replays.stream()
                 .mapToLong(replay -> firstOffset(replay, partition))
                 .min()
                 .orElseThrow();
         long endOffset =
                 requireNonNull(log.topics().stableOffsets(Set.of(partition)).get(partition));
-        Set<HashCode> found = new HashSet<>();
-        CommittedScan.scan(log, partition, fromOffset, endOffset, record -> {
-            byte[] key = record.key();
-            for (Replay replay : key == null ? List.<Replay>of() : byKey.get(Bytes.wrap(key))) {
-                if (isLater(record, partition, replay)) {
-                    objections.put(replay.id(), ReplayState.SUPERSEDED);
-                } else if (record.offset() == replay.record().offset()
-                        && Arrays.equals(record.value(), replay.record().value())) {
-                    found.add(replay.id());
-                }
+        Map<HashCode, Boolean> hasSameValue = new HashMap<>();
+        scan(partition, fromOffset, endOffset, replays, (record, replay) -> {
+            if (isLater(record, partition, replay)) {
+                objections.put(replay.id(), ReplayState.SUPERSEDED);
+            } else if (record.offset() == replay.record().offset()) {
+                hasSameValue.put(
+                        replay.id(),
+                        Arrays.equals(record.value(), replay.record().value()));
             }
-            return true;
         });
+
+        // Older records of a key go first. So those that outlast it are newer, as when a rescale has restarted the
+        // offsets.
+        List<Replay> gone = replays.stream()
+                .filter(replay ->
+                        replay.source().equals(partition) && replay.holder().isEmpty())
+                .filter(replay -> !hasSameValue.containsKey(replay.id()) && !objections.containsKey(replay.id()))
+                .toList();
+        if (!gone.isEmpty()) {
+            scan(
+                    partition,
+                    0,
+                    endOffset,
+                    gone,
+                    (record, replay) -> objections.put(replay.id(), ReplayState.SUPERSEDED));
+        }
 
         long startOffset =
                 requireNonNull(log.topics().startOffsets(Set.of(partition)).get(partition));
         for (Replay replay : replays) {
-            // Compaction also removes a tombstone that is the last record of its key.
-            boolean isMissing = replay.source().equals(partition)
-                    && !found.contains(replay.id())
-                    && (replay.record().value() != null || replay.record().offset() >= endOffset);
+            boolean isMissing = replay.source().equals(partition) && !hasSameValue.getOrDefault(replay.id(), false);
             if ((isMissing || startOffset > firstOffset(replay, partition)) && !replay.acceptsUnordered()) {
                 objections.putIfAbsent(replay.id(), ReplayState.UNORDERED);
             }
         }
+    }
+
+    /** Visits the records that are about the same row as a replay. */
+    private void scan(
+            TopicPartition partition,
+            long fromOffset,
+            long endOffset,
+            List<Replay> replays,
+            BiConsumer<LogRecord, Replay> visitor) {
+        ListMultimap<Bytes, Replay> byKey = Multimaps.index(
+                replays, replay -> Bytes.wrap(requireNonNull(replay.record().key())));
+        CommittedScan.scan(log, partition, fromOffset, endOffset, record -> {
+            byte[] key = record.key();
+            for (Replay replay : key == null ? List.<Replay>of() : byKey.get(Bytes.wrap(key))) {
+                if (SinkTopic.sinkIn(record.headers())
+                        .equals(SinkTopic.sinkIn(replay.record().headers()))) {
+                    visitor.accept(record, replay);
+                }
+            }
+            return true;
+        });
     }
 
     private static long firstOffset(Replay replay, TopicPartition partition) {

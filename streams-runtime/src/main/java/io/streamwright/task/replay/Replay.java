@@ -18,10 +18,17 @@ import org.apache.kafka.common.TopicPartition;
  * @param target the number of the partition that has its key now, which differs after a rescale
  * @param record has its original offset
  * @param holder the store from which it had been taken when it failed; empty for an input record
+ * @param aggregations the stores that an update of a regrouped table was meant for, with commas between; otherwise empty
  * @param acceptsUnordered whether it may become a row although newer rows cannot be ruled out
  */
 public record Replay(
-        HashCode id, TopicPartition source, int target, LogRecord record, String holder, boolean acceptsUnordered) {
+        HashCode id,
+        TopicPartition source,
+        int target,
+        LogRecord record,
+        String holder,
+        String aggregations,
+        boolean acceptsUnordered) {
     /** Returns the input of the task that takes it. */
     public TopicPartition input() {
         return new TopicPartition(source.topic(), target);
@@ -32,7 +39,14 @@ public record Replay(
         byte[] key = record.key();
         return key == null
                 ? this
-                : new Replay(id, source, KeyPartitioner.partition(key, partitions), record, holder, acceptsUnordered);
+                : new Replay(
+                        id,
+                        source,
+                        KeyPartitioner.partition(key, partitions),
+                        record,
+                        holder,
+                        aggregations,
+                        acceptsUnordered);
     }
 
     /** Returns a copy of a foreign-key subscription whose left row is now hashed among a number of partitions. */
@@ -44,13 +58,11 @@ public record Replay(
                         source.topic(),
                         old.moved(former ->
                                 KeyPartitioner.partition(old.primaryKey().get(), partitions)));
-        return new Replay(
-                id,
-                source,
-                target,
-                new LogRecord(record.offset(), record.timestamp(), record.key(), value, record.headers()),
-                holder,
-                acceptsUnordered);
+        return with(new LogRecord(record.offset(), record.timestamp(), record.key(), value, record.headers()));
+    }
+
+    public Replay with(LogRecord other) {
+        return new Replay(id, source, target, other, holder, aggregations, acceptsUnordered);
     }
 
     public long sizeBytes() {

@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.KafkaException;
@@ -211,7 +212,8 @@ public final class ReplayFeed {
         return new Batch(replays, OptionalLong.empty());
     }
 
-    CompletableFuture<Map<HashCode, ReplayState>> findObjectionsTo(List<Replay> rows) {
-        return BoundedLookup.send(background, () -> LaterRecords.objectionsTo(rows, log));
+    /** Runs a search of the log in the background. */
+    public <T> CompletableFuture<T> lookUp(Function<LogClient, T> search) {
+        return BoundedLookup.send(background, () -> search.apply(log));
     }
 }

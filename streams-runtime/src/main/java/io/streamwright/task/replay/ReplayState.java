@@ -4,6 +4,8 @@ package io.streamwright.task.replay;
 public enum ReplayState {
     /** Its task has not taken it yet. */
     QUEUED,
+    /** A reset came before its task took it. It can be queued again. */
+    WITHDRAWN,
     APPLIED,
     /** It was kept from the tables, because its key has a later record. */
     SUPERSEDED,

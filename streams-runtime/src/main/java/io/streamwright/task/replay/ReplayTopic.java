@@ -7,8 +7,12 @@ import com.google.common.io.ByteArrayDataOutput;
 import com.google.common.io.ByteStreams;
 import io.streamwright.assign.Subscription;
 import io.streamwright.bytes.FieldBytes;
+import io.streamwright.log.LogClient;
 import io.streamwright.log.LogRecord;
+import io.streamwright.log.client.CommittedScan;
 import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 
@@ -16,10 +20,10 @@ import org.apache.kafka.common.TopicPartition;
  * The compacted topic that has the state of each of an application's replays. The first replay creates it.
  *
  * <p><b>Invariant: the transaction that applies a record also replaces its entry.</b> The topic is thus part of the
- * application's state, and is saved, restored and deleted with the changelogs.
+ * application's state, and is saved and restored with the changelogs. A reset keeps it, since it may not read the records again.
  *
  * <p>The key is the replay's id. The value has {@link FieldBytes}: the {@link ReplayState}, and for a queued record its topic,
- * partition (4), target (4), offset (8), timestamp (8), key, value, headers, holder and consent (1). In the name of an internal
+ * partition (4), target (4), offset (8), timestamp (8), key, value, headers, holder, aggregations and consent (1). In the name of an internal
  * topic a slash stands for the application's id, which a restore can change.
  */
 public record ReplayTopic(String applicationId) {
@@ -55,8 +59,19 @@ public record ReplayTopic(String applicationId) {
         FieldBytes.write(out, record.value());
         FieldBytes.write(out, record.headers());
         FieldBytes.writeText(out, replay.holder());
+        FieldBytes.writeText(out, replay.aggregations());
         out.writeBoolean(replay.acceptsUnordered());
         return out.toByteArray();
+    }
+
+    /** Reads the state of each replay below an offset. */
+    public Map<HashCode, ReplayState> states(LogClient log, long endOffset) {
+        Map<HashCode, ReplayState> states = new LinkedHashMap<>();
+        CommittedScan.scan(log, partition(), endOffset, entry -> {
+            states.put(idOf(entry), stateOf(entry));
+            return true;
+        });
+        return states;
     }
 
     public static HashCode idOf(LogRecord entry) {
@@ -84,6 +99,7 @@ public record ReplayTopic(String applicationId) {
                         FieldBytes.readBytes(in),
                         FieldBytes.readBytes(in),
                         FieldBytes.readHeaders(in)),
+                FieldBytes.readText(in),
                 FieldBytes.readText(in),
                 in.get() != 0));
     }

@@ -4,33 +4,41 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Streams;
 import com.google.common.graph.Traverser;
+import io.streamwright.dsl.operator.SinkValues;
 import io.streamwright.log.client.DeadLetterHeaders;
+import io.streamwright.sink.MirrorSink;
 import io.streamwright.state.RecordBufferSpec;
 import io.streamwright.state.SpecifiedStoreBuilder;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.ProcessorNode;
-import io.streamwright.topology.SinkDefinition;
 import io.streamwright.topology.SinkNode;
+import io.streamwright.topology.SinkTopic;
 import io.streamwright.topology.SourceNode;
+import io.streamwright.topology.TableOperator;
 import io.streamwright.topology.TableOperator.Kind;
 import io.streamwright.topology.TopologyNode;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.apache.kafka.common.TopicPartition;
 
-/** Finds the tables in which a record replaces a row, as opposed to those that aggregate it. Immutable. */
+/** Finds the tables in which a record replaces a row, as opposed to those that aggregate it. Thread-safe. */
 public final class RowPaths {
+    private static final Map<String, String> ORDERED = Map.of(DeadLetterHeaders.ROW, DeadLetterHeaders.ORDERED);
+
     private final Blueprint topology;
     private final Map<String, TopologyNode> nodes = new HashMap<>();
     private final ListMultimap<String, String> children = ArrayListMultimap.create();
+    private final Map<String, Map<String, String>> descriptions = new ConcurrentHashMap<>();
     private final Set<String> keepers = new HashSet<>();
 
     /**
@@ -57,18 +65,45 @@ public final class RowPaths {
         topology.stores().values().forEach(store -> store.restoredThrough().ifPresent(keepers::add));
     }
 
-    /** Returns the {@link DeadLetterHeaders#ROW} for the records of a source. */
-    public String describe(String source, TopicPartition input) {
-        if (input.topic().endsWith(SinkDefinition.TOPIC_SUFFIX)) {
-            boolean isOfTable =
-                    writersOf((SourceNode) node(source)).flatMap(this::upTo).anyMatch(this::isTable);
-            return isOfTable ? DeadLetterHeaders.ORDERED : "";
+    /** Returns the headers for the dead letters of a source. Takes the record's sink if the source reads a topic that sinks share. */
+    public Map<String, String> describe(String source, Optional<String> sharingSink) {
+        var reader = (SourceNode) node(source);
+        if (!(reader.valueDeserializer() instanceof SinkValues values)) {
+            return descriptions.computeIfAbsent(source, this::describeTables);
+        }
+        boolean isMirror = values.sinks().stream()
+                .anyMatch(sink -> sink.sink() instanceof MirrorSink
+                        && sharingSink.orElse(sink.name()).equals(sink.name()));
+        boolean isOfTable = writersOf(reader)
+                .filter(writer -> sharingSink
+                        .map(SinkTopic::sharedWriterOf)
+                        .orElse(writer)
+                        .equals(writer))
+                .flatMap(this::upTo)
+                .anyMatch(this::isTable);
+        return isMirror || isOfTable ? ORDERED : Map.of();
+    }
+
+    private Map<String, String> describeTables(String source) {
+        if (!aggregationsOf(source).isEmpty()) {
+            return Map.of(
+                    DeadLetterHeaders.AGGREGATIONS,
+                    String.join(",", aggregationsOf(source).values()));
         }
         Path path = from(source);
         if (!path.isOrdered) {
-            return DeadLetterHeaders.UNORDERED;
+            return Map.of(DeadLetterHeaders.ROW, DeadLetterHeaders.UNORDERED);
         }
-        return path.gates.isEmpty() || path.hasOtherUses ? "" : DeadLetterHeaders.ORDERED;
+        return path.gates.isEmpty() || path.hasOtherUses ? Map.of() : ORDERED;
+    }
+
+    /** Returns the store of each node that aggregates the regrouped table of a source. */
+    Map<String, String> aggregationsOf(String source) {
+        return children.get(source).stream()
+                .flatMap(child -> Stream.ofNullable(topology.tables().ofNode(child)))
+                .filter(table -> table.kind() == Kind.AGGREGATION)
+                .collect(ImmutableMap.toImmutableMap(
+                        TableOperator::node, table -> table.store().orElseThrow()));
     }
 
     Path from(String start) {

@@ -3,6 +3,7 @@ package io.streamwright.task.replay;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.base.Splitter;
 import com.google.common.collect.EnumMultiset;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Multiset;
@@ -25,6 +26,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
@@ -141,7 +143,9 @@ public final class TaskReplays implements TransactionalState {
                         replay.record().key() != null && !pathOf(replay).gates().isEmpty())
                 .toList();
         rows.forEach(row -> isOvertaken.put(keyOf(row.input(), row.record()), false));
-        objections = rows.isEmpty() ? CompletableFuture.completedFuture(Map.of()) : feed.findObjectionsTo(rows);
+        objections = rows.isEmpty()
+                ? CompletableFuture.completedFuture(Map.of())
+                : feed.lookUp(log -> LaterRecords.objectionsTo(rows, log));
     }
 
     private RowPaths.Path pathOf(Replay replay) {
@@ -160,7 +164,9 @@ public final class TaskReplays implements TransactionalState {
         ReplayState outcome = path.gates().isEmpty() ? ReplayState.APPLIED : outcomeOfRow(replay, path);
         InputQueue input = requireNonNull(queues.get(replay.input()));
         if (outcome == ReplayState.APPLIED) {
-            apply(replay, input.source().forReplay(replay.record().offset()), processor);
+            nodes.without(
+                    filledSince(replay),
+                    () -> apply(replay, input.source().forReplay(replay.record().offset()), processor));
         } else if (outcome == ReplayState.SUPERSEDED && path.hasOtherUses()) {
             nodes.without(path.gates(), () -> apply(replay, input.node(), processor));
         }
@@ -171,6 +177,18 @@ public final class TaskReplays implements TransactionalState {
             throw new StreamsException("a replayed record cannot be noted in topic " + feed.topic.name(), refusal);
         }
         outcomes.add(outcome);
+    }
+
+    /** Returns the aggregations that are newer than an update of their table. They began with rows that included it. */
+    private Set<String> filledSince(Replay update) {
+        if (update.aggregations().isEmpty()) {
+            return Set.of();
+        }
+        List<String> meant = Splitter.on(',').splitToList(update.aggregations());
+        return Maps.filterValues(
+                        feed.paths().aggregationsOf(requireNonNull(sources.get(update.input()))),
+                        store -> !meant.contains(store))
+                .keySet();
     }
 
     private ReplayState outcomeOfRow(Replay replay, RowPaths.Path path) {

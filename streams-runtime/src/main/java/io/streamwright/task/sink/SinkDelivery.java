@@ -22,6 +22,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -246,7 +247,8 @@ public final class SinkDelivery implements OperatorWork {
     }
 
     private Entry read(RawInput raw) {
-        Headers headers = new RecordHeaders(raw.headers()).remove(FormerTopic.HEADER);
+        Headers headers =
+                new RecordHeaders(raw.headers()).remove(FormerTopic.HEADER).remove(ReplayedRows.HEADER);
         String sink = topic.name();
         try {
             if (topic.isShared()) {
@@ -336,13 +338,34 @@ public final class SinkDelivery implements OperatorWork {
     private void writeBatch() {
         List<Entry> batch = unwritten.nextBatch();
         checkRemovedSinks(batch);
+        List<RawInput> replayed = batch.stream()
+                .map(Entry::raw)
+                .filter(raw -> raw.key() != null && ReplayedRows.isMarked(raw.headers()))
+                .toList();
+        if (replayed.isEmpty()) {
+            write(batch, Set.of());
+        } else {
+            await(task.findOutdated(replayed), outdated -> write(batch, outdated));
+        }
+    }
+
+    private void write(List<Entry> batch, Set<Long> outdated) {
+        if (!outdated.isEmpty()) {
+            LOG.warn(
+                    "sink {} leaves out replayed rows of {} that follow newer ones: offsets={}",
+                    topic.name(),
+                    partition,
+                    outdated);
+        }
         RawInput last = batch.isEmpty() ? lastSettled : Iterables.getLast(batch).raw();
         // Past the markers and aborted records too, if no record waits behind them.
         long nextOffset = batch.size() == unwritten.size()
                 ? queue.consumedOffset()
                 : requireNonNull(last).offset() + 1;
-        List<Entry> toWrite =
-                batch.stream().filter(entry -> entry.record() != null).toList();
+        List<Entry> toWrite = batch.stream()
+                .filter(entry ->
+                        entry.record() != null && !outdated.contains(entry.raw().offset()))
+                .toList();
         checkIntervalMs = batch.isEmpty() ? Math.min(MAX_CHECK_INTERVAL_MS, 2 * checkIntervalMs) : FIRST_CHECK_MS;
         await(
                 session.write(

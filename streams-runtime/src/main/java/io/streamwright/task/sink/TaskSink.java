@@ -9,10 +9,14 @@ import io.streamwright.task.input.OffsetKeeper;
 import io.streamwright.task.input.SavedTimes;
 import io.streamwright.task.input.TaskInputs;
 import io.streamwright.task.rollback.TransactionalState;
+import io.streamwright.topology.RawInput;
 import io.streamwright.topology.SinkDefinition;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -29,6 +33,7 @@ public final class TaskSink implements TransactionalState, OffsetKeeper {
 
     private final TaskInputs inputs;
     private final Runnable requestCommit;
+    private final ReplayedRows.Searches searches;
     private final Retention retention;
     private final Mirrors mirrors;
     private final SkippedRecords skipped = new SkippedRecords();
@@ -44,7 +49,13 @@ public final class TaskSink implements TransactionalState, OffsetKeeper {
     private boolean awaitsSealedCommit;
     private boolean sealedWhileStalled;
 
-    public TaskSink(TaskInputs inputs, Runnable requestCommit, Map<String, Object> configs, LongSupplier wallClockMs) {
+    public TaskSink(
+            TaskInputs inputs,
+            Runnable requestCommit,
+            Map<String, Object> configs,
+            LongSupplier wallClockMs,
+            ReplayedRows.Searches searches) {
+        this.searches = searches;
         this.inputs = inputs;
         this.requestCommit = requestCommit;
         this.mirrors = new Mirrors(inputs, requestCommit);
@@ -115,6 +126,10 @@ public final class TaskSink implements TransactionalState, OffsetKeeper {
 
     Optional<FormerTopic> former() {
         return former;
+    }
+
+    CompletableFuture<Set<Long>> findOutdated(List<RawInput> copies) {
+        return searches.start(log -> ReplayedRows.outdated(copies, log));
     }
 
     Retention retention() {

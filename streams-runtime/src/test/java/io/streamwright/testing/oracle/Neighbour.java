@@ -90,11 +90,13 @@ final class Neighbour {
         settings.put(StreamsConfig.DEFAULT_VALUE_SERDE_CLASS_CONFIG, Serdes.LongSerde.class);
         settings.put(StreamsConfig.DSL_STORE_SUPPLIERS_CLASS_CONFIG, InMemoryDslStoreSuppliers.class);
         try (var driver = new TopologyTestDriver(builder.build(), settings)) {
+            driver.commitByHand();
             for (Map.Entry<String, LogRecord> next : consumed) {
                 LogRecord record = next.getValue();
                 driver.createInputTopic(next.getKey(), new ByteArraySerializer(), new ByteArraySerializer())
                         .pipeInput(record.key(), record.value(), record.timestamp());
             }
+            driver.commit();
         }
         return output;
     }
