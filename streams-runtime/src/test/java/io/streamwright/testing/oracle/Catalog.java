@@ -15,9 +15,11 @@ import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.Stores;
 import io.streamwright.testing.TestRecord;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
@@ -45,8 +47,16 @@ final class Catalog {
     /** Adds the tables to a topology, and passes their updates to {@code output} with their names. */
     static void addTo(
             StreamsBuilder builder, BooleanSupplier isFixed, BiConsumer<String, KStream<String, Long>> output) {
+        // A store that is loaded from its topic waits for a row that was accepted once, so the bug must not return for
+        // it.
+        Set<Object> accepted = new HashSet<>();
         TimestampExtractor picky = (record, partitionTime) -> {
-            checkState(isFixed.getAsBoolean() || !failsInItsTable((Long) record.value()), "a planted failure");
+            checkState(
+                    isFixed.getAsBoolean()
+                            || accepted.contains(record.value())
+                            || !failsInItsTable((Long) record.value()),
+                    "a planted failure");
+            accepted.add(record.value());
             return record.timestamp();
         };
         KTable<String, Long> table = builder.table(PRICES, Consumed.with(picky), inMemory(PRICES));
