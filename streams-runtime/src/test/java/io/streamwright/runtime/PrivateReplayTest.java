@@ -257,6 +257,23 @@ final class PrivateReplayTest {
         assertThat(rowsOn("active")).isEmpty();
     }
 
+    @Test
+    void tableHasRowsThatItsTopicHasDeleted_replayCostsNoDiskThem() throws InterruptedException {
+        settings.putAll(Map.of("errors.skip.scope", "step", "topology.optimization", "all"));
+        builder.<String, String>stream("in")
+                .leftJoin(builder.<String, String>table("rows", Consumed.with(null, picky)), (event, row) -> row)
+                .to("out");
+        harness.write("rows", "ann", "1", "bob", "bad");
+        rowsOn("old");
+        rowsOn("active");
+        harness.log().topics().deleteRecordsBefore(Map.of(new TopicPartition("rows", 0), 1L));
+
+        assertThat(fixAndReplay()).isOne();
+        rowsOn("active");
+
+        assertThat(rowsOn("old")).containsEntry("ann", "1");
+    }
+
     private Map<String, String> rowsOn(String disk) throws InterruptedException {
         settings.put("state.dir", directory.resolve(disk).toString());
         harness.write("in", "ann", "?", "bob", "?", "cat", "?");

@@ -51,6 +51,7 @@ final class ReplicaVerifier {
     private final Clock clock;
     private Phase phase = Phase.RESUMING;
     private boolean isCaughtUp;
+    private boolean hasWarnedOfReplays;
     /**
      * The changelog end offsets that the store must reach before it is next recorded as up to date; null once it has
      * reached them.
@@ -163,11 +164,22 @@ final class ReplicaVerifier {
 
     private Optional<Divergence> revised(ChangelogBounds bounds) {
         long own = replica.checkpoint().map(Checkpoint::revision).orElse(0L);
-        return replica.revisionAt(bounds.committed()).orElse(own) == own
-                ? Optional.empty()
-                : Optional.of(new Divergence(
-                        Kind.OUTDATED,
-                        "skipped records of topic " + topic + " were replayed, or their replay was undone"));
+        long expected = replica.revisionAt(bounds.committed()).orElse(own);
+        if (expected == own) {
+            return Optional.empty();
+        }
+        String reason = "skipped records of topic " + topic + " were replayed, or their replay was undone";
+        if (!hasRowsThatItsTopicLacks(bounds)) {
+            return Optional.of(new Divergence(Kind.OUTDATED, reason));
+        }
+        if (!hasWarnedOfReplays) {
+            hasWarnedOfReplays = true;
+            LOG.warn(
+                    "store {} is not rebuilt, which would lose the rows that its topic has deleted, although {}. Write those records to the topic again",
+                    replica.name(),
+                    reason);
+        }
+        return Optional.empty();
     }
 
     /** A doubt about a source topic must not cost its store the rows that retention has deleted. */

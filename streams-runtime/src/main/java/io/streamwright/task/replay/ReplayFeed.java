@@ -42,15 +42,12 @@ public final class ReplayFeed {
     private static final int BATCH_RECORDS = 10_000;
     private static final int BATCH_BYTES = 4 << 20;
     private static final long INTERVAL_MS = 500;
-
-    /** For an application that has no topic for dead letters, or whose last lookup was denied. */
-    private static final long RARE_INTERVAL_MS = 30_000;
+    private static final long DENIED_INTERVAL_MS = 30_000;
 
     final ReplayTopic topic;
     private final LogClient log;
     private final Executor background;
     private final Supplier<RowPaths> paths;
-    private final boolean expectsReplays;
     private final Map<Runnable, Set<TopicPartition>> subscribers = new ConcurrentHashMap<>();
 
     /** When the next lookup is due; {@link Long#MAX_VALUE} while one runs. */
@@ -78,8 +75,6 @@ public final class ReplayFeed {
         this.log = log;
         this.background = background;
         this.paths = Suppliers.memoize(() -> new RowPaths(topology));
-        this.expectsReplays = config.deadLetterQueueTopic() != null
-                || config.getString(StreamsConfig.LATE_RECORDS_TOPIC_CONFIG) != null;
     }
 
     public RowPaths paths() {
@@ -122,7 +117,7 @@ public final class ReplayFeed {
                         | IllegalStateException failure) { // also that of a log which is closed meanwhile
                     LOG.debug("topic {} is looked up again later", topic.name(), failure);
                 } finally {
-                    dueMs.set(nowMs + (expectsReplays && !isDenied ? INTERVAL_MS : RARE_INTERVAL_MS));
+                    dueMs.set(nowMs + (isDenied ? DENIED_INTERVAL_MS : INTERVAL_MS));
                 }
             });
         }
@@ -149,7 +144,9 @@ public final class ReplayFeed {
             }
             isDenied = false;
         } catch (AuthorizationException denied) {
-            if (!isDenied && (expectsReplays || endOffset > 0)) {
+            if (!isDenied && endOffset > 0) {
+                LOG.warn("replayed records wait until the application has READ and WRITE on topic {}", topic.name());
+            } else if (!isDenied) {
                 LOG.info("dead letters cannot be replayed without READ and WRITE on topic {}", topic.name());
             }
             isDenied = true;
