@@ -1,6 +1,7 @@
 package io.streamwright.cli;
 
 import io.streamwright.StreamsConfig;
+import io.streamwright.cli.launch.StandardStreams;
 import io.streamwright.drain.ApplicationDrain;
 import java.time.Duration;
 import java.util.Optional;
