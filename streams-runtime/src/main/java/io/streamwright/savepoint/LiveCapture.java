@@ -50,8 +50,11 @@ final class LiveCapture {
     /** The time between the first two pauses. It doubles, so that all tries outlast a failover. */
     private static final long BACKOFF_MS = 1_000;
 
-    /** How long a pause waits for the last commits. */
+    /** How long the first pause waits for the last commits. It doubles, since they take longer on an overloaded cluster. */
     private static final long SETTLING_MS = 1_000;
+
+    /** Leaves time for both readings before the instances go on by themselves. */
+    private static final long MAX_SETTLING_MS = Requests.PAUSE_MS - SETTLING_MS;
 
     /** However slow the log is, a pause lasts for this many readings. */
     private static final int MIN_READINGS = 3;
@@ -196,8 +199,9 @@ final class LiveCapture {
         String obstacle = "";
         for (int pauses = 0; pauses < (mayWrite() ? MAX_PAUSES : 1); pauses++) {
             copy.assign(layout.internal());
+            long settlingMs = Math.min(SETTLING_MS << pauses, MAX_SETTLING_MS);
             Optional<Found> found =
-                    follow(pauses == 0 ? 0 : BACKOFF_MS << (pauses - 1)).or(this::cutInPause);
+                    follow(pauses == 0 ? 0 : BACKOFF_MS << (pauses - 1)).or(() -> cutInPause(settlingMs));
             Layout before = layout;
             layout = readLayout();
             if (found.isPresent() && layout.isSame(before)) {
@@ -239,13 +243,13 @@ final class LiveCapture {
         }
     }
 
-    private Optional<Found> cutInPause() {
+    private Optional<Found> cutInPause(long settlingMs) {
         ask(Stage.PAUSED);
         long startMs = time.monotonicMs();
         readings.clear();
         Optional<Found> found = Optional.empty();
         while (found.filter(this::hasAllOutputs).isEmpty()
-                && (readings.size() < MIN_READINGS || time.monotonicMs() - startMs < SETTLING_MS)) {
+                && (readings.size() < MIN_READINGS || time.monotonicMs() - startMs < settlingMs)) {
             time.sleepMs(PAUSED_POLL_MS);
             found = tryCut(startMs + Requests.PAUSE_MS);
         }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.base.Stopwatch;
 import com.google.common.collect.Lists;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
@@ -39,6 +40,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import org.apache.kafka.common.errors.UnstableOffsetCommitException;
 import org.apache.kafka.common.serialization.Serdes;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -85,6 +87,24 @@ final class LiveSavepointTest {
 
         assertThat(progress).anyMatch(line -> line.startsWith("paused the application"));
         assertThat(harness.read("out")).last().asString().startsWith("x=" + (written + 1) + "@");
+    }
+
+    @Test
+    void commitsOutlastTheFirstPause_aLongerOneFindsTheCut() throws InterruptedException {
+        try (StreamsApp app = start(counts())) {
+            Stopwatch pause = Stopwatch.createStarted();
+            Savepoints tool = tool((method, arguments, call) -> {
+                if (!isPaused(app)) {
+                    pause.reset().start();
+                }
+                if (method.equals("committedOffsets") && pause.elapsed().toMillis() < 1_500) {
+                    throw new UnstableOffsetCommitException("the last commit is slow");
+                }
+                return call.get();
+            });
+
+            assertThat(tool.create(directory.resolve("saved")).storeNames()).isNotEmpty();
+        }
     }
 
     @Test
