@@ -133,6 +133,6 @@ public final class ApplicationDrain {
         if (provider.isEmpty()) {
             StoppedApplication.requireLog(settings, participle);
         }
-        return StoppedApplication.open(settings, provider.isPresent() ? provider.get()::open : Logs::open);
+        return StoppedApplication.openEvenIfRunning(settings, provider.orElseGet(Logs::installed));
     }
 }

@@ -88,7 +88,8 @@ public final class Savepoints {
             StoppedApplication.requireLog(settings, "saved");
         }
         try (var draft = new DraftDirectory(directory);
-                StoppedApplication application = open(settings.bootstrapServers())) {
+                StoppedApplication application =
+                        StoppedApplication.openEvenIfRunning(settings, provider.orElseGet(Logs::installed))) {
             application.requireKnown(settings.bootstrapServers(), "saved");
             try (GroupMembership membership = application.joinIfStopped()) {
                 Manifest manifest =

@@ -1,6 +1,7 @@
 package io.streamwright.reset.stopped;
 
 import com.google.common.base.Strings;
+import com.google.common.collect.Maps;
 import com.google.common.collect.Multimap;
 import com.google.common.collect.Sets;
 import com.google.common.collect.TreeMultimap;
@@ -8,6 +9,7 @@ import io.streamwright.StreamsConfig;
 import io.streamwright.log.CommitResult;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogClient;
+import io.streamwright.log.LogProvider;
 import io.streamwright.log.Logs;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.WriterOptions;
@@ -69,6 +71,18 @@ public record StoppedApplication(String id, LogClient log) implements AutoClosea
         return new StoppedApplication(
                 settings.getString(StreamsConfig.APPLICATION_ID_CONFIG),
                 logs.apply(settings.bootstrapServers(), clients));
+    }
+
+    /** Like {@link #open}, but reaches an embedded log through the application's process if that has it open. */
+    public static StoppedApplication openEvenIfRunning(StreamsConfig settings, LogProvider logs) {
+        return open(settings, (address, clients) -> {
+            try {
+                return logs.open(address, clients);
+            } catch (LogInUseException running) { // a client with an application id claims the directory
+                return logs.open(
+                        address, Maps.filterKeys(clients, name -> !name.equals(StreamsConfig.APPLICATION_ID_CONFIG)));
+            }
+        });
     }
 
     /** Guards against a mistyped id. */
