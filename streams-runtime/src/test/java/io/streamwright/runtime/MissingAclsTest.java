@@ -34,10 +34,12 @@ import io.streamwright.log.simulated.RestrictedLog;
 import io.streamwright.replay.DeadLetterQueue;
 import io.streamwright.reset.ApplicationReset;
 import io.streamwright.reset.StartingPoint;
+import io.streamwright.runtime.deployment.DeploymentTopic;
 import io.streamwright.savepoint.Rescaling;
 import io.streamwright.savepoint.RestoreOptions;
 import io.streamwright.savepoint.Savepoint;
 import io.streamwright.savepoint.Savepoints;
+import io.streamwright.task.replay.ReplayTopic;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -267,6 +269,19 @@ final class MissingAclsTest {
                     checkNamed("application", refusal);
                 }
                 addOneAndCheck(administrator());
+                // The ACLs of a topic cannot be read before it exists.
+                String replays = new ReplayTopic(id).name();
+                if (missing.filter(acl -> acl.pattern().name().equals(replays)
+                                && acl.entry().operation() != CREATE)
+                        .isPresent()) {
+                    harness.log()
+                            .topics()
+                            .create(new TopicSpec(
+                                    replays,
+                                    1,
+                                    DeploymentTopic.specFor(id, TopicPolicy.SETTINGS)
+                                            .config()));
+                }
                 playCommands();
                 assertThat(faults).isEmpty();
             }
