@@ -10,7 +10,6 @@ import io.streamwright.Strictness;
 import io.streamwright.Topology;
 import io.streamwright.errors.TopologyException;
 import io.streamwright.state.SpecifiedStoreBuilder;
-import io.streamwright.store.TaskStore;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.DefaultSerdesAware;
 import io.streamwright.topology.SinkNode;
@@ -54,15 +53,6 @@ final class TopologyCheck {
         if (!settings.task().time().watermarks()) {
             blueprint.subTopologies().forEach(TopologyCheck::refuseLoadingBehindRepartition);
         }
-        if (settings.task().skipsWholeRecords()) {
-            for (StoreNode store : blueprint.stores().values()) {
-                refuseLossAtRewinds(store, blueprint);
-                store.restoredThrough()
-                        .ifPresent(keeper -> blueprint
-                                .subTopologies()
-                                .forEach(part -> refuseOtherSteps(store, part.keeping(keeper), part)));
-            }
-        }
         Serde<?> keySerde = settings.keySerde().get();
         Serde<?> valueSerde = settings.valueSerde().get();
 
@@ -93,33 +83,6 @@ final class TopologyCheck {
                             + ". Name them where the topology reads, writes, groups or stores (Consumed.with,"
                             + " Produced.with, Grouped.with, Materialized.with, StreamJoined.with, Repartitioned.with,"
                             + " which writeTo takes too), or set default.key.serde and default.value.serde"));
-        }
-    }
-
-    private static void refuseLossAtRewinds(StoreNode store, Blueprint blueprint) {
-        if (TaskStore.isUserDefined(store.builder())
-                && !store.builder().loggingEnabled()
-                && store.sourceAsChangelog().isEmpty()
-                && blueprint.subTopologies().stream()
-                        .anyMatch(part -> part.stores().contains(store.name()))) {
-            throw new TopologyException(
-                    "store " + store.name() + " is user-defined and has no changelog, so it could lose its"
-                            + " rows whenever errors.skip.scope=record rewinds its task. Enable its logging, use a built-in"
-                            + " store, or keep errors.skip.scope=step");
-        }
-    }
-
-    /** A restore runs only the nodes that feed a store, so it could not find all records that failed in another node. */
-    private static void refuseOtherSteps(StoreNode store, SubTopology feed, SubTopology part) {
-        List<String> feeding = feed.nodes().stream().map(TopologyNode::name).toList();
-        for (TopologyNode node : part.nodes()) {
-            if (!feeding.contains(node.name()) && node.parents().stream().anyMatch(feeding::contains)) {
-                throw new TopologyException("store " + store.name() + " is restored from its source topic, so with"
-                        + " errors.skip.scope=record a record that fails in " + part.label(node.name())
-                        + " could come back as a row. Give the store a changelog: pass that setting to StreamsBuilder.build"
-                        + " as well, or replace addReadOnlyStateStore with addStateStore. An application that has run must"
-                        + " then be reset. Otherwise keep errors.skip.scope=step");
-            }
         }
     }
 

@@ -42,6 +42,7 @@ final class OpenIterators {
     private final SampledTimer durations = new SampledTimer();
 
     private long oldestOpenedMs = Long.MAX_VALUE;
+    private long opened;
     private boolean anyLeaked;
     private long warnsFrom = FIRST_WARNING;
 
@@ -52,6 +53,7 @@ final class OpenIterators {
     void add(MergedIterator iterator) {
         boolean noted = anyLeaked || openedAt.size() >= NOTED_FROM;
         iterator.timerStart = durations.start();
+        opened++;
         open.add(iterator);
         openedAt.add(noted ? IteratorCallSite.find() : NOT_NOTED);
     }
@@ -65,6 +67,11 @@ final class OpenIterators {
 
     void forEach(Consumer<MergedIterator> action) {
         open.forEach(action);
+    }
+
+    /** Returns how many were ever opened. */
+    long opened() {
+        return opened;
     }
 
     int count() {

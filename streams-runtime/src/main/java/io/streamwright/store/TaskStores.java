@@ -492,6 +492,12 @@ public final class TaskStores implements AutoCloseable {
         return false;
     }
 
+    /** Returns how many iterators processors have opened on a store so far; 0 for a custom store. */
+    public long scansOf(String name) {
+        OpenStore store = stores.get(name);
+        return store == null ? 0 : store.bytes().iterators().opened();
+    }
+
     /** Returns the number of iterators that processors and queries have open. */
     public int openIterators() {
         int open = view.openIterators();

@@ -24,7 +24,7 @@ final class StoreFeeds {
                     definition.subTopology().keeping(keeper),
                     context,
                     settings.handlers(),
-                    settings.skipsWholeRecords(),
+                    new SkipScope(definition, settings).isWholeRecord(),
                     settings.defaultExtractor(),
                     definition.samples());
             feeds.add(feed);

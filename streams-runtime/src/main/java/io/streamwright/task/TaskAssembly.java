@@ -132,7 +132,9 @@ public record TaskAssembly(
                 .map(source -> instance.replays().paths().describe(source, SinkTopic.sinkIn(headers)))
                 .orElse(Map.of()));
         var faults = new RecordFaults(handlers, output, deadLetters);
-        faults.skipWholeRecords(settings.skipsWholeRecords());
+        var scope = new SkipScope(definition, settings);
+        scope.warnIfNarrowed();
+        faults.skipWholeRecords(scope.isWholeRecord());
         return faults;
     }
 

@@ -428,11 +428,13 @@ final class OutageWhileLoadingTest extends GlobalStoresFixture {
     }
 
     @Test
-    void wholeRecordsWithAStepBehindATableWithoutChangelog_areRefused() {
+    void wholeRecordsWithAStepBehindATableWithoutChangelog_skipOnlyThatStep() {
         scope = StreamsConfig.ERRORS_SKIP_SCOPE_RECORD;
+        try (TopologyTestDriver driver = start(tableBeforeAFailingStep(optimizing()))) {
+            addRow(driver, "a", Step.PROCESSOR.name());
 
-        assertThatThrownBy(() -> start(tableBeforeAFailingStep(optimizing())))
-                .hasMessageContainingAll("store kept is restored from its source topic", "StreamsBuilder.build");
+            assertRestoredDespite(0, driver);
+        }
     }
 
     @Test

@@ -120,7 +120,7 @@ final class StoreCompatibility {
                         : "it was restored from topic " + before.topic() + " and would now be restored from "
                                 + now.topic()
                                 + ", which lacks its rows. Revert the change of topology.optimization or of the table's definition."
-                                + " errors.skip.scope=record also gives source tables changelogs of their own");
+                                + " errors.skip.scope=record also gives source tables changelogs of their own, if it is passed to StreamsBuilder.build");
     }
 
     /** Returns whether a source topic still has all records from which the store was built. */

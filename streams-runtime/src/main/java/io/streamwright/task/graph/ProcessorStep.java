@@ -109,6 +109,7 @@ final class ProcessorStep extends GraphNode {
             created = (Processor<@Nullable Object, @Nullable Object, Object, Object>) instance;
         }
         running = created;
+        long scansBefore = scans();
         try {
             created.init(context);
         } catch (Throwable e) {
@@ -121,12 +122,19 @@ final class ProcessorStep extends GraphNode {
             }
             throw e;
         }
+        if (scans() > scansBefore) {
+            task.punctuations().expectRebuildBy(this);
+        }
         holder = instance instanceof EmitOnCommit emitter ? emitter : null;
         boolean emitsOnCommit = holder != null || !decorated.isEmpty();
         holdsRecords = emitsOnCommit || (time().isBuiltIn() && !stores().isEmpty());
         hasUnseenWrites =
                 (emitsOnCommit && !time().isBuiltIn()) || stores().stream().anyMatch(task.stores()::isCustom);
         task.cursor().moveTo(null);
+    }
+
+    private long scans() {
+        return stores().stream().mapToLong(task.stores()::scansOf).sum();
     }
 
     private Object newInstance(Supplier<?> supplier) {

@@ -59,6 +59,11 @@ public final class Punctuations implements TransactionalState {
     /** The schedules that the processors' {@code init} methods have made so far. Null at other times. */
     private @Nullable List<Schedule> initial;
 
+    /** The running schedules that the next {@code init} cannot make again. */
+    private final Set<Schedule> irreplaceable = new HashSet<>();
+
+    private final Set<GraphNode> rebuilding = new HashSet<>();
+
     private long scheduled;
     private long steps;
 
@@ -82,12 +87,15 @@ public final class Punctuations implements TransactionalState {
         timetable(type).add(schedule);
         if (initial != null) {
             initial.add(schedule);
+        } else if (!rebuilding.contains(node)) {
+            irreplaceable.add(schedule);
         }
         Series similar = series.get(cadence);
         if (similar != null && similar.punctuators.contains(punctuator.getClass())) {
             end(similar);
         }
         return () -> {
+            irreplaceable.remove(schedule);
             if (timetable(type).remove(schedule) && schedule.series != null) {
                 end(schedule.series);
             }
@@ -111,6 +119,16 @@ public final class Punctuations implements TransactionalState {
     void cancelAll(GraphNode node) {
         streamTime.removeAll(node);
         wallClock.removeAll(node);
+        irreplaceable.removeIf(schedule -> schedule.cadence.node.equals(node));
+    }
+
+    /** Notes that a processor's {@code init} scans a store, from which it can rebuild the schedules that it makes later. */
+    void expectRebuildBy(GraphNode node) {
+        rebuilding.add(node);
+    }
+
+    boolean wouldSurviveRewind() {
+        return irreplaceable.isEmpty();
     }
 
     /** Returns whether a stream-time punctuation is due. Called for every record, so it costs only one comparison. */

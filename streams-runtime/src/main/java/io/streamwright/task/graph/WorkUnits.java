@@ -10,6 +10,8 @@ import io.streamwright.transaction.LogCallFailedException;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs a task's units of work: input records, results of calls, timers, and results that an operator has held back. The last
@@ -18,13 +20,17 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Invariant with {@code errors.skip.scope=record}: no transaction commits an effect of a skipped unit.</b> If the unit
  * has had none, only its advance of time is undone. Otherwise the task rewinds, and leaves the unit out when it comes again.
  * So no operator needs an undo of its own. {@link Cursor#effects} says what counts as an effect. A result that
- * {@linkplain Setbacks#canUndoResults never comes again} cannot be left out, so only its failing step is skipped.
+ * {@linkplain Setbacks#canUndoResults never comes again} cannot be left out, so only its failing step is skipped. The same
+ * holds for any unit while a rewind would lose the punctuations that earlier units have scheduled.
  *
  * <p>Confined to the task's thread.
  */
 public final class WorkUnits {
+    private static final Logger LOG = LoggerFactory.getLogger(WorkUnits.class);
+
     private final TaskContext task;
     private final RecordFaults faults;
+    private boolean hasWarned;
 
     public WorkUnits(TaskContext task, RecordFaults faults) {
         this.task = task;
@@ -34,17 +40,27 @@ public final class WorkUnits {
     /**
      * Runs a unit, and returns false if it was skipped whole.
      *
-     * @param isWhole whether a skip ends the unit, and not only the failing step
+     * @param wantsWhole whether a skip should end the unit, and not only the failing step
      */
-    public boolean run(Supplier<Object> id, EarlierEffects earlier, boolean isWhole, Runnable work) {
+    public boolean run(Supplier<Object> id, EarlierEffects earlier, boolean wantsWhole, Runnable work) {
+        boolean isWhole = wantsWhole && task.punctuations().wouldSurviveRewind();
         long effectsBefore = task.cursor().effects();
         if (isWhole) {
             task.clocks().mark();
             task.time().markClosings();
         }
         List<Skip> skips = attempt(id, isWhole, work);
-        return skips.isEmpty()
-                || settle(id, skips, earlier, isWhole, task.cursor().effects() != effectsBefore);
+        if (skips.isEmpty()) {
+            return true;
+        }
+        if (wantsWhole && !isWhole && !hasWarned) {
+            hasWarned = true;
+            LOG.warn(
+                    "task {} skips only the failing step, because a rewind would lose punctuations that were scheduled"
+                            + " outside init. Schedule them in init, or use timers (logged once)",
+                    task.environment().taskId());
+        }
+        return settle(id, skips, earlier, isWhole, task.cursor().effects() != effectsBefore);
     }
 
     private List<Skip> attempt(Supplier<Object> id, boolean isWhole, Runnable work) {

@@ -22,13 +22,17 @@ import io.streamwright.kstream.Suppressed;
 import io.streamwright.kstream.TimeWindows;
 import io.streamwright.kstream.Windowed;
 import io.streamwright.kstream.WindowedSerdes;
+import io.streamwright.processor.Cancellable;
+import io.streamwright.processor.PunctuationType;
 import io.streamwright.processor.api.ContextualProcessor;
+import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.Record;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.StoreBuilder;
 import io.streamwright.state.Stores;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -41,6 +45,7 @@ import org.apache.kafka.common.utils.Bytes;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What is skipped changes nothing for the records and results around it. */
 class NeighborsOfSkipsTest {
@@ -239,7 +244,7 @@ class NeighborsOfSkipsTest {
     }
 
     @Test
-    void userDefinedStoreHasNoChangelog_isRefused() {
+    void userDefinedStoreHasNoChangelog_onlyTheStepIsSkipped() {
         StoreBuilder<?> unlogged = Stores.keyValueStoreBuilder(
                         Stores.inMemoryKeyValueStore("own"), Serdes.String(), Serdes.String())
                 .withLoggingDisabled();
@@ -247,9 +252,35 @@ class NeighborsOfSkipsTest {
                 StoreBuilder.class, (proxy, method, arguments) -> method.invoke(unlogged, arguments));
         builder.addStateStore(own);
         in.process(() -> record -> runs.incrementAndGet(), "own");
+        in.foreach((key, value) -> failIf(key.equals("bob")));
 
-        assertThatThrownBy(() -> new SkippingApp(builder, "record"))
-                .hasMessageContaining("store own is user-defined and has no changelog");
+        try (var app = new SkippingApp(builder, "record")) {
+            app.pipe("ann=1", "bob=2");
+
+            assertThat(app.deadLetters()).containsExactly("bob=2 input kept in");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void punctuationWasScheduledByAnEarlierRecord_survivesTheSkip(boolean isRebuiltInInit) {
+        builder.addStateStore(
+                Stores.keyValueStoreBuilder(Stores.inMemoryKeyValueStore("due"), Serdes.String(), Serdes.String()));
+        in.to("copy");
+        in.peek((key, value) -> failIf(key.equals("bob")))
+                .process(() -> new Reminders(isRebuiltInInit), "due")
+                .to("out");
+
+        try (var app = new SkippingApp(builder, "record")) {
+            app.pipe("ann=1", "bob=2");
+            app.driver.advanceWallClockTime(ofSeconds(1));
+            app.pipe("bob=3");
+
+            assertThat(app.read("out")).containsExactly("ann=due");
+            assertThat(app.deadLetters())
+                    .containsExactly(
+                            isRebuiltInInit ? "bob=2 input none in" : "bob=2 input kept in", "bob=3 input none in");
+        }
     }
 
     private List<String> outputWithOneDeadLetter(String... input) {
@@ -274,5 +305,39 @@ class NeighborsOfSkipsTest {
     private static void failAfterOutput(KStream<String, String> stream) {
         stream.to("out");
         stream.foreach((key, value) -> failIf(value.startsWith("bad")));
+    }
+
+    private static final class Reminders extends ContextualProcessor<String, String, String, String> {
+        private final boolean rebuilds;
+        private final Map<String, Cancellable> schedules = new HashMap<>();
+        private KeyValueStore<String, String> due;
+
+        Reminders(boolean rebuilds) {
+            this.rebuilds = rebuilds;
+        }
+
+        @Override
+        public void init(ProcessorContext<String, String> context) {
+            super.init(context);
+            due = context.getStateStore("due");
+            if (rebuilds) {
+                try (var rows = due.all()) {
+                    rows.forEachRemaining(row -> schedule(row.key));
+                }
+            }
+        }
+
+        @Override
+        public void process(Record<String, String> record) {
+            due.put(record.key(), "due");
+            schedule(record.key());
+        }
+
+        private void schedule(String key) {
+            schedules.put(key, context().schedule(ofSeconds(1), PunctuationType.WALL_CLOCK_TIME, nowMs -> {
+                schedules.remove(key).cancel();
+                context().forward(new Record<>(key, due.delete(key), nowMs));
+            }));
+        }
     }
 }
