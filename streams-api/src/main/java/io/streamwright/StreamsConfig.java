@@ -284,8 +284,8 @@ public class StreamsConfig extends AbstractConfig {
     public static final String STRICT_CONFIG = "streamwright.strict";
 
     /**
-     * Stores with which the application may start although the topology has changed in a way that is incompatible with
-     * their existing state. Their results may be incomplete. List of store names; default: none.
+     * The changes with which the application may start although they are incompatible with its existing state. Results
+     * may be incomplete. List of the names that refusals give, such as {@code values:totals}; default: none.
      */
     public static final String DEPLOYMENT_ACCEPTED_CHANGES_CONFIG = "deployment.accepted.changes";
 

@@ -40,7 +40,7 @@ final class TopologySettings {
                     StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG,
                     Values.defaultsTo(List.of(), Rule.any("names of stores, sinks and topics")),
                     LOW,
-                    "Stores, sinks and former repartition topics for which an incompatible change is accepted."),
+                    "The incompatible changes that are accepted, by the names that their refusals give."),
             new Setting(
                     StreamsConfig.PROCESSOR_WRAPPER_CLASS_CONFIG,
                     Values.optionalClass(ProcessorWrapper.class, "Leave it out to leave processors as they are."),

@@ -305,7 +305,7 @@ final class FillTest {
         run(app -> app.events().to("old"));
 
         assertRefused(second, "store seen", "processed without it", "Rename it");
-        run(second, "deployment.accepted.changes", "seen");
+        run(second, "deployment.accepted.changes", "outdated:seen");
     }
 
     @Test

@@ -173,7 +173,7 @@ final class PendingWorkDeploymentTest {
 
         assertRefused(topology(), "store reminders: it holds timers");
 
-        harness.runToEnd(topology(), StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG, "reminders");
+        harness.runToEnd(topology(), StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG, "pending:reminders");
         harness.runToEnd(topology());
     }
 

@@ -147,7 +147,8 @@ final class RegistrySerdesTest {
     @Test
     void changeOfKeysWasAccepted_staysAccepted_andTheNextStops() throws InterruptedException {
         harness.runToEnd(sum(keys("v1", Style.BY_SCHEMA)));
-        harness.runToEnd(sum(keys("v2", Style.BY_SCHEMA)), StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG, "totals");
+        harness.runToEnd(
+                sum(keys("v2", Style.BY_SCHEMA)), StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG, "keys:totals");
         harness.write("in", "ann", "300");
         harness.runToEnd(sum(keys("v2", Style.BY_SCHEMA)));
         harness.write("in", "ann", "20");

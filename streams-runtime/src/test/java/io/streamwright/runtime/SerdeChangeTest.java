@@ -50,7 +50,9 @@ import java.util.List;
 import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
@@ -66,6 +68,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A store is deployed with other serdes than those that wrote it. */
 final class SerdeChangeTest {
@@ -296,6 +300,75 @@ final class SerdeChangeTest {
         failures.set(2);
 
         assertThat(warningsOf(totals, harness.settings())).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void keyServiceStaysDown_unchangedApplicationStarts(boolean namesTheRequest) throws InterruptedException {
+        var isDown = new AtomicBoolean();
+        var requests = new AtomicInteger();
+        var json = new JsonSerde<>(Total.class);
+        Deserializer<Total> decrypting = (topic, bytes) -> {
+            if (isDown.get()) {
+                throw new IllegalStateException("status 503 " + (namesTheRequest ? requests.incrementAndGet() : ""));
+            }
+            return json.deserializer().deserialize(topic, bytes);
+        };
+        Topology totals = sum(
+                Serdes.serdeFrom((topic, total) -> json.serializer().serialize(topic, total), decrypting),
+                Total::new,
+                Total::cents);
+        harness.runToEnd(totals);
+
+        isDown.set(true);
+
+        assertThat(warningsOf(totals, harness.settings()))
+                .singleElement()
+                .asString()
+                .contains("as in an outage");
+    }
+
+    @Test
+    void usersOwnSerdeThrowsForARenamedField_isRefused() throws InterruptedException {
+        harness.runToEnd(totals());
+        var json = new JsonSerde<>(Renamed.class, new ObjectMapper());
+        Serde<Renamed> own =
+                Serdes.serdeFrom((topic, total) -> json.serializer().serialize(topic, total), json.deserializer());
+
+        assertRefusedAfterWaiting(sum(own, Renamed::new, Renamed::totalCents), "cannot read the stored values");
+    }
+
+    @Test
+    void fieldIsRenamedWithTheUpgrade_isRefused() throws InterruptedException {
+        harness.runToEnd(totals());
+        UnchangedSerdesTest.forgetReadings(harness);
+
+        assertRefused(sum(new JsonSerde<>(Renamed.class), Renamed::new, Renamed::totalCents), "field cents");
+    }
+
+    @Test
+    void keyGainsAFieldWithTheUpgrade_isRefused() throws InterruptedException {
+        harness.runToEnd(windowsBy(new Total(1), Total.class));
+        UnchangedSerdesTest.forgetReadings(harness);
+
+        assertRefused(windowsBy(new Extended(1, null), Extended.class), "would not be found", "[keys:windows]");
+    }
+
+    @Test
+    void storeHasTwoChanges_eachHasItsName_andTheBareNameWarns() throws InterruptedException {
+        harness.runToEnd(totals());
+        harness.log().topics().growTo("in", 2);
+        harness.log().topics().growTo("app-totals-changelog", 2);
+        Topology renamed = sum(new JsonSerde<>(Renamed.class), Renamed::new, Renamed::totalCents);
+        Function<String, List<String>> accepting =
+                names -> warningsOf(renamed, harness.settings(StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG, names));
+
+        assertThatThrownBy(() -> accepting.apply("state:totals,keys:totals"))
+                .hasMessageContaining("[values:totals]")
+                .hasMessageNotContaining("[state:totals]");
+        assertThatThrownBy(() -> accepting.apply("values:totals")).hasMessageContaining("[state:totals]");
+        assertThat(accepting.apply("state:totals,values:totals")).noneMatch(line -> line.contains("every kind"));
+        assertThat(accepting.apply("totals")).anyMatch(line -> line.contains("every kind"));
     }
 
     @Test

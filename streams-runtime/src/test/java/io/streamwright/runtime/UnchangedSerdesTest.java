@@ -20,6 +20,7 @@ import io.streamwright.kstream.Produced;
 import io.streamwright.kstream.Repartitioned;
 import io.streamwright.processor.api.ContextualProcessor;
 import io.streamwright.processor.api.Record;
+import io.streamwright.runtime.deployment.DeploymentTopic;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.Stores;
 import io.streamwright.testing.LongRuns;
@@ -131,12 +132,23 @@ final class UnchangedSerdesTest {
                 callsBeforeOutage.set(random.nextBoolean() ? 0 : random.nextInt(40));
                 failingCalls.set(random.nextBoolean() ? 0 : random.nextInt(5));
                 harness.runToEnd(topology(keys, added), "dsl.store.suppliers.class", AppHarness.IN_MEMORY);
+                if (random.nextInt(3) == 0) {
+                    forgetReadings(harness);
+                }
             }
 
             Map<String, Long> sums = new HashMap<>();
             harness.read("out", Serdes.Long().deserializer()).forEach(sum -> sums.put(sum.key(), sum.value()));
             assertThat(sums).as("%s %s", keys, traits).isEqualTo(expected);
         }
+    }
+
+    /** Leaves the deployment record as release 43e9629b wrote it. */
+    static void forgetReadings(AppHarness harness) {
+        String topic = DeploymentTopic.nameFor("app");
+        harness.read(topic, TEXT.deserializer())
+                .forEach(
+                        store -> harness.write(topic, store.key(), store.value().replaceAll("note\\.reads=.*\n", "")));
     }
 
     /** Returns a key in hexadecimal. Many look like a schema id or like JSON. */

@@ -16,6 +16,7 @@ import io.streamwright.log.LogTopics;
 import io.streamwright.log.OutputPartitioner;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.loop.Clock;
+import io.streamwright.runtime.deployment.AcceptedChanges.Kind;
 import io.streamwright.store.KeyWatch;
 import io.streamwright.store.RowEdits;
 import io.streamwright.task.fill.Fill;
@@ -68,7 +69,7 @@ public final class DeploymentCheck {
     private final KeyPaths paths;
     private final RecordedTopics ownTopics;
     private final SortedMap<String, DeclaredStore> stores;
-    private final Set<String> acceptedChanges;
+    private final AcceptedChanges accepted;
     private final LogTopics topics;
     private final DeploymentTopic deploymentTopic;
     private final MergedInputsCheck mergedInputs;
@@ -96,7 +97,7 @@ public final class DeploymentCheck {
         this.ownTopics = RecordedTopics.of(topology, layout, config);
         this.paths = new KeyPaths(topology, layout, applicationId, OutputPartitioner.isCustom(config));
         this.stores = DeclaredStore.allOf(topology, layout, paths, applicationId);
-        this.acceptedChanges = Set.copyOf(config.getList(StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG));
+        this.accepted = AcceptedChanges.of(config);
         this.topics = log.topics();
         this.deploymentTopic = new DeploymentTopic(log, applicationId, clock);
         this.mergedInputs = new MergedInputsCheck(topology, layout, topics, applicationId);
@@ -118,6 +119,14 @@ public final class DeploymentCheck {
         boolean mayBeOutdated = deploymentTopic.hasOpenTransaction();
         Comparison comparison = compatibleComparison();
         mergedInputs.verify(comparison.report(), Strictness.of(config.originals()));
+        accepted.entries()
+                .forEach(entry -> comparison
+                        .report()
+                        .warning(StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG + " lists " + entry
+                                + (stores.containsKey(entry)
+                                        ? ", which accepts every kind of change of that store"
+                                        : "")
+                                + ". Remove it when it is no longer needed"));
         needsRecording = mayBeOutdated || comparison.hasChanges();
         follow(RecordedFill.in(comparison.after().stores()));
         editedStores = comparison.after().editedStores();
@@ -135,7 +144,7 @@ public final class DeploymentCheck {
 
     /** Returns whether {@code partitioner.class} could send keys away from the rows that were written without it. */
     private boolean mustKeepHash(Deployment recorded) {
-        return !acceptedChanges.contains("partitioner.class")
+        return !accepted.entries().contains("partitioner.class")
                 && recorded.topics().map(RecordedTopics::ignoresPartitioner).orElse(true)
                 && recorded.stores().values().stream().anyMatch(store -> !store.isOrphaned())
                 && layout.inputPartitions(part -> !part.stores().isEmpty()).keySet().stream()
@@ -194,7 +203,7 @@ public final class DeploymentCheck {
                             + " with 1 partition and cleanup.policy=compact, and allow READ and WRITE on it: {}",
                     applicationId,
                     deploymentTopic.name(),
-                    denied.getMessage());
+                    denied.toString());
         }
         needsRecording = false;
     }
@@ -268,7 +277,7 @@ public final class DeploymentCheck {
         Map<String, StoreRecord> before = recorded.stores();
         Set<String> existing = existingTopics(before);
         Map<String, StoreRecord> after = describeStores(existing);
-        var report = new DeploymentReport(applicationId, Strictness.of(config.originals()));
+        var report = new DeploymentReport(applicationId, Strictness.of(config.originals()), accepted);
         var compatibility = new StoreCompatibility(topics, applicationId, existing, layout);
         Supplier<Map<TopicPartition, OffsetAndMetadata>> committed =
                 Suppliers.memoize(() -> topics.lastCommittedOffsets(applicationId));
@@ -278,39 +287,30 @@ public final class DeploymentCheck {
                 .filter(topic -> !existing.contains(topic))
                 .forEach(missingChangelogs::add);
         var fillCheck = new FillCheck(topology, layout, applicationId, topics, existing, before, committed);
-        Optional<RecordedFill> planned =
-                fillCheck.plan(after, missingChangelogs, acceptedChanges, clock.nowMs(), report);
+        Optional<RecordedFill> planned = fillCheck.plan(after, missingChangelogs, accepted, clock.nowMs(), report);
         Fill fill = planned.map(RecordedFill::fill).orElse(Fill.NONE);
         report.filled(fill);
         stores.forEach((name, store) -> {
             StoreRecord old = before.get(name);
             StoreRecord now = Objects.requireNonNull(after.get(name));
-            Optional<String> conflict = compatibility.conflict(store, old, now);
             StoreRecord ofRows = now.topic().isEmpty() || existing.contains(now.topic()) ? old : null;
-            SerdeCheck.Result read = serdes.check(
-                    store, ofRows, conflict.isEmpty() && now.hasOwnChangelog() && existing.contains(now.topic()));
-            after.put(name, readings.addTo(now.following(old, read.serdes()), ofRows));
-            read.warnings().forEach(warning -> report.warning("store " + name + ": " + warning));
+            Optional<String> conflict = compatibility.conflict(store, old, now);
+            conflict.ifPresent(reason -> report.incompatible(Kind.STATE, name, reason));
+            boolean hasSameFormat = conflict.isEmpty()
+                    || (old != null
+                            && old.shape().equals(now.shape())
+                            && old.partitioning()
+                                    .map(Partitioning::kind)
+                                    .equals(Optional.of(store.role().kind())));
+            RecordedSerdes read = serdes.check(
+                    store, ofRows, hasSameFormat && now.hasOwnChangelog() && existing.contains(now.topic()), report);
+            after.put(name, readings.addTo(now.following(old, read), ofRows));
             boolean returnsAsItWas =
                     old != null && old.isOrphaned() && !fill.targets().contains(name);
-            conflict = conflict.or(read::conflict);
-            if (conflict.isEmpty() && old != null && returnsAsItWas && existing.contains(now.topic())) {
-                conflict = missed.conflict(name, old);
-            }
-            if (conflict.isPresent() && !acceptedChanges.contains(name)) {
-                report.incompatible(name, conflict.get());
-                return;
+            if (old != null && returnsAsItWas && existing.contains(now.topic())) {
+                missed.conflict(name, old).ifPresent(reason -> report.incompatible(Kind.OUTDATED, name, reason));
             }
             report.used("store " + name, now.hasOwnChangelog() ? existing.contains(now.topic()) : old != null);
-            if (acceptedChanges.contains(name)) {
-                report.warning(
-                        "store " + name + " is listed in " + StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG
-                                + conflict.map(reason -> " and starts although " + reason)
-                                        .orElse(
-                                                now.hasOwnChangelog()
-                                                        ? " but is compatible; remove it from the list"
-                                                        : " but is compatible; remove it from the list, unless it has keys with several schema ids"));
-            }
             if (returnsAsItWas) {
                 report.warning(
                         "store " + name + " is used again, and lacks any records that were processed without it");
@@ -324,7 +324,7 @@ public final class DeploymentCheck {
         checkPendingWork(Maps.filterValues(before, old -> old.isStore() && !old.isOrphaned()), after, existing, report);
         after.putAll(describeOtherTopics(before, existing, report));
         Map<String, StoreRecord> edits =
-                new WaitingEdits(pending, acceptedChanges, fill).verify(before, stores.keySet(), existing, report);
+                new WaitingEdits(pending, fill).verify(before, stores.keySet(), existing, report);
         edits.forEach((store, record) -> after.put(RowEdits.storeOf(store), record));
         Maps.difference(before, after).entriesOnlyOnLeft().forEach((name, old) -> {
             if (old.isStore()) {
@@ -356,7 +356,7 @@ public final class DeploymentCheck {
             Set<String> existing,
             DeploymentReport report) {
         used.forEach((name, old) -> {
-            if (!acceptedChanges.contains(name) && old.hasOwnChangelog() && existing.contains(old.topic())) {
+            if (!accepted.has(Kind.PENDING, name) && old.hasOwnChangelog() && existing.contains(old.topic())) {
                 pending.verify(name, used, now, report);
             }
         });
@@ -449,14 +449,14 @@ public final class DeploymentCheck {
         }
         for (String name : unused) {
             report.orphaned("topic " + name);
-            if (!acceptedChanges.contains(name)) {
+            if (!accepted.has(Kind.PENDING, name)) {
                 pending.verifyCombining(name, layout, existing, before, report);
                 if (wasReadUntilNow(name, existing, before) && pending.hasUnreadRecords(name)) {
                     report.unread(name, mayAbandon.test(name));
                 }
             }
             SinkDefinition.readerOf(applicationId, name)
-                    .filter(sink -> !acceptedChanges.contains(sink))
+                    .filter(sink -> !accepted.has(Kind.PENDING, sink))
                     .ifPresent(sink -> checkWritten(sink, name, report));
         }
     }

@@ -3,6 +3,7 @@ package io.streamwright.runtime.deployment;
 import io.streamwright.StreamsConfig;
 import io.streamwright.Strictness;
 import io.streamwright.errors.IncompatibleDeploymentException;
+import io.streamwright.runtime.deployment.AcceptedChanges.Kind;
 import io.streamwright.task.fill.Fill;
 import io.streamwright.topology.RowKind;
 import java.util.ArrayList;
@@ -24,6 +25,7 @@ public final class DeploymentReport {
 
     private final String applicationId;
     private final Strictness strictness;
+    private final AcceptedChanges accepted;
     private final List<String> kept = new ArrayList<>();
     private final List<String> added = new ArrayList<>();
     private final List<String> orphaned = new ArrayList<>();
@@ -37,7 +39,8 @@ public final class DeploymentReport {
     private final List<String> empty = new ArrayList<>();
     private Fill fill = Fill.NONE;
 
-    DeploymentReport(String applicationId, Strictness strictness) {
+    DeploymentReport(String applicationId, Strictness strictness, AcceptedChanges accepted) {
+        this.accepted = accepted;
         this.strictness = strictness;
         this.applicationId = applicationId;
     }
@@ -58,13 +61,28 @@ public final class DeploymentReport {
         orphaned.add(resource);
     }
 
-    void incompatible(String store, String reason) {
-        incompatible.add("store " + store + ": " + reason + ".");
+    boolean accepts(Kind kind, String name) {
+        return accepted.has(kind, name);
+    }
+
+    void incompatible(Kind kind, String store, String reason) {
+        incompatible(kind, "store", store, reason);
+    }
+
+    /** Refuses the start, or warns if the change is accepted. */
+    void incompatible(Kind kind, String resource, String name, String reason) {
+        String text = resource + " " + name + ": " + reason + ". [" + kind.entryFor(name) + "]";
+        if (accepts(kind, name)) {
+            warning("accepted: " + text);
+        } else {
+            incompatible.add(text);
+        }
     }
 
     void abandoned(String store, RowKind work, String reason) {
         concernsAddition |= work == RowKind.CALLS || work.hasTimers();
         incompatible(
+                Kind.PENDING,
                 store,
                 "it holds " + work.pendingWork().orElse("windows that are emitted only when they close") + ", but "
                         + reason
@@ -76,18 +94,19 @@ public final class DeploymentReport {
     void unforwarded(String store) {
         concernsAddition = true;
         incompatible(
+                Kind.PENDING,
                 store,
                 "it is no longer in the topology, but the edits of a savepoint wait to be forwarded from it. Run the previous version first");
     }
 
     void unwritten(String sink, long offsets) {
         concernsAddition = true;
-        incompatible.add("sink " + sink + ": it is no longer in the topology, but has not written the last " + offsets
-                + " offsets of its topic. Keep it under that name, or " + DRAIN + ".");
-    }
-
-    void misread(String topic, String reason) {
-        incompatible.add("topic " + topic + ": " + reason + ".");
+        incompatible(
+                Kind.PENDING,
+                "sink",
+                sink,
+                "it is no longer in the topology, but has not written the last " + offsets
+                        + " offsets of its topic. Keep it under that name, or " + DRAIN);
     }
 
     void unread(String topic, boolean isNeedless) {
@@ -97,15 +116,21 @@ public final class DeploymentReport {
                             + " is no longer in the topology, so its unread updates do not reach the table that was removed or renamed");
             return;
         }
-        incompatible.add(
-                "topic " + topic + ": it is no longer in the topology, but has unread records or an open transaction."
-                        + " Keep its name, or " + DRAIN + ".");
+        incompatible(
+                Kind.PENDING,
+                "topic",
+                topic,
+                "it is no longer in the topology, but has unread records or an open transaction."
+                        + " Keep its name, or " + DRAIN);
     }
 
     void replacedTooEarly(String former, String successor, String reason, String remedy) {
         concernsAddition = true;
-        incompatible.add("topic " + former + ": " + reason + ", but a change of combining replaces it with " + successor
-                + ". To switch, " + remedy + ".");
+        incompatible(
+                Kind.PENDING,
+                "topic",
+                former,
+                reason + ", but a change of combining replaces it with " + successor + ". To switch, " + remedy);
     }
 
     void warning(String text) {
@@ -122,7 +147,7 @@ public final class DeploymentReport {
                     "application " + applicationId + " cannot continue from its existing state:\n  "
                             + String.join("\n  ", incompatible)
                             + "\nDeleting local state does not help. To rebuild all state, reset the application with its input topics, or use a new"
-                            + " application.id. To continue although results may be wrong, list these names in "
+                            + " application.id. To continue although results may be wrong, list the names in brackets in "
                             + StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG + ". Other findings: " + summary());
         }
     }

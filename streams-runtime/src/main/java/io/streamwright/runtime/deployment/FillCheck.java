@@ -45,7 +45,7 @@ record FillCheck(
     Optional<RecordedFill> plan(
             Map<String, StoreRecord> now,
             Set<String> missingChangelogs,
-            Set<String> accepted,
+            AcceptedChanges accepted,
             long nowMs,
             DeploymentReport report) {
         if (topology.tables().all().stream()
@@ -58,13 +58,13 @@ record FillCheck(
         StoreChanges changes = changes(now, missingChangelogs);
         if (unfinished.isPresent() && unfinished.get().canContinue(topology, committed.get())) {
             // Its stores were judged when it began.
-            var unreported = new DeploymentReport(applicationId, Strictness.LENIENT);
-            Fill next = former.withOutputsOf(new FillChoice(topology, changes, former, accepted, unreported).targets);
+            var unreported = new DeploymentReport(applicationId, Strictness.LENIENT, accepted);
+            Fill next = former.withOutputsOf(new FillChoice(topology, changes, former, unreported).targets);
             return next.equals(former)
                     ? unfinished
                     : Optional.of(RecordedFill.of(next, topology, layout, committed.get()));
         }
-        var choice = new FillChoice(topology, changes, former, accepted, report);
+        var choice = new FillChoice(topology, changes, former, report);
         if (choice.targets.isEmpty()) {
             return Optional.empty();
         }

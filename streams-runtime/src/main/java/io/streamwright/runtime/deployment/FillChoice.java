@@ -1,5 +1,7 @@
 package io.streamwright.runtime.deployment;
 
+import static io.streamwright.runtime.deployment.AcceptedChanges.Kind.OUTDATED;
+
 import com.google.common.collect.Sets;
 import io.streamwright.task.fill.Fill;
 import io.streamwright.task.fill.FillPlan;
@@ -40,24 +42,21 @@ final class FillChoice {
     private final Map<String, Ancestry> ancestries;
     private final StoreChanges changes;
     private final Fill unfinished;
-    private final Set<String> accepted;
     private final DeploymentReport report;
 
     /** Makes the choice. The targets of {@code unfinished} start over. */
-    FillChoice(
-            Blueprint topology, StoreChanges changes, Fill unfinished, Set<String> accepted, DeploymentReport report) {
+    FillChoice(Blueprint topology, StoreChanges changes, Fill unfinished, DeploymentReport report) {
         this.topology = topology;
         this.tables = topology.tables();
         this.flow = new Flow(topology);
         this.ancestries = Ancestry.of(tables);
         this.changes = changes;
         this.unfinished = unfinished;
-        this.accepted = accepted;
         this.report = report;
         var names = new FillPlan(topology, Fill.NONE);
         for (TableOperator table : tables.all()) {
             String name = names.nameOf(table);
-            if (!table.isDerived() || name.isEmpty() || accepted.contains(name)) {
+            if (!table.isDerived() || name.isEmpty() || report.accepts(OUTDATED, name)) {
                 continue;
             }
             if (table.kind() == Kind.TO_STREAM) {
@@ -175,6 +174,7 @@ final class FillChoice {
                 && changes.lacksChangelog(name)
                 && tables.before(table).stream().anyMatch(this::isConsumedSource)) {
             report.incompatible(
+                    OUTDATED,
                     name,
                     "it cannot be filled, because its source table has no store. Give that table a name with Materialized.as,"
                             + " and restore it from its topic with topology.optimization=reuse.ktable.source.topics");
@@ -278,7 +278,7 @@ final class FillChoice {
         return !table.isBuffer()
                 && !changes.isNew(name)
                 && !unfinished.targets().contains(name)
-                && (accepted.contains(name) || lossByRebuild(table).isPresent());
+                && (report.accepts(OUTDATED, name) || lossByRebuild(table).isPresent());
     }
 
     private Optional<String> lossByRebuild(TableOperator table) {
@@ -307,12 +307,11 @@ final class FillChoice {
     }
 
     private void refuseRebuild(TableOperator table, String cause) {
-        if (!accepted.contains(storeOf(table))) {
-            report.incompatible(
-                    storeOf(table),
-                    cause + ", and a rebuild would lose " + lossByRebuild(table).orElseThrow()
-                            + ". Revert the change, or rename this store too");
-        }
+        report.incompatible(
+                OUTDATED,
+                storeOf(table),
+                cause + ", and a rebuild would lose " + lossByRebuild(table).orElseThrow()
+                        + ". Revert the change, or rename this store too");
     }
 
     private Ancestry ancestryOf(TableOperator table) {

@@ -1,5 +1,6 @@
 package io.streamwright.runtime.deployment;
 
+import io.streamwright.StreamsConfig;
 import io.streamwright.errors.IncompatibleDeploymentException;
 import io.streamwright.errors.UnusableSerdeException;
 import java.math.BigInteger;
@@ -37,11 +38,12 @@ record KeyChange(String store, boolean stops) {
         }
     }
 
-    /** Throws or warns. The acceptance tells how to go on in spite of the exception. */
-    void report(String change, String remedy, String acceptance) {
+    /** Throws or warns. The duration tells for how long the change would have to be accepted. */
+    void report(String change, String remedy, String duration) {
         String text = "store " + store + ": its key serde " + change + ", so stored rows would not be found. " + remedy;
         if (stops) {
-            text += ". To continue without those rows, " + acceptance;
+            text += ". To continue without those rows, list " + AcceptedChanges.Kind.KEYS.entryFor(store) + " in "
+                    + StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG + " " + duration;
             throw new UnusableSerdeException(text, new IncompatibleDeploymentException(text));
         }
         LOG.warn("{}", text);

@@ -3,7 +3,6 @@ package io.streamwright.runtime.deployment;
 import static com.google.common.primitives.Bytes.concat;
 import static java.util.Objects.requireNonNull;
 
-import io.streamwright.StreamsConfig;
 import io.streamwright.log.LogRecord;
 import io.streamwright.rows.KeySchema;
 import io.streamwright.rows.ObjectFields;
@@ -84,7 +83,7 @@ final class LocalKeys implements KeyWatch {
                 KeyChange.ofId(id, other),
                 "Give all of its keys and lookups one schema, and delete the rows with the other id."
                         + " If only the local state has those, delete that",
-                "list the store in " + StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG + " while it has them"));
+                "while the store has them"));
         return former.isEmpty() && (schema.isPresent() || --keysLeft > 0);
     }
 

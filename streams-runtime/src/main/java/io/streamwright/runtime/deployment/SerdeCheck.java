@@ -18,6 +18,7 @@ import io.streamwright.loop.Clock;
 import io.streamwright.rows.HeldValue;
 import io.streamwright.rows.RowFormat;
 import io.streamwright.rows.StoredSerde;
+import io.streamwright.runtime.deployment.AcceptedChanges.Kind;
 import io.streamwright.runtime.deployment.RowSample.Row;
 import io.streamwright.runtime.deployment.TrialReads.Finding;
 import io.streamwright.runtime.deployment.TrialReads.Side;
@@ -40,8 +41,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
-import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.utils.Bytes;
@@ -66,7 +67,7 @@ final class SerdeCheck {
 
     private final LogClient log;
     private final String applicationId;
-    private final Set<String> acceptedChanges;
+    private final AcceptedChanges acceptedChanges;
     private final boolean isStrict;
     private final Supplier<ErrorClassifier> classifier;
     private final StreamsConfig config;
@@ -81,15 +82,12 @@ final class SerdeCheck {
     private final Map<String, Serde<?>> defaultKeys = new HashMap<>();
     private final Map<String, Serde<?>> defaultValues = new HashMap<>();
 
-    /** What to record if the application starts, and what to report. */
-    record Result(RecordedSerdes serdes, Optional<String> conflict, List<String> warnings) {}
-
     private record Sampled(boolean hasRows, List<Row> latest, TrialReads reads) {}
 
     SerdeCheck(LogClient log, StreamsConfig config, Readings readings, Clock clock) {
         this.log = log;
         this.applicationId = config.getString(StreamsConfig.APPLICATION_ID_CONFIG);
-        this.acceptedChanges = Set.copyOf(config.getList(StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG));
+        this.acceptedChanges = AcceptedChanges.of(config);
         this.isStrict = Strictness.of(config.originals()) != Strictness.LENIENT;
         this.classifier = Suppliers.memoize(config::errorClassifier);
         this.config = config;
@@ -99,23 +97,25 @@ final class SerdeCheck {
     }
 
     /**
-     * Checks one store.
+     * Checks one store, and returns what to record if the application starts.
      *
      * @param before null if no earlier run has described the store
      * @param hasChangelog whether a changelog of its own exists, with rows of this kind of store
      */
-    Result check(DeclaredStore store, @Nullable StoreRecord before, boolean hasChangelog) {
+    RecordedSerdes check(
+            DeclaredStore store, @Nullable StoreRecord before, boolean hasChangelog, DeploymentReport report) {
         var place = new Place(
                 store.topic(),
                 store.role().data(),
                 store.spec().format() == DslStoreFormat.HEADERS,
                 before,
-                isStrict && !acceptedChanges.contains(store.spec().name()));
+                side -> isStrict
+                        && !acceptedChanges.has(side.kind(), store.spec().name()));
         // An edit may have converted only some of the rows in a savepoint.
         boolean isRestored = before != null && before.topicId().isEmpty();
         Sampled found = place.sample(hasChangelog, () -> place.readChangelog(isRestored));
         watchKeys(store, place, found);
-        return place.judge(found);
+        return place.judge(found, "store", store.spec().name(), report);
     }
 
     /** Checks the unread records of a repartition topic, and returns its record. */
@@ -127,19 +127,13 @@ final class SerdeCheck {
             boolean exists,
             DeploymentReport report) {
         // A record that cannot be read may be the only one, and goes to the deserialization handler.
-        var place = new Place(topic, data, false, before, false);
-        Result result = place.judge(place.sample(
+        var place = new Place(topic, data, false, before, side -> false);
+        Sampled found = place.sample(
                 exists,
                 () -> place.read(
                         RowSample.unread(log, topic, data.kind(), log.topics().lastCommittedOffsets(applicationId))
-                                .live())));
-        Consumer<String> warn = text -> report.warning("topic " + topic + ": " + text);
-        result.warnings.forEach(warn);
-        result.conflict.ifPresent(
-                acceptedChanges.contains(topic)
-                        ? warn
-                        : text -> report.misread(topic, text + ". Or " + DeploymentReport.DRAIN));
-        return readings.addTo(now.following(before, result.serdes), before);
+                                .live()));
+        return readings.addTo(now.following(before, place.judge(found, "topic", topic, report)), before);
     }
 
     Map<String, ObjLongConsumer<List<LogRecord>>> rowReaders(Set<String> internalTopics) {
@@ -158,8 +152,8 @@ final class SerdeCheck {
                     && isLookedUp(store.role().kind())) {
                 all.put(
                         KeyWatch.nameOf(applicationId, store.name()),
-                        new LocalKeys(
-                                new KeyChange(store.name(), isStrict && !acceptedChanges.contains(store.name()))));
+                        new LocalKeys(new KeyChange(
+                                store.name(), isStrict && !acceptedChanges.has(Kind.KEYS, store.name()))));
             }
         }
         return Map.copyOf(all);
@@ -187,7 +181,7 @@ final class SerdeCheck {
         List<Row> rows = found.latest.stream()
                 .filter(row -> !place.accepted.contains(idOf(row)))
                 .toList();
-        boolean isAccepted = acceptedChanges.contains(store.spec().name())
+        boolean isAccepted = acceptedChanges.has(Kind.KEYS, store.spec().name())
                 || (place.old.accepted().isEmpty() && !rows.isEmpty())
                 || place.accepted.remove(Readings.idOf("keys"));
         if (isAccepted) {
@@ -220,7 +214,7 @@ final class SerdeCheck {
         private final RecordedSerdes old;
         private final Set<String> accepted;
         private final Set<String> facts;
-        private final boolean failureCounts;
+        private final Predicate<Side<?>> failureCounts;
 
         /** By their fields in the {@link RecordedSerdes}. */
         private final Map<String, Side<?>> sides = new TreeMap<>();
@@ -234,7 +228,12 @@ final class SerdeCheck {
         /** Tasks number their rows alike, so only the one that is furthest causes trials. */
         private long nextRow;
 
-        Place(String topic, HeldData data, boolean hasHeaders, @Nullable StoreRecord before, boolean failureCounts) {
+        Place(
+                String topic,
+                HeldData data,
+                boolean hasHeaders,
+                @Nullable StoreRecord before,
+                Predicate<Side<?>> failureCounts) {
             this.facts = Readings.in(before);
             this.failureCounts = failureCounts;
             this.topic = topic;
@@ -274,7 +273,8 @@ final class SerdeCheck {
                                 new StoredSerde<>(serde, serdeTopic, hasHeaders || format.passesHeaders()),
                                 isKey,
                                 part,
-                                !isAnyBytes(old.type(field))));
+                                !isAnyBytes(old.type(field)),
+                                old.accepted().isPresent() && (!isKey || accepted.isEmpty())));
             }
         }
 
@@ -338,7 +338,8 @@ final class SerdeCheck {
             }
             types.forEach((field, type) -> {
                 if (type.isEmpty() || (isStart && !type.equals(old.type(field)))) {
-                    reads.read(requireNonNull(sides.get(field)), bySide.get(field), isStart && failureCounts);
+                    Side<?> side = requireNonNull(sides.get(field));
+                    reads.read(side, bySide.get(field), isStart && failureCounts.test(side));
                 }
             });
             return new Sampled(
@@ -361,9 +362,7 @@ final class SerdeCheck {
         }
 
         private boolean isRefused(Sampled found) {
-            return !changedTypes(found).isEmpty()
-                    || found.reads.findings().values().stream()
-                            .anyMatch(finding -> finding.isChange() && isNew(finding));
+            return findingsIn(found).stream().anyMatch(finding -> finding.isChange() && isNew(finding));
         }
 
         /** Old rows keep an ignored field, which is reported only once. */
@@ -372,14 +371,13 @@ final class SerdeCheck {
             return !accepted.contains(id) && !facts.contains(id);
         }
 
-        Result judge(Sampled found) {
-            List<String> conflicts = changedTypes(found);
-            List<String> warnings = new ArrayList<>();
-            for (Finding finding : found.reads.findings().values().stream()
-                    .sorted(Comparator.comparing(any -> !any.isChange()))
-                    .toList()) {
-                if (isNew(finding)) {
-                    (finding.isChange() ? conflicts : warnings).add(finding.text());
+        RecordedSerdes judge(Sampled found, String resource, String name, DeploymentReport report) {
+            String remedy = kind.isTopic() ? ". Or " + DeploymentReport.DRAIN : "";
+            for (Finding finding : findingsIn(found)) {
+                if (isNew(finding) && finding.isChange()) {
+                    report.incompatible(finding.kind(), resource, name, finding.text() + remedy);
+                } else if (isNew(finding)) {
+                    report.warning(resource + " " + name + ": " + finding.text());
                 }
                 if (!finding.field().isEmpty()) {
                     accepted.add(Readings.idOf(finding.field()));
@@ -393,14 +391,12 @@ final class SerdeCheck {
                     rowReaders.put(topic, (rows, number) -> trials.execute(() -> readWritten(rows, number)));
                 }
             }
-            return new Result(
-                    new RecordedSerdes(types, windowBytes, hasHeaders, Optional.of(accepted)),
-                    conflicts.stream().reduce((first, next) -> first + ". Also, " + next),
-                    warnings);
+            return new RecordedSerdes(types, windowBytes, hasHeaders, Optional.of(accepted));
         }
 
-        private List<String> changedTypes(Sampled found) {
-            List<String> changes = new ArrayList<>();
+        /** Changes come first, since only the first finding about a field is reported. */
+        private List<Finding> findingsIn(Sampled found) {
+            List<Finding> findings = new ArrayList<>();
             boolean isEmpty = kind.pendingWork().isPresent() && !topic.isEmpty() && !found.hasRows;
             types.forEach((field, now) -> {
                 String before = old.type(field);
@@ -409,12 +405,19 @@ final class SerdeCheck {
                         && !TEXT_TYPES.containsAll(List.of(before, now))
                         && !isAnyBytes(before)
                         && !isAnyBytes(now)) {
-                    changes.add("its " + requireNonNull(sides.get(field)).name() + "s were written as " + before
-                            + " and would be read as " + now
-                            + ". Keep the former serde, or convert them in a savepoint");
+                    Side<?> side = requireNonNull(sides.get(field));
+                    findings.add(new Finding(
+                            side.kind(),
+                            "",
+                            "its " + side.name() + "s were written as " + before
+                                    + " and would be read as " + now
+                                    + ". Keep the former serde, or convert them in a savepoint",
+                            true));
                 }
             });
-            return changes;
+            findings.addAll(found.reads.findings().values());
+            findings.sort(Comparator.comparing(any -> !any.isChange()));
+            return findings;
         }
 
         private static boolean isAnyBytes(String type) {

@@ -5,7 +5,6 @@ import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.ListMultimap;
 import io.streamwright.DslStoreFormat;
-import io.streamwright.StreamsConfig;
 import io.streamwright.log.KeyPartitioner;
 import io.streamwright.rows.KeySchema;
 import io.streamwright.rows.ObjectFields;
@@ -324,10 +323,7 @@ final class StoredKeys<K> {
                     keysLeft = Math.max(0, left - 1);
                     return left > 1 || ids.contains(bytes);
                 }
-                reporting.report(
-                        change.get(),
-                        REMEDY,
-                        "list the store once in " + StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG);
+                reporting.report(change.get(), REMEDY, "for one start");
                 hasWarned = true;
                 return false;
             }

@@ -9,6 +9,7 @@ import com.google.common.collect.MultimapBuilder;
 import com.google.common.collect.SetMultimap;
 import io.streamwright.rows.ObjectFields;
 import io.streamwright.rows.StoredSerde;
+import io.streamwright.runtime.deployment.AcceptedChanges.Kind;
 import io.streamwright.runtime.deployment.JsonFields.Field;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -24,6 +25,7 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.errors.SerializationException;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeaders;
@@ -46,6 +48,7 @@ final class TrialReads {
     private static final int MAX_PROBES_PER_VALUE = 16;
 
     private static final int MAX_BAD_ROWS = 4;
+    private static final String IS_READ = "is read";
 
     /** The longest usual encoding of null, which is JSON's behind the prefix of a schema registry. */
     private static final int MAX_NULL_BYTES = 9;
@@ -58,7 +61,7 @@ final class TrialReads {
     private final Map<String, Finding> findings = new LinkedHashMap<>();
 
     /** A difference in reading. Its {@code field} is empty if it concerns whole keys or values. */
-    record Finding(String field, String text, boolean isChange) {}
+    record Finding(Kind kind, String field, String text, boolean isChange) {}
 
     record Stored(Bytes bytes, List<Header> headers) {
         Header[] headerArray() {
@@ -70,8 +73,13 @@ final class TrialReads {
      * The keys or values of one type of record.
      *
      * @param wasPlain whether one of Kafka's serdes wrote them, which needs no recorded facts
+     * @param wasChecked whether earlier starts have recorded their findings; for keys, also that they had none
      */
-    record Side<T>(StoredSerde<T> serde, boolean isKey, String part, boolean wasPlain) {
+    record Side<T>(StoredSerde<T> serde, boolean isKey, String part, boolean wasPlain, boolean wasChecked) {
+        Kind kind() {
+            return isKey ? Kind.KEYS : Kind.VALUES;
+        }
+
         String name() {
             return (part.isEmpty() ? "" : part + " ") + (isKey ? "key" : "value");
         }
@@ -100,7 +108,7 @@ final class TrialReads {
 
     /** Reads the rows of one side. With {@code failureCounts}, it tries them in turn until one is read, or the failure has lasted. */
     void read(Side<?> side, List<Stored> rows, boolean failureCounts) {
-        String readable = side.fact("is read");
+        String readable = side.fact(IS_READ);
         boolean counts = failureCounts && (side.wasPlain || former.contains(readable));
         boolean isWaiting = false;
         int badRows = 0;
@@ -118,18 +126,26 @@ final class TrialReads {
                 Throwables.throwIfInstanceOf(e, VirtualMachineError.class);
                 String problem = " the stored " + side.name() + "s (" + e + ")";
                 if (outage.explains(e, mayNeedServer)) {
-                    add(side.fact("is tried"), "cannot tell whether its serde reads" + problem, false);
+                    add(side, side.fact("is tried"), "cannot tell whether its serde reads" + problem, false);
                     break;
                 } else if (held.contains(readable)) {
-                    add(side.fact("is always read"), "its serde cannot read some of" + problem, false);
+                    add(side, side.fact("is always read"), "its serde cannot read some of" + problem, false);
                     badRows++;
                 } else if (counts && outage.awaitRetry()) {
                     left.add(row);
                     isWaiting = true;
+                } else if (counts && !side.wasPlain && !side.serde.isPure() && !dependsOnBytes(side, row)) {
+
+                    add(
+                            side,
+                            side.fact("is tried"),
+                            "its serde fails whatever the bytes, as in an outage, so it is not tried on" + problem,
+                            false);
+                    return;
                 } else {
                     String remedy = ", which the last deployment could. Keep the former serde, or convert them in a"
                             + " savepoint. If a service is down instead, start again later, or classify its exception";
-                    add(readable, "its serde cannot read" + problem + (counts ? remedy : ""), counts);
+                    add(side, readable, "its serde cannot read" + problem + (counts ? remedy : ""), counts);
                     return;
                 }
             }
@@ -139,8 +155,27 @@ final class TrialReads {
         }
     }
 
-    private void add(String fact, String text, boolean isChange) {
-        findings.putIfAbsent(fact, new Finding("", text, isChange));
+    /** Returns whether a row fails in the same way each time, and other bytes do not. Zeros make no large length. */
+    private static boolean dependsOnBytes(Side<?> side, Stored row) {
+        String failure = failureOf(side, row);
+        return failure.equals(failureOf(side, row))
+                && (failure.isEmpty()
+                        || !failure.equals(failureOf(
+                                side, new Stored(Bytes.wrap(new byte[2 * row.bytes.get().length + 1]), row.headers))));
+    }
+
+    private static String failureOf(Side<?> side, Stored row) {
+        try {
+            var unused = side.serde.read(row.bytes.get(), row.headerArray());
+            return "";
+        } catch (Throwable e) {
+            Throwables.throwIfInstanceOf(e, VirtualMachineError.class);
+            return Throwables.getCausalChain(e).toString();
+        }
+    }
+
+    private void add(Side<?> side, String fact, String text, boolean isChange) {
+        findings.putIfAbsent(fact, new Finding(side.kind(), "", text, isChange));
     }
 
     private <T> boolean attempt(Side<T> side, byte[] stored, Header[] headers) {
@@ -157,12 +192,37 @@ final class TrialReads {
             held.add(side.fact(StoredKeys.COMES_BACK));
         } else {
             add(
+                    side,
                     side.fact(StoredKeys.COMES_BACK),
                     "its key serde writes stored keys as other bytes, so their rows would not be found. "
                             + StoredKeys.REMEDY,
-                    side.wasPlain || former.contains(side.fact(StoredKeys.COMES_BACK)));
+                    side.wasPlain
+                            || former.contains(side.fact(StoredKeys.COMES_BACK))
+                            || isOfFormerClass(side, read, stored));
         }
         return true;
+    }
+
+    /**
+     * Stands in for the facts, which earlier releases did not record. A serializer that writes a field even if it is blank has not
+     * written a row that lacks that field.
+     */
+    private <T> boolean isOfFormerClass(Side<T> side, T read, byte[] stored) {
+        if (!side.wasChecked || !side.serde.isPure() || former.contains(side.fact(IS_READ))) {
+            return false;
+        }
+        Set<String> blank = Set.copyOf(ObjectFields.of(read).blank().values());
+        return added(JsonFields.in(stored), JsonFields.in(requireNonNull(side.serde.write(read, new RecordHeaders()))))
+                .anyMatch(field -> field.isBlank() && blank.contains(ObjectFields.plain(field.name())));
+    }
+
+    /** Returns the new fields of the objects that both texts have. */
+    private static Stream<Field> added(List<Field> before, List<Field> after) {
+        Map<String, Set<String>> names = before.stream()
+                .collect(Collectors.groupingBy(Field::parent, Collectors.mapping(Field::name, Collectors.toSet())));
+        return after.stream()
+                .filter(field -> names.containsKey(field.parent())
+                        && !names.get(field.parent()).contains(field.name()));
     }
 
     private <T> void compareFields(Side<T> side, T read, byte[] stored, Header[] headers) {
@@ -190,10 +250,7 @@ final class TrialReads {
             byte[] again = requireNonNull(side.serde.write(read, new RecordHeaders()));
             List<Field> after = JsonFields.in(again);
             Set<String> paths = after.stream().map(Field::path).collect(Collectors.toSet());
-            after.stream()
-                    .filter(field ->
-                            names.containsKey(field.parent()) && !names.containsEntry(field.parent(), field.name()))
-                    .forEach(field -> blank.add(field.path()));
+            added(fields, after).forEach(field -> blank.add(field.path()));
             isKept = field -> paths.contains(field.path());
             isSame = other -> Arrays.equals(side.serde.write(other, new RecordHeaders()), again);
         } else {
@@ -225,7 +282,11 @@ final class TrialReads {
                     if (!former.contains(idOf(side.subjectOf(field)))) {
                         lost.add(field.path() + ".");
                     }
-                    ignored(side, field, fact, blank);
+                    boolean wasRead = side.wasPlain
+                            || former.contains(fact)
+                            || (!object.blank().containsValue(ObjectFields.plain(field.name()))
+                                    && isOfFormerClass(side, read, stored));
+                    ignored(side, field, fact, blank, wasRead);
                 } else if (isIgnored.isPresent()
                         && readsAlike(side, stored, headers, isSame).orElse(false)) {
                     held.add(fact); // the second read rules out a deserializer that adds a time or a random id
@@ -243,7 +304,7 @@ final class TrialReads {
         }
     }
 
-    private void ignored(Side<?> side, Field field, String fact, Set<String> successors) {
+    private void ignored(Side<?> side, Field field, String fact, Set<String> successors, boolean wasRead) {
         held.add(idOf(side.subjectOf(field)));
         String text = "its " + side.name() + " serde ignores the stored field " + field.path()
                 + (successors.isEmpty()
@@ -252,8 +313,7 @@ final class TrialReads {
                                 + " would start without a value. If it was renamed, read the former name too, as with @JsonAlias or JsonSerde.migrating, or rename it in a savepoint");
         findings.merge(
                 fact,
-                new Finding(
-                        side.subjectOf(field), text, !successors.isEmpty() && (side.wasPlain || former.contains(fact))),
+                new Finding(side.kind(), side.subjectOf(field), text, !successors.isEmpty() && wasRead),
                 (first, next) -> first.isChange ? first : next);
     }
 }

@@ -1,6 +1,7 @@
 package io.streamwright.runtime.deployment;
 
 import com.google.common.collect.Sets;
+import io.streamwright.runtime.deployment.AcceptedChanges.Kind;
 import io.streamwright.store.RowEdits;
 import io.streamwright.task.fill.Fill;
 import io.streamwright.topology.RowKind;
@@ -9,7 +10,7 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /** Decides for which stores the tasks open a store of {@link RowEdits}. Once that is empty, the next start orphans it. */
-record WaitingEdits(PendingWorkCheck pending, Set<String> acceptedChanges, Fill fill) {
+record WaitingEdits(PendingWorkCheck pending, Fill fill) {
     /**
      * Returns the descriptions of the stores of edits that are still needed, by the names of the edited stores. An application that may
      * not read its deployment record finds them by their topics.
@@ -37,7 +38,7 @@ record WaitingEdits(PendingWorkCheck pending, Set<String> acceptedChanges, Fill 
             } else if (declared.contains(store)) {
                 waiting.put(store, edits);
                 report.used("topic " + changelog, true);
-            } else if (!acceptedChanges.contains(store)) {
+            } else if (!report.accepts(Kind.PENDING, store)) {
                 report.unforwarded(store);
             }
         }
