@@ -8,6 +8,7 @@ import com.google.common.collect.Sets;
 import io.streamwright.StreamsConfig;
 import io.streamwright.log.LogErrors;
 import io.streamwright.log.LogTopics;
+import io.streamwright.loop.Causes;
 import io.streamwright.reset.running.CommandTime;
 import io.streamwright.reset.running.GroupReading;
 import io.streamwright.reset.running.RunningInstances;
@@ -214,7 +215,7 @@ final class LiveCapture {
             progress.accept("no consistent cut yet: " + obstacle);
         }
         throw new SavepointException("there is no savepoint of application " + application.id() + ", because "
-                + denial.map(refused -> "it is busy, and cannot be asked to pause: " + refused.getMessage())
+                + denial.map(refused -> "it is busy, and cannot be asked to pause: " + Causes.message(refused))
                         .orElse(obstacle
                                 + ". An instance does not pause if it hangs, runs an earlier release or cannot read topic "
                                 + layout.inventory().deploymentTopic() + ". Restart or upgrade it, and try again"));

@@ -8,6 +8,7 @@ import io.streamwright.log.LogProvider;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.Logs;
 import io.streamwright.log.TransactionalWriter;
+import io.streamwright.loop.Causes;
 import io.streamwright.reset.running.CommandTime;
 import io.streamwright.reset.running.RunningInstances;
 import io.streamwright.reset.stopped.History;
@@ -306,7 +307,7 @@ public final class Savepoints {
                     throw refused;
                 }
                 progress.accept("the history lacks this savepoint, so a restore will go by its offsets: "
-                        + refused.getMessage());
+                        + Causes.message(refused));
             }
         }
     }

@@ -15,6 +15,7 @@ import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.WriterOptions;
 import io.streamwright.log.client.CommittedScan;
 import io.streamwright.log.client.TopicCreation;
+import io.streamwright.loop.Causes;
 import io.streamwright.loop.Clock;
 import io.streamwright.loop.Nonces;
 import java.nio.charset.StandardCharsets;
@@ -304,7 +305,7 @@ public final class DeploymentTopic {
     KafkaException writeFailure(Throwable cause) {
         ErrorCategory category = ErrorClassifier.standard().classify(cause, TransactionApi.TRANSACTION);
         return category == ErrorCategory.INVALID_CONFIGURATION
-                ? new InvalidConfigurationException(cause.getMessage(), cause)
+                ? new InvalidConfigurationException(Causes.message(cause), cause)
                 : new TimeoutException("cannot write topic " + name() + ": " + cause, cause);
     }
 }

@@ -123,7 +123,7 @@ public final class RecordedIds {
                             + " To avoid that, create topic {} with 1 partition and cleanup.policy=compact, and allow"
                             + " READ and WRITE on it: {}",
                     partition.topic(),
-                    failure.getMessage());
+                    failure.toString());
         }
     }
 
