@@ -113,7 +113,7 @@ final class DeadLetterScan {
         }
         check.conclude();
         this.ledger = new ReplayLedger(application.log(), application.id());
-        this.history = ledger.history();
+        this.history = History.of(application.log(), application.id());
         this.acceptsUnordered = acceptsUnordered;
         LogTopics topics = application.log().topics();
         Set<String> grown = history.grownInputs().stream()
@@ -197,7 +197,7 @@ final class DeadLetterScan {
             rows.forEach((replay, identities) ->
                     Optional.ofNullable(objections.get(replay.id())).ifPresent(state -> decide(identities, state)));
         } catch (TopicAuthorizationException denied) {
-            LOG.info("only the application can tell which rows are outdated: {}", denied.getMessage());
+            LOG.info("only the application can tell which rows are outdated: {}", denied.toString());
         }
     }
 

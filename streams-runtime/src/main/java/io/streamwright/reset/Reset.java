@@ -230,10 +230,7 @@ final class Reset {
 
     private void checkHistory() {
         if (!options.accepted().contains(ReplayLedger.COUNTED_TWICE)) {
-            inputs.readLedger()
-                    .refusalOf(rewind, Optional.empty())
-                    .or(() -> ReplayLedger.refusalByOthers(application, rewind))
-                    .ifPresent(check::refuse);
+            inputs.checkCopies(rewind, Optional.empty());
         }
         inventory
                 .mark()

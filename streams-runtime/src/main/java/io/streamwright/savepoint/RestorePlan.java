@@ -153,18 +153,16 @@ final class RestorePlan {
             return;
         }
         Rewind again = rewindOfInputs();
-        ReplayLedger own = inputs.readLedger();
-        Optional<String> refusal =
-                own.refusalOf(again, isOwnState() ? Optional.of(positionIn(own.history())) : Optional.empty());
-        if (refusal.isEmpty() && isSameLog && !isOwnState()) {
-            Optional<ReplayLedger> ofSavepoint = ReplayLedger.ofOther(target.log(), manifest.applicationId());
-            refusal = ofSavepoint.flatMap(saved -> saved.refusalOf(again, Optional.of(positionIn(saved.history()))));
-            ofSavepoint
-                    .flatMap(saved -> saved.history().gap())
-                    .ifPresent(gap ->
-                            check.ask(Question.LOST_HISTORY, gap + ". If no input is read again that was replayed"));
+        inputs.checkCopies(again, isOwnState() ? Optional.of(positionIn(inputs.history())) : Optional.empty());
+        if (isSameLog && !isOwnState()) {
+            History.ifAllowed(target.log(), manifest.applicationId()).ifPresent(saved -> {
+                ReplayLedger.ofOther(target.log(), manifest.applicationId())
+                        .ifPresent(ledger -> ledger.checkRewind(check, saved, again, Optional.of(positionIn(saved))));
+                saved.gap()
+                        .ifPresent(gap -> check.ask(
+                                Question.LOST_HISTORY, gap + ". If no input is read again that was replayed"));
+            });
         }
-        refusal.or(() -> ReplayLedger.refusalByOthers(target, again)).ifPresent(check::refuse);
     }
 
     private boolean isOwnState() {

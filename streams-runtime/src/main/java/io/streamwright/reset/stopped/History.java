@@ -120,14 +120,6 @@ public final class History {
         }
     }
 
-    /** Creates an empty history, in place of one that this user may not read. */
-    History(StoppedApplication application) {
-        this.application = application;
-        this.intermediate = Set.of();
-        this.id = "";
-        this.end = FIRST_POSITION;
-    }
-
     /** Reads an application's history, which is empty if it is missing or the ACLs hide it. */
     public static History of(LogClient log, String applicationId) {
         return new History(new StoppedApplication(applicationId, log), Set.of());

@@ -15,6 +15,7 @@ import io.streamwright.runtime.deployment.StoreRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
@@ -69,8 +70,10 @@ public final class InputCheck {
         return history;
     }
 
-    public ReplayLedger readLedger() {
-        return new ReplayLedger(application.log(), application.id(), history);
+    /** Checks for the copies that earlier releases have replayed. Takes the position of the restored savepoint, if it has one. */
+    public void checkCopies(Rewind rewind, Optional<Long> savepoint) {
+        new ReplayLedger(application.log(), application.id()).checkRewind(check, history, rewind, savepoint);
+        ReplayLedger.checkOthers(check, rewind);
     }
 
     /**

@@ -33,18 +33,12 @@ public final class ReplayLedger {
     private final String applicationId;
 
     private final List<Copy> copies = new ArrayList<>();
-    private final History history;
 
     /** A replayed record, behind a position of the history. Earlier releases did not record its origin. */
     public record Copy(long offset, HashCode inputId, Optional<Origin> origin) {}
 
     /** Reads an application's ledger, which is empty if it is missing or the ACLs hide it. */
     public ReplayLedger(LogClient log, String applicationId) {
-        this(log, applicationId, History.of(log, applicationId));
-    }
-
-    ReplayLedger(LogClient log, String applicationId, History history) {
-        this.history = history;
         this.applicationId = applicationId;
         long endOffset = LedgerTopic.endOffset(log.topics(), applicationId);
         CommittedScan.scan(log, LedgerTopic.of(applicationId), endOffset, entry -> {
@@ -56,9 +50,7 @@ public final class ReplayLedger {
     /** Reads the ledger of another application, as far as the ACLs allow. */
     public static Optional<ReplayLedger> ofOther(LogClient log, String applicationId) {
         try {
-            History history = History.ifAllowed(log, applicationId)
-                    .orElseGet(() -> new History(new StoppedApplication(applicationId, log)));
-            return Optional.of(new ReplayLedger(log, applicationId, history));
+            return Optional.of(new ReplayLedger(log, applicationId));
         } catch (AuthorizationException refused) {
             return Optional.empty();
         }
@@ -92,21 +84,18 @@ public final class ReplayLedger {
                 origin));
     }
 
-    public History history() {
-        return history;
-    }
-
     public List<Copy> copies() {
         return List.copyOf(copies);
     }
 
     /**
-     * Returns a refusal if replayed records would be processed as both original and copy.
+     * Refuses if replayed records would be processed as both original and copy.
      *
+     * @param history that of the ledger's application
      * @param inputs the input that is read again
      * @param savepoint the offset at which the restored state was saved; empty for a reset
      */
-    public Optional<String> refusalOf(Rewind inputs, Optional<Long> savepoint) {
+    public void checkRewind(Preflight check, History history, Rewind inputs, Optional<Long> savepoint) {
         long count = copies.stream()
                 .filter(copy -> copy.origin
                         // A call that is pending in the savepoint is repeated although its input is not read again.
@@ -116,19 +105,16 @@ public final class ReplayLedger {
                                                 && !history.isUndone(origin))))
                         .orElseGet(() -> inputs.repeatsInternal() && copy.offset >= savepoint.orElse(0L)))
                 .count();
-        return refusalFor(count);
+        refuse(check, count);
     }
 
-    /** Returns a refusal if another application has replayed records that are read again, as far as the ACLs show. */
-    public static Optional<String> refusalByOthers(StoppedApplication application, Rewind inputs) {
-        if (inputs.ranges().isEmpty()) {
-            return Optional.empty();
-        }
-        return LedgerTopic.applicationIds(application.log().topics()).stream()
-                .filter(id -> !id.equals(application.id()))
+    /** Refuses if another application has replayed records that are read again, as far as the ACLs show. */
+    static void checkOthers(Preflight check, Rewind inputs) {
+        StoppedApplication application = check.application();
+        LedgerTopic.applicationIds(application.log().topics()).stream()
+                .filter(id -> !id.equals(application.id()) && !inputs.ranges().isEmpty())
                 .flatMap(id -> ofOther(application.log(), id).stream())
-                .flatMap(other -> other.refusalFor(other.countOriginalsIn(inputs)).stream())
-                .findFirst();
+                .forEach(other -> other.refuse(check, other.countOriginalsIn(inputs)));
     }
 
     private long countOriginalsIn(Rewind inputs) {
@@ -138,11 +124,11 @@ public final class ReplayLedger {
                 .count();
     }
 
-    private Optional<String> refusalFor(long count) {
-        return count == 0
-                ? Optional.empty()
-                : Optional.of("up to " + count + " replayed dead letters of application " + applicationId
-                        + " would count twice, since the input has both the original and its copy. Go back only to a"
-                        + " point after the originals, or accept that with --accept-replayed");
+    private void refuse(Preflight check, long count) {
+        if (count > 0) {
+            check.refuse("up to " + count + " replayed dead letters of application " + applicationId
+                    + " would count twice, since the input has both the original and its copy. Go back only to a"
+                    + " point after the originals, or accept that with --accept-replayed");
+        }
     }
 }
