@@ -72,7 +72,7 @@ import org.apache.kafka.common.serialization.Serdes;
  * cluster, the workers and the committers take turns until none has anything left to do.
  */
 public final class SimulatedApp implements AutoCloseable {
-    private static final String ID = "app";
+
     private static final String COPIES = "copies";
     private static final long STEP_MS = 50;
     private static final long CALM_STEP_MS = 250;
@@ -104,7 +104,7 @@ public final class SimulatedApp implements AutoCloseable {
     /** Creates an empty cluster and one instance that is not started. The seed decides the order of turns and messages. */
     public SimulatedApp(Topology topology, Properties settings, Path directory, long seed) {
         Properties all = new Properties();
-        all.put(StreamsConfig.APPLICATION_ID_CONFIG, ID);
+        all.put(StreamsConfig.APPLICATION_ID_CONFIG, "app");
         all.put(StreamsConfig.BOOTSTRAP_SERVERS_CONFIG, "memory:simulation");
         all.put(StreamsConfig.DEFAULT_KEY_SERDE_CLASS_CONFIG, Serdes.StringSerde.class);
         all.put(StreamsConfig.DEFAULT_VALUE_SERDE_CLASS_CONFIG, Serdes.LongSerde.class);
@@ -120,6 +120,19 @@ public final class SimulatedApp implements AutoCloseable {
 
     public SimulatedCluster cluster() {
         return cluster;
+    }
+
+    public String id() {
+        return application.config().applicationId();
+    }
+
+    /** Gives tools and the next deployment another application id. Its group takes the place of the present one. */
+    public void rename(String id) {
+        Map<String, Object> settings = new HashMap<>(application.config().originals());
+        settings.put(StreamsConfig.APPLICATION_ID_CONFIG, id);
+        application = new SteppedMember.Application(blueprint(), new StreamsConfig(settings), timeline);
+        instances.forEach(SimulatedInstance::loseDisk);
+        cluster.deleteOffsets();
     }
 
     // ---- topics
@@ -213,10 +226,10 @@ public final class SimulatedApp implements AutoCloseable {
         try {
             var topics = new TopicSetup(log, false, 1);
             TaskLayout layout =
-                    LayoutResolver.resolve(next.blueprint(), ID, topics, InternalTopicSettings.of(next.config()));
+                    LayoutResolver.resolve(next.blueprint(), id(), topics, InternalTopicSettings.of(next.config()));
             var check = new DeploymentCheck(next.blueprint(), layout, next.config(), log, timeline);
             check.verify();
-            new RecordedIds(log, ID)
+            new RecordedIds(log, id())
                     .assignAround(() -> topics.createMissing(layout.internalTopics()), layout, next.config(), timeline);
             check.record();
             fillEnd = Optional.of(check.fillEnd());
@@ -268,16 +281,18 @@ public final class SimulatedApp implements AutoCloseable {
 
     /** Runs until the tasks have taken all replayed records. */
     public void awaitReplays() {
-        TopicPartition replays = new ReplayTopic(ID).partition();
+        runUntil("no replayed record is queued", 5 * MAX_WAIT_MS, () -> !hasQueuedReplays());
+    }
+
+    public boolean hasQueuedReplays() {
+        TopicPartition replays = new ReplayTopic(id()).partition();
+        Map<HashCode, ReplayState> states = new HashMap<>();
         if (cluster.topics().describe(replays.topic()).isPresent()) {
-            runUntil("no replayed record is queued", 5 * MAX_WAIT_MS, () -> {
-                Map<HashCode, ReplayState> states = new HashMap<>();
-                cluster.partition(replays)
-                        .committed(0, cluster.partition(replays).endOffset())
-                        .forEach(entry -> states.put(ReplayTopic.idOf(entry), ReplayTopic.stateOf(entry)));
-                return !states.containsValue(ReplayState.QUEUED);
-            });
+            cluster.partition(replays)
+                    .committed(0, cluster.partition(replays).endOffset())
+                    .forEach(entry -> states.put(ReplayTopic.idOf(entry), ReplayTopic.stateOf(entry)));
         }
+        return states.containsValue(ReplayState.QUEUED);
     }
 
     private LogReader withBlockingPoll(LogReader reader) {
@@ -288,6 +303,11 @@ public final class SimulatedApp implements AutoCloseable {
     }
 
     public LogProvider logOfTools() {
+        return logOfTools(UnaryOperator.identity());
+    }
+
+    /** Returns the log of a tool, with a wrapper directly around its connection. */
+    public LogProvider logOfTools(UnaryOperator<LogClient> connection) {
         return new LogProvider() {
             @Override
             public boolean accepts(String address) {
@@ -298,7 +318,7 @@ public final class SimulatedApp implements AutoCloseable {
             public LogClient open(String address, Map<String, ?> config) {
                 LogClient log = Proxies.mapping(
                         LogClient.class,
-                        ofTools.apply(cluster.connect("tool")),
+                        ofTools.apply(connection.apply(cluster.connect("tool"))),
                         "openWriter",
                         SimulatedApp.this::withBlockingCommit);
                 return Proxies.around(LogClient.class, log, (method, arguments, call) -> switch (method) {
@@ -311,17 +331,17 @@ public final class SimulatedApp implements AutoCloseable {
         };
     }
 
-    private static LogTopics withoutOtherGroups(LogTopics topics) {
+    private LogTopics withoutOtherGroups(LogTopics topics) {
         return Proxies.around(
                 LogTopics.class,
                 topics,
                 (method, arguments, call) ->
-                        method.equals("lastCommittedOffsets") && !arguments[0].equals(ID) ? Map.of() : call.get());
+                        method.equals("lastCommittedOffsets") && !arguments[0].equals(id()) ? Map.of() : call.get());
     }
 
     private GroupMembership joinAlone(LogClient log) {
         GroupMembership membership = log.join(
-                MemberOptions.of(ID),
+                MemberOptions.of(id()),
                 Reflection.newProxy(GroupParticipant.class, (proxy, method, arguments) -> switch (method.getName()) {
                     case "introduce" -> new byte[0];
                     case "lead" -> arguments[0];
@@ -369,11 +389,11 @@ public final class SimulatedApp implements AutoCloseable {
     }
 
     private Set<String> findSinks(TaskSpec task) {
-        Set<String> topics = new TreeSet<>(Set.of(new ReplayTopic(ID).name()));
+        Set<String> topics = new TreeSet<>(Set.of(new ReplayTopic(id()).name()));
         Optional.ofNullable(application.config().deadLetterQueueTopic()).ifPresent(topics::add);
         for (TopologyNode node : task.subTopology().nodes()) {
             if (node instanceof SinkNode sink && sink.target() instanceof SinkNode.FixedTopic fixed) {
-                topics.add(fixed.topic().resolve(ID));
+                topics.add(fixed.topic().resolve(id()));
             }
         }
         return topics;
@@ -514,7 +534,8 @@ public final class SimulatedApp implements AutoCloseable {
         instances.forEach(SimulatedInstance::stepBackground);
     }
 
-    private boolean takeTurns() {
+    /** Gives all threads one turn in which no time passes, and returns whether they may have more to do. */
+    public boolean takeTurns() {
         boolean worked = cluster.step();
         for (SimulatedInstance instance : instances) {
             stepping = instance;

@@ -1,11 +1,13 @@
 package io.streamwright.runtime;
 
+import io.streamwright.log.FetchedRecords;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.simulated.Proxies;
 import io.streamwright.log.simulated.SimulatedClient;
 import io.streamwright.log.simulated.SimulatedCluster;
 import io.streamwright.processor.StateStore;
+import io.streamwright.runtime.deployment.DeploymentTopic;
 import io.streamwright.runtime.disk.StateDirectory;
 import io.streamwright.task.Task;
 import io.streamwright.task.replay.ReplayTopic;
@@ -15,6 +17,7 @@ import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.UUID;
@@ -24,6 +27,7 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.Metric;
 import org.apache.kafka.common.MetricName;
+import org.apache.kafka.common.TopicPartition;
 
 /** One machine of a {@link SimulatedApp}: its disk, and the process that currently runs on it. */
 public final class SimulatedInstance {
@@ -36,6 +40,7 @@ public final class SimulatedInstance {
 
     private Function<LogClient, LogClient> wrapper = Function.identity();
     private ErrorListener errors = ErrorListener.NONE;
+    private UnaryOperator<LogClient> ofRequests = SimulatedInstance::withFrequentLookups;
     private int disksLost;
     private long workerStalledUntilMs;
     private long committersStalledUntilMs;
@@ -76,6 +81,17 @@ public final class SimulatedInstance {
         errors = listener;
     }
 
+    /** Lets the next processes look for requests as rarely as on Kafka, where the input of most runs would end before they find one. */
+    public void lookUpRarely() {
+        ofRequests = UnaryOperator.identity();
+    }
+
+    /** Returns a log for which {@link io.streamwright.runtime.request.Requests#lookupIntervalMs} is that of the embedded one. */
+    public static LogClient withFrequentLookups(LogClient log) {
+        LogTopics topics = Proxies.mapping(LogTopics.class, log.topics(), "areMadeByOthers", any -> false);
+        return Proxies.mapping(LogClient.class, log, "topics", any -> topics);
+    }
+
     // ---- life cycle
 
     public void start() {
@@ -86,8 +102,18 @@ public final class SimulatedInstance {
                 app.get(),
                 new SteppedMember.Run(new UUID(name.hashCode(), disksLost), directory, errors),
                 log,
+                new SteppedMember.RequestSource(ofRequests.apply(log), readHistory(log)),
                 background,
                 blockingCalls::add);
+    }
+
+    private DeploymentTopic.Entries readHistory(LogClient log) {
+        TopicPartition name = DeploymentTopic.partitionOf(app.get().config().applicationId());
+        if (!log.topics().names().contains(name.topic())) {
+            return new DeploymentTopic.Entries(List.of(), OptionalLong.empty());
+        }
+        FetchedRecords all = cluster.partition(name).read(0, Integer.MAX_VALUE);
+        return new DeploymentTopic.Entries(all.records(), OptionalLong.of(all.nextOffset()));
     }
 
     /** Returns the name of its disk, which is also the {@code group.instance.id} that is kept there. */
@@ -164,6 +190,7 @@ public final class SimulatedInstance {
         }
         long nowMs = cluster.timeline().elapsedMs();
         member.stepFailover();
+        member.stepRequests();
         boolean worked = nowMs >= committersStalledUntilMs && (random.nextInt(8) == 0 || member.stepCommitters());
         if (nowMs >= blockingCallsStalledUntilMs && !blockingCalls.isEmpty()) {
             blockingCalls.remove().run();
@@ -194,6 +221,10 @@ public final class SimulatedInstance {
             }
             background.step();
         }
+    }
+
+    public boolean isPausedByCommand() {
+        return isUp() && member.isPaused();
     }
 
     public boolean isClosing() {

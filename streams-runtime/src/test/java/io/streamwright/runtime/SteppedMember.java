@@ -19,6 +19,7 @@ import io.streamwright.runtime.group.LayoutTracker;
 import io.streamwright.runtime.group.RebalanceParticipant;
 import io.streamwright.runtime.query.LocalTasks;
 import io.streamwright.runtime.reading.Supervisor;
+import io.streamwright.runtime.request.RequestFeed;
 import io.streamwright.runtime.standby.StandbySupport;
 import io.streamwright.runtime.standby.Standbys;
 import io.streamwright.runtime.status.ErrorTimeline;
@@ -58,6 +59,8 @@ final class SteppedMember implements AutoCloseable {
     private final GroupMembership membership;
     private final SteppedLoops committers = new SteppedLoops();
     private final SteppedLoops failover = new SteppedLoops();
+    private final SteppedLoops requestLoop = new SteppedLoops();
+    private final RequestFeed requests;
     private final Worker worker;
     private final ReplayFeed replays;
     private final Optional<GlobalLoop> globals;
@@ -70,7 +73,13 @@ final class SteppedMember implements AutoCloseable {
      * @param background runs the requests for the progress of upstream tasks
      * @param blockingCalls runs blocking functions and sinks
      */
-    SteppedMember(Application app, Run run, LogClient log, Executor background, Executor blockingCalls) {
+    SteppedMember(
+            Application app,
+            Run run,
+            LogClient log,
+            RequestSource commands,
+            Executor background,
+            Executor blockingCalls) {
         StreamsConfig config = app.config();
         services = app.services(run);
         String id = services.settings().applicationId();
@@ -109,6 +118,9 @@ final class SteppedMember implements AutoCloseable {
         worker = Iterables.getOnlyElement(workers.takeWaiting());
         globals = engine.globalLoop();
         replays = engine.replays();
+        requests = new RequestFeed(
+                commands.log(), id, engine.repartitionTopics(), services.board(), services.clock(), workers::wakeup);
+        requests.start(commands.readAtStart(), requestLoop);
         startWorkerIfReady();
         participant.begin(workers);
         member.startFailover(membership, engine.writers().committers(), failover);
@@ -161,7 +173,17 @@ final class SteppedMember implements AutoCloseable {
     }
 
     void pollReplays() {
-        replays.poll(services.clock().monotonicMs());
+        if (requests.mayHaveReplays()) {
+            replays.poll(services.clock().monotonicMs());
+        }
+    }
+
+    void stepRequests() {
+        requestLoop.step(services.clock().monotonicMs());
+    }
+
+    boolean isPaused() {
+        return services.board().control().isPaused(services.clock().monotonicMs());
     }
 
     void stepFailover() {
@@ -176,6 +198,7 @@ final class SteppedMember implements AutoCloseable {
     @Override
     public void close() {
         try (committers;
+                requestLoop;
                 failover) {
             worker.close();
         } finally {
@@ -183,6 +206,9 @@ final class SteppedMember implements AutoCloseable {
             globals.ifPresent(loop -> loop.task().close());
         }
     }
+
+    /** Where an instance finds the requests of commands. */
+    record RequestSource(LogClient log, DeploymentTopic.Entries readAtStart) {}
 
     /** What tells one run of an instance from the others. */
     record Run(UUID id, Path directory, ErrorListener errors) {}

@@ -10,7 +10,7 @@ public final class Violation extends AssertionError {
         this(property, details, null);
     }
 
-    Violation(String property, String details, Throwable cause) {
+    public Violation(String property, String details, Throwable cause) {
         super(details, cause);
         this.property = property;
     }

@@ -1,16 +1,22 @@
 package io.streamwright.log.simulated;
 
+import com.google.common.collect.Lists;
 import io.streamwright.log.FetchedRecords;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.simulated.Transaction.Outcome;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.utils.Bytes;
 
 /**
  * The records and markers of one partition. A marker decides all open records of its producer, whichever transaction wrote
@@ -31,6 +37,7 @@ public final class Partition {
     private int leaderEpoch;
     private long startOffset;
     private long stableOffset;
+    private long compactedOffset;
     private boolean isDeleted;
     private Optional<String> misjudged = Optional.empty();
 
@@ -96,6 +103,31 @@ public final class Partition {
         startOffset = Math.max(startOffset, offset);
     }
 
+    /** Removes each stable record whose key has a later one. Only {@link #committed} still shows them. */
+    void compact() {
+        if (compactedOffset < stableOffset) {
+            compactedOffset = stableOffset;
+            Set<Bytes> keys = new HashSet<>();
+            for (LogRecord record : Lists.reverse(read(0, Integer.MAX_VALUE).records())) {
+                entries.get((int) record.offset()).isCompacted = !keys.add(Bytes.wrap(record.key()));
+            }
+        }
+    }
+
+    /** Returns the offset up to which the last compaction has gone. */
+    public long compactedOffset() {
+        return compactedOffset;
+    }
+
+    /** Returns an action that leaves exactly the records which are committed now, as for a reader that goes back to a backup. */
+    public Runnable backUp() {
+        Set<Long> kept =
+                committed(0, endOffset()).stream().map(LogRecord::offset).collect(Collectors.toSet());
+        return () -> entries.stream()
+                .filter(Objects::nonNull)
+                .forEach(entry -> entry.isUndone = !kept.contains(entry.record.offset()));
+    }
+
     // ---- writing
 
     /** Appends a copy of a record at the next offset. */
@@ -136,7 +168,7 @@ public final class Partition {
 
     /** Reads as a read-committed consumer does. */
     public FetchedRecords read(long offset, int maxRecords) {
-        return read(offset, stableOffset, maxRecords, entry -> entry.marked == Outcome.COMMITTED);
+        return read(offset, stableOffset, maxRecords, entry -> entry.marked == Outcome.COMMITTED && !entry.isCompacted);
     }
 
     /** Returns the records in a range of offsets whose transactions have committed, even if they have no marker yet. */
@@ -155,7 +187,7 @@ public final class Partition {
         long offset = fromOffset;
         for (; offset < toOffset && records.size() < maxRecords; offset++) {
             Entry entry = entries.get((int) offset);
-            if (entry != null && isShown.test(entry)) {
+            if (entry != null && !entry.isUndone && isShown.test(entry)) {
                 records.add(entry.record);
             }
         }
@@ -173,6 +205,8 @@ public final class Partition {
         final LogRecord record;
 
         Outcome marked = Outcome.UNDECIDED;
+        private boolean isCompacted;
+        private boolean isUndone;
 
         private Entry(Transaction transaction, LogRecord record) {
             this.transaction = transaction;

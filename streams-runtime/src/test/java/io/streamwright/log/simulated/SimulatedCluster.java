@@ -170,6 +170,22 @@ public final class SimulatedCluster {
         }
     }
 
+    /** Compacts the topics that allow it at once. */
+    public void compact() {
+        for (Partition partition : topics.all()) {
+            Map<String, String> config =
+                    topics.describe(partition.name().topic()).orElseThrow().config();
+            if (config.getOrDefault("cleanup.policy", "").contains("compact")
+                    && !config.containsKey("min.compaction.lag.ms")) {
+                partition.compact();
+            }
+        }
+    }
+
+    public void deleteOffsets() {
+        topics.names().forEach(offsets::removeTopic);
+    }
+
     public void allowHeartbeats(boolean allows) {
         allowsHeartbeats = allows;
     }

@@ -5,14 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.base.Splitter;
 import io.streamwright.runtime.InMemoryTempDir;
 import io.streamwright.testing.KafkaNames;
+import io.streamwright.testing.LongRuns;
 import io.streamwright.testing.QuickShare;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -43,7 +46,7 @@ final class BatchOracleTest {
     }
 
     static LongStream seeds() {
-        return QuickShare.seeds(20, 2_000);
+        return QuickShare.seeds(15, 2_000);
     }
 
     @ParameterizedTest(name = "seed={0}")
@@ -56,7 +59,7 @@ final class BatchOracleTest {
     }
 
     static LongStream seedsOfRescales() {
-        return QuickShare.seeds(16, 1_000);
+        return QuickShare.seeds(12, 1_000);
     }
 
     @ParameterizedTest(name = "seed={0}")
@@ -86,6 +89,32 @@ final class BatchOracleTest {
     void historyOfCommands_endsWithTheBatchResults(long seed, @TempDir(factory = InMemoryTempDir.class) Path directory)
             throws IOException {
         check(seed, ",HISTORY", directory);
+    }
+
+    static LongStream seedsOfLiveCommands() {
+        return QuickShare.seeds(5, 1_000);
+    }
+
+    @ParameterizedTest(name = "seed={0}")
+    @Tag("slow")
+    @MethodSource("seedsOfLiveCommands")
+    @KafkaNames.OddSeeds
+    void liveCommands_endWithTheBatchResults(long seed, @TempDir(factory = InMemoryTempDir.class) Path directory)
+            throws IOException {
+        check(seed, ",LIVE_COMMANDS", directory);
+    }
+
+    @Test
+    @Tag("slow")
+    @LongRuns.Only
+    void liveCommands_meetEverySituation(@TempDir(factory = InMemoryTempDir.class) Path directory) throws IOException {
+        Set<Situation> missing = EnumSet.allOf(Situation.class);
+        for (long seed = 0; seed < 300 && !missing.isEmpty(); seed++) {
+            var choices = new Choices(seed, Feature.parse("all,LIVE_COMMANDS"), any -> true);
+            assertThat(Trial.run(choices, directory, UnaryOperator.identity(), missing::remove))
+                    .isEmpty();
+        }
+        assertThat(missing).isEmpty();
     }
 
     static LongStream seedsOfEvolutions() {

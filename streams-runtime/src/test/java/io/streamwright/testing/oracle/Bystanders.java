@@ -48,7 +48,10 @@ final class Bystanders {
     }
 
     static boolean areNeeded(Choices choices) {
-        return choices.has(Feature.OUTAGES) || choices.has(Feature.FAILOVER) || choices.has(Feature.SHARED_CLUSTER);
+        return choices.has(Feature.OUTAGES)
+                || choices.has(Feature.FAILOVER)
+                || choices.has(Feature.SHARED_CLUSTER)
+                || choices.has(Feature.LIVE_COMMANDS);
     }
 
     static void addTo(StreamsBuilder builder) {
@@ -69,12 +72,26 @@ final class Bystanders {
         readersWaitUntilMs = app.elapsedMs() + durationMs + INTERVAL_MS;
     }
 
-    private void write() {
-        checkProgress();
+    /** Writes a record to each partition. */
+    void writeOnce() {
         writtenAtMs.add(app.elapsedMs());
         app.write(KEYS.stream()
                 .map(key -> new ProducerRecord<>(INPUT, null, 1L, key, 1L))
                 .toList());
+    }
+
+    /** Writes, and runs until the result is visible. */
+    void awaitResult() {
+        writeOnce();
+        int written = writtenAtMs.size();
+        app.runUntil(
+                "new input has its result",
+                () -> IntStream.range(0, PARTITIONS).allMatch(partition -> visibleCount(partition) >= written));
+    }
+
+    private void write() {
+        checkProgress();
+        writeOnce();
         if (app.elapsedMs() < untilMs) {
             app.at(app.elapsedMs() + INTERVAL_MS, this::write);
         } else {

@@ -68,6 +68,10 @@ final class Choices {
         return new Choices(seed, features, always, Set.copyOf(steps)::contains);
     }
 
+    Choices withoutSteps(Predicate<String> isOmitted) {
+        return new Choices(seed, features, always, step -> !isOmitted.test(step) && takes(step));
+    }
+
     Choices without(Set<Feature> omitted) {
         return new Choices(seed, Sets.difference(features, omitted), always, this::takes);
     }

@@ -1,5 +1,8 @@
 package io.streamwright.testing.oracle;
 
+import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Multimaps;
 import io.streamwright.StreamsConfig;
 import io.streamwright.errors.ApplicationRecoverableTransactionException;
 import io.streamwright.errors.ProducerRetriableTransactionException;
@@ -12,8 +15,13 @@ import io.streamwright.testing.InMemorySink;
 import io.streamwright.testing.oracle.Batch.Event;
 import io.streamwright.topology.SinkDefinition;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
 /** The database behind the generated sinks. It can fail before or after a commit, hang, and forget its last commits. */
@@ -73,6 +81,24 @@ final class Database {
         }
     }
 
+    /**
+     * Returns an action that gives the tables all rows which they have had until now. Under another application id, a sink
+     * writes everything behind its committed offset, so the rows then end there.
+     */
+    Runnable backUp(SimulatedApp app) {
+        String id = app.id();
+        Map<TopicPartition, OffsetAndMetadata> committed =
+                Map.copyOf(app.cluster().committedOffsets());
+        Map<Table, List<Written>> backups = Maps.toMap(tables, table -> List.copyOf(table.history));
+        return () -> backups.forEach((table, history) -> table.goBack(history.stream()
+                .filter(written -> app.id().equals(id)
+                        || written.position.offset()
+                                <= committed
+                                        .getOrDefault(written.partition, new OffsetAndMetadata(0))
+                                        .offset())
+                .toList()));
+    }
+
     /** Returns whether no table has too few rows. An idle sink takes a while to notice a loss. */
     boolean isFilled() {
         return tables.stream().allMatch(table -> table.rows.records().size() >= table.expected.size());
@@ -89,10 +115,14 @@ final class Database {
         }
     }
 
+    /** All rows of a partition up to a position. */
+    private record Written(TopicPartition partition, SinkPosition position, List<Record<String, Long>> rows) {}
+
     private static final class Table implements TransactionalSink<String, Long> {
         private final String name;
         private final List<Event> expected;
 
+        private final List<Written> history = new ArrayList<>();
         private InMemorySink<String, Long> rows;
         private int refusals;
         private int lostResponses;
@@ -102,7 +132,19 @@ final class Database {
             this.expected = expected;
         }
 
+        void goBack(List<Written> backup) {
+            clear();
+            history.addAll(backup);
+            for (Collection<Written> ofPartition :
+                    Multimaps.index(backup, Written::partition).asMap().values()) {
+                Written last =
+                        Collections.max(ofPartition, Comparator.comparingLong(written -> written.position.offset()));
+                rows.open(last.partition).write(last.rows, last.position);
+            }
+        }
+
         void clear() {
+            history.clear();
             rows = new InMemorySink<>();
             refusals = 0;
             lostResponses = 0;
@@ -112,6 +154,12 @@ final class Database {
         public SinkWriter<String, Long> open(TopicPartition partition) {
             connect();
             SinkWriter<String, Long> writer = rows.open(partition);
+            List<Record<String, Long>> all = new ArrayList<>();
+            Lists.reverse(history).stream()
+                    .filter(written -> written.partition.equals(partition)
+                            && writer.position().equals(Optional.of(written.position)))
+                    .findFirst()
+                    .ifPresent(written -> all.addAll(written.rows));
             return new SinkWriter<>() {
                 @Override
                 public Optional<SinkPosition> position() {
@@ -122,6 +170,8 @@ final class Database {
                 public void write(List<Record<String, Long>> records, SinkPosition next) {
                     connect();
                     writer.write(records, next);
+                    all.addAll(records);
+                    history.add(new Written(partition, next, List.copyOf(all)));
                     if (lostResponses > 0) {
                         lostResponses--;
                         throw new ApplicationRecoverableTransactionException("the connection is lost");

@@ -1,5 +1,6 @@
 package io.streamwright.testing.oracle;
 
+import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.common.primitives.Longs;
 import io.streamwright.log.CommitResult;
@@ -50,6 +51,8 @@ enum Defect {
 
     /** A task that opens gets its offsets without the times that it has committed. */
     WATERMARK_GOES_BACK,
+    /** A savepoint of a running application takes no second reading. */
+    NO_SECOND_READING,
     /** A replay appends a payment to its input. */
     REPLAY_INTO_THE_INPUT,
     /** A replay overlooks the later records of a row's key. */
@@ -77,6 +80,7 @@ enum Defect {
             case PRODUCER_REUSED_WITH_ABORTED_OFFSETS ->
                 withWriters(log, writer -> Proxies.mapping(Writer.class, writer, "isReusable", any -> true));
             case WATERMARK_GOES_BACK -> Proxies.mapping(LogClient.class, log, "topics", Defect::forgettingTimes);
+            case NO_SECOND_READING -> repeatingFirstReadings(log);
             case REPLAY_INTO_THE_INPUT -> appendingReplays(log, Accounts.INPUT::equals);
             case REPLAY_OVER_A_NEWER_ROW ->
                 Proxies.around(
@@ -88,6 +92,22 @@ enum Defect {
                                 : call.get());
             case REPLAY_OF_AN_OLD_RESPONSE -> appendingReplays(log, topic -> topic.endsWith("-response-topic"));
         };
+    }
+
+    /** Answers the requests of {@code LiveCapture.isUnchanged} with the last responses to the same requests. */
+    private static LogClient repeatingFirstReadings(LogClient log) {
+        Map<List<Object>, Object> responses = new HashMap<>();
+        LogTopics topics = Proxies.around(LogTopics.class, log.topics(), (method, arguments, call) -> {
+            List<Object> request = Lists.asList(method, arguments == null ? new Object[0] : arguments);
+            boolean isSecond = StackWalker.getInstance()
+                    .walk(frames ->
+                            frames.anyMatch(frame -> frame.getMethodName().equals("isUnchanged")));
+            if (!isSecond) {
+                responses.put(request, call.get());
+            }
+            return responses.get(request);
+        });
+        return Proxies.mapping(LogClient.class, log, "topics", any -> topics);
     }
 
     /** Writes the replayed records of some topics to those topics, instead of queueing them. */

@@ -143,6 +143,18 @@ final class Disturbances {
         }
     }
 
+    /** Makes tasks open again, after a crash, a restart or a rebalance. */
+    void reopenTasks(Dice dice) {
+        SimulatedInstance instance = dice.pick(app.instances());
+        if (instance.isUp()) {
+            switch (dice.between(0, 2)) {
+                case 0 -> crash(instance, dice);
+                case 1 -> restart(instance, dice);
+                default -> rebalance(instance);
+            }
+        }
+    }
+
     /** Drops the faults that have not begun, and starts no instance that is down. */
     void cancel() {
         cancellations++;
@@ -226,7 +238,11 @@ final class Disturbances {
 
     private void onNext(Request kind, BiFunction<SimulatedInstance, List<TopicPartition>, Fault> fault) {
         cluster.network().onNext(kind, sent -> {
-            SimulatedInstance sender = app.instanceOf(sent.client()).orElseThrow();
+            SimulatedInstance sender = app.instanceOf(sent.client()).orElse(null);
+            if (sender == null) { // a command has faults of its own
+                onNext(kind, fault);
+                return Fault.NONE;
+            }
             note(sender + " sends " + kind);
             Fault injected = fault.apply(sender, sent.partitions());
             if (!injected.equals(Fault.NONE)) {
@@ -253,6 +269,9 @@ final class Disturbances {
         };
         cluster.reject(dice.pick(List.of(Request.OFFSETS, Request.COMMIT)), transaction -> {
             List<TaskSpec> tasks = app.tasksIn(transaction);
+            if (tasks.isEmpty()) {
+                return false;
+            }
             state.victim = state.victim == null ? dice.pick(tasks) : state.victim;
             if (state.hasFailed || !tasks.contains(state.victim)) {
                 return false;

@@ -7,6 +7,7 @@ import io.streamwright.StreamsConfig;
 import io.streamwright.Topology;
 import io.streamwright.errors.IncompatibleDeploymentException;
 import io.streamwright.runtime.SimulatedApp;
+import io.streamwright.runtime.deployment.SimulatedFill;
 import io.streamwright.savepoint.RestoreOptions;
 import io.streamwright.savepoint.Savepoint;
 import io.streamwright.savepoint.SavepointEdit;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
  * Deploys {@link RandomVersions} one after the other, over the old disks and with {@link Disturbances}.
@@ -34,6 +36,9 @@ final class Evolution implements AutoCloseable {
     private static final long QUIET_MS = 3_000;
 
     private static final long SLOW_ROW_MS = 60;
+
+    /** Lets a fill outlast the start of a command. */
+    private static final long SLOW_COMMIT_MS = 900;
 
     private final Choices choices;
     private final Path directory;
@@ -101,6 +106,39 @@ final class Evolution implements AutoCloseable {
     }
 
     void check() throws IOException {
+        begin();
+        int runs = choices.dice("deployments").between(2, 5);
+        for (int run = 1; run <= runs; run++) {
+            if (choices.takes("d" + run)) {
+                redeploy(run);
+            }
+        }
+        checkEnd();
+    }
+
+    /** Runs commands while the tables of a second version are filled. */
+    void checkCommands(Path savepoints, Consumer<Situation> met) {
+        var commands = new LiveCommands(choices, app, disturbances, bystanders, savepoints, met);
+        begin();
+        for (int run = 1; run <= 5 && !SimulatedFill.isUnfinished(app.cluster(), app.id()); run++) {
+            stop(choices.dice("d" + run).oneIn(2));
+            deployOrGoBack(versions.next(deployed, "d" + run));
+        }
+        slowRows = 40;
+        disturbances.scheduleSome("commands", 5_000);
+        bases.schedule(1, 5_000);
+        int before = commits;
+        app.cluster()
+                .beforeEachCommit(transaction -> app.instanceOf(transaction.client())
+                        .filter(any -> commits < before + 12)
+                        .ifPresent(sender -> sender.stallWorker(SLOW_COMMIT_MS)));
+        app.interruptWhen(() -> commits > before || app.cluster().timeline().nextActionMs() == Long.MAX_VALUE);
+        commands.run(0, () -> stores::forgetTasks);
+        checkEnd();
+        commands.restoreEach(this::checkEnd);
+    }
+
+    private void begin() {
         app.createTopic(RandomTopology.UNRELATED, 1);
         app.cluster().beforeEachCommit(transaction -> commits++);
         exposure.ofDelay(Integer.MAX_VALUE); // all tasks wait for a deployment
@@ -113,12 +151,9 @@ final class Evolution implements AutoCloseable {
         app.runUntil(
                 "the first commit", () -> !app.cluster().committedOffsets().isEmpty() || app.elapsedMs() > QUIET_MS);
         app.runFor(600);
-        int runs = choices.dice("deployments").between(2, 5);
-        for (int run = 1; run <= runs; run++) {
-            if (choices.takes("d" + run)) {
-                redeploy(run);
-            }
-        }
+    }
+
+    private void checkEnd() {
         settle();
         for (View view : current().views()) {
             if (view.operator() == Operator.SUPPRESS) {

@@ -111,6 +111,8 @@ enum Feature {
     HISTORY(1),
     /** Instead of all other runs, tables have an {@link Evolution}. It is not among {@code all}. */
     EVOLUTION(1),
+    /** Instead of all other runs, a topology or an evolution meets {@link LiveCommands}. It is not among {@code all}. */
+    LIVE_COMMANDS(1),
 
     // ---- parts of an evolution
 
@@ -145,7 +147,8 @@ enum Feature {
         Set<Feature> features = EnumSet.noneOf(Feature.class);
         for (String item : Splitter.on(',').omitEmptyStrings().split(list)) {
             switch (item) {
-                case "all" -> features.addAll(EnumSet.complementOf(EnumSet.of(RESCALE, HISTORY, EVOLUTION)));
+                case "all" ->
+                    features.addAll(EnumSet.complementOf(EnumSet.of(RESCALE, HISTORY, EVOLUTION, LIVE_COMMANDS)));
                 default -> {
                     if (item.startsWith("-")) {
                         features.remove(valueOf(item.substring(1)));

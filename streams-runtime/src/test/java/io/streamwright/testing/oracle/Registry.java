@@ -132,9 +132,16 @@ final class Registry {
             this.withIds = ids.serde(plain, "schema", style, isKey);
         }
 
+        /** A schema has the same id under each application id. */
+        private static String subjectOf(String topic) {
+            return topic.startsWith(LiveCommands.OTHER_ID)
+                    ? "app" + topic.substring(LiveCommands.OTHER_ID.length())
+                    : topic;
+        }
+
         private boolean hasIds(String topic) {
             return choices.has(Feature.SCHEMA_IDS)
-                    && topic.startsWith("app-")
+                    && subjectOf(topic).startsWith("app-")
                     && (!isKey || topic.endsWith("-changelog"));
         }
 
@@ -151,22 +158,22 @@ final class Registry {
 
         @Override
         public byte[] serialize(String topic, T data) {
-            return writerOf(topic).serialize(topic, call("write " + topic, data));
+            return writerOf(topic).serialize(subjectOf(topic), call("write " + topic, data));
         }
 
         @Override
         public byte[] serialize(String topic, Headers headers, T data) {
-            return writerOf(topic).serialize(topic, headers, call("write " + topic, data));
+            return writerOf(topic).serialize(subjectOf(topic), headers, call("write " + topic, data));
         }
 
         @Override
         public T deserialize(String topic, byte[] bytes) {
-            return call("read " + topic, readerOf(topic).deserialize(topic, bytes));
+            return call("read " + topic, readerOf(topic).deserialize(subjectOf(topic), bytes));
         }
 
         @Override
         public T deserialize(String topic, Headers headers, byte[] bytes) {
-            return call("read " + topic, readerOf(topic).deserialize(topic, headers, bytes));
+            return call("read " + topic, readerOf(topic).deserialize(subjectOf(topic), headers, bytes));
         }
 
         @Override

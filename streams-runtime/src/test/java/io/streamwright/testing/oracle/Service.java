@@ -1,6 +1,7 @@
 package io.streamwright.testing.oracle;
 
 import com.google.common.collect.ImmutableMultiset;
+import com.google.common.collect.Maps;
 import com.google.common.collect.Multiset;
 import com.google.common.collect.Multisets;
 import io.streamwright.kstream.AsyncCall;
@@ -45,6 +46,16 @@ final class Service {
         timeline = newTimeline;
         callingProcess = newCallingProcess;
         endpoints.values().forEach(Endpoint::clear);
+    }
+
+    /** Returns an action that forgets the keys which arrive from now on. */
+    Runnable backUp() {
+        Map<Endpoint, Map<String, String>> keys =
+                Maps.toMap(endpoints.values(), endpoint -> Map.copyOf(endpoint.byKey));
+        return () -> keys.forEach((endpoint, known) -> {
+            endpoint.clear();
+            endpoint.byKey.putAll(known);
+        });
     }
 
     void check() {

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -77,7 +78,9 @@ final class SimulatedRun implements AutoCloseable {
         List<Integer> whileLive =
                 choices.has(Feature.RESCALE) || choices.has(Feature.HISTORY) ? List.of(8_000) : List.of(1_000, 2_000);
         idleMs = dice.pick(generated.needsLiveSources() ? whileLive : List.of(0, 1_000));
-        boolean hasManySteps = choices.has(Feature.FLOOD) || choices.has(Feature.SERVICE_CALLS);
+        boolean hasManySteps = choices.has(Feature.FLOOD)
+                || choices.has(Feature.SERVICE_CALLS)
+                || (choices.has(Feature.LIVE_COMMANDS) && generated.needsLiveSources());
         int commitMs = Math.max(hasManySteps ? 20 : 0, dice.pick(List.of(0, 20, 100, 100, 300)));
         Properties settings = Disturbances.settings(choices);
         settings.put(StreamsConfig.WATERMARK_IDLE_MS_CONFIG, String.valueOf(idleMs));
@@ -118,10 +121,19 @@ final class SimulatedRun implements AutoCloseable {
     void writeInput() {
         long endMs = scheduleInput(workload);
         app.start();
-        generated.registry().disturb(exposure, endMs);
-        generated.database().disturb(choices, app, exposure, endMs);
+        disturbServers(endMs);
         app.runFor(endMs);
         awaitCommit();
+    }
+
+    void disturbServers(long endMs) {
+        generated.registry().disturb(exposure, endMs);
+        generated.database().disturb(choices, app, exposure, endMs);
+    }
+
+    LiveCommands liveCommands(Path directory, Consumer<Situation> met) {
+        exposure.ofDelay(Integer.MAX_VALUE);
+        return new LiveCommands(choices, app, disturbances, bystanders, directory, met);
     }
 
     /**

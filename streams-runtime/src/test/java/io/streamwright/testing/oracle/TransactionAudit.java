@@ -31,6 +31,7 @@ final class TransactionAudit {
     private final SimulatedApp app;
     private final Map<TopicPartition, Long> offsets = new HashMap<>();
     private final Map<String, Long> watermarks = new HashMap<>();
+    private boolean hasEnded;
 
     TransactionAudit(SimulatedApp app) {
         this.app = app;
@@ -47,7 +48,7 @@ final class TransactionAudit {
     }
 
     private void check(Transaction transaction) {
-        if (isOfReplay(transaction)) {
+        if (hasEnded || isOfReplay(transaction)) {
             return;
         }
         List<TaskSpec> tasks = app.tasksIn(transaction);
@@ -114,6 +115,11 @@ final class TransactionAudit {
                 throw new Violation(MARKERS, record);
             });
         }
+    }
+
+    /** Checks no further commits, so that a tool may change the offsets. */
+    void end() {
+        hasEnded = true;
     }
 
     void checkEnd() {

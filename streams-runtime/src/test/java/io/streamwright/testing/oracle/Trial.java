@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /** One seed: generates a topology, runs it in simulated instances and in the test driver, and checks all properties. */
@@ -30,6 +31,7 @@ final class Trial {
     private final UnaryOperator<LogClient> defect;
     private final List<Object> history = new ArrayList<>();
 
+    private final Consumer<Situation> met;
     private RandomTopology generated;
     private String property = "the topology can be built";
 
@@ -42,7 +44,8 @@ final class Trial {
         }
     }
 
-    private Trial(Choices choices, Path directory, UnaryOperator<LogClient> defect) {
+    private Trial(Choices choices, Path directory, UnaryOperator<LogClient> defect, Consumer<Situation> met) {
+        this.met = met;
         this.defect = defect;
         this.choices = choices;
         this.directory = directory;
@@ -54,7 +57,14 @@ final class Trial {
 
     /** Runs a trial whose simulated instances reach the cluster through a wrapper. */
     static Optional<Failure> run(Choices choices, Path directory, UnaryOperator<LogClient> defect) throws IOException {
-        var trial = new Trial(choices, directory, defect);
+        return run(choices, directory, defect, any -> {});
+    }
+
+    /** Also reports the situations that {@link LiveCommands} meet. */
+    static Optional<Failure> run(
+            Choices choices, Path directory, UnaryOperator<LogClient> defect, Consumer<Situation> met)
+            throws IOException {
+        var trial = new Trial(choices, directory, defect, met);
         try {
             trial.check();
             return Optional.empty();
@@ -105,6 +115,10 @@ final class Trial {
     }
 
     private void check() throws IOException {
+        if (choices.has(Feature.LIVE_COMMANDS)) {
+            checkLiveCommands();
+            return;
+        }
         if (choices.has(Feature.EVOLUTION)) {
             checkEvolution();
             return;
@@ -223,6 +237,39 @@ final class Trial {
             run.plant(defect);
             run.app().wrapTools(defect);
             new History(choices, generated, run, savepoints).check();
+        } finally {
+            MoreFiles.deleteRecursively(savepoints, RecursiveDeleteOption.ALLOW_INSECURE);
+        }
+    }
+
+    /** A restore needs all inputs, so none is deleted. Most seeds save time by having few operators of each kind. */
+    private void checkLiveCommands() throws IOException {
+        property = "savepoints and drains change no result";
+        Choices others = choices.without(Set.of(Feature.DELETED_TOPIC, Feature.FLOOD));
+        Path savepoints = Files.createDirectories(directory.resolve("savepoints"));
+        try {
+            if (choices.dice("fills").oneIn(5)) {
+                try (var evolution = new Evolution(others, directory, history)) {
+                    evolution.app().wrapTools(defect);
+                    evolution.checkCommands(savepoints, met);
+                }
+            } else {
+                if (!choices.dice("operators").oneIn(20)) {
+                    Set<Feature> costly = Set.of(Feature.SKEW, Feature.WRONG_CLOCK, Feature.SNAPSHOTS);
+                    others = others.without(Sets.filter(
+                                    costly,
+                                    feature -> !choices.dice("keep " + feature).oneIn(3)))
+                            .withoutSteps(step -> step.matches("(s|a|p|fa|timer)[1-9]|t[3-9]")
+                                    || (step.matches("join|nested|finals|global|shift|early|expire|gated|s0")
+                                            && choices.dice("omit " + step).oneIn(2)));
+                }
+                generated = new RandomTopology(others);
+                try (var run = new SimulatedRun(others, generated, directory.resolve("runtime"), history)) {
+                    run.app().wrapTools(defect);
+                    new CommandedRun(generated, run, run.liveCommands(savepoints, met), met)
+                            .check(choices.dice("commanded"));
+                }
+            }
         } finally {
             MoreFiles.deleteRecursively(savepoints, RecursiveDeleteOption.ALLOW_INSECURE);
         }

@@ -153,7 +153,7 @@ final class ViewAudit {
         Maps.difference(before, countRecords()).entriesDiffering().forEach((topic, counts) -> {
             for (View view : version.views()) {
                 boolean isOwn = topic.equals(view.output())
-                        || (topic.startsWith("app-" + view.name() + "-")
+                        || (topic.startsWith(app.id() + "-" + view.name() + "-")
                                 && topic.endsWith("-changelog")
                                 && !materialized.contains(view.name())
                                 && !subscribesAgain(view));
@@ -201,7 +201,7 @@ final class ViewAudit {
         int windowBytes =
                 !version.isWindowed(view) ? 0 : bases.windows().isTumblingOrHopping() ? Long.BYTES : 2 * Long.BYTES;
         Map<Bytes, String> stored = new HashMap<>();
-        for (LogRecord record : recordsOf("app-" + view.store() + "-changelog")) {
+        for (LogRecord record : recordsOf(app.id() + "-" + view.store() + "-changelog")) {
             String key = new String(
                     Registry.withoutId(Arrays.copyOf(record.key(), record.key().length - windowBytes)), UTF_8);
             Long value = valueOf(record);
