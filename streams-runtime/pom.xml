@@ -98,6 +98,7 @@
                         <include>io/streamwright/replay/*.java</include>
                         <include>io/streamwright/reset/*.java</include>
                         <include>io/streamwright/savepoint/*.java</include>
+                        <include>io/streamwright/shadow/*.java</include>
                         <include>io/streamwright/runtime/*.java</include>
                         <include>io/streamwright/testing/*.java</include>
                     </sourceFileIncludes>

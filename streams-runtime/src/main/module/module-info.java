@@ -11,6 +11,7 @@ module io.streamwright.runtime {
     exports io.streamwright.replay;
     exports io.streamwright.reset;
     exports io.streamwright.savepoint;
+    exports io.streamwright.shadow;
     exports io.streamwright.runtime;
     exports io.streamwright.testing;
     exports io.streamwright.store.snapshot to

@@ -290,6 +290,15 @@ public class StreamsConfig extends AbstractConfig {
     public static final String DEPLOYMENT_ACCEPTED_CHANGES_CONFIG = "deployment.accepted.changes";
 
     /**
+     * The id of an application that this one follows as a shadow. A shadow writes copies of its outputs, writes no database, and
+     * reads only the input that the original has committed. Unset by default.
+     */
+    public static final String SHADOW_OF_CONFIG = "shadow.of";
+
+    /** Whether a topology with asynchronous calls may run as a shadow, which makes each call a second time. Default: false. */
+    public static final String SHADOW_CALLS_ENABLED_CONFIG = "shadow.calls.enabled";
+
+    /**
      * The {@link io.streamwright.processor.api.ProcessorWrapper} class applied to every processor supplier (KIP-1112).
      * Used only for topologies with a {@link TopologyConfig}. Unset by default.
      */

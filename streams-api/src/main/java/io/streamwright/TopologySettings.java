@@ -7,6 +7,7 @@ import static org.apache.kafka.common.config.ConfigDef.Importance.MEDIUM;
 import io.streamwright.Setting.Values;
 import io.streamwright.processor.api.ProcessorWrapper;
 import java.util.List;
+import org.apache.kafka.common.config.ConfigDef;
 
 /** Defines the settings that affect how a topology is built. */
 final class TopologySettings {
@@ -14,6 +15,9 @@ final class TopologySettings {
 
     private static final Rule OPTIMIZATIONS =
             new Rule(Optimizations.ALLOWED, value -> Optimizations.problem((String) value));
+
+    private static final Rule APPLICATION_ID =
+            new Rule("an application id", Rule.topicName().problem());
 
     static final List<Setting> SETTINGS = List.of(
             new Setting(
@@ -41,6 +45,17 @@ final class TopologySettings {
                     Values.defaultsTo(List.of(), Rule.any("names of stores, sinks and topics")),
                     LOW,
                     "The incompatible changes that are accepted, by the names that their refusals give."),
+            new Setting(
+                    StreamsConfig.SHADOW_OF_CONFIG,
+                    Values.optional(
+                            ConfigDef.Type.STRING, APPLICATION_ID, "Leave it out unless the application is a shadow."),
+                    MEDIUM,
+                    "The id of the application that this one follows as a shadow, writing only copies of its outputs."),
+            Setting.flag(
+                    StreamsConfig.SHADOW_CALLS_ENABLED_CONFIG,
+                    false,
+                    LOW,
+                    "Whether a shadow may make asynchronous calls, which repeat those of its original."),
             new Setting(
                     StreamsConfig.PROCESSOR_WRAPPER_CLASS_CONFIG,
                     Values.optionalClass(ProcessorWrapper.class, "Leave it out to leave processors as they are."),

@@ -101,6 +101,8 @@ final class StreamsConfigTest {
                 "dsl.aggregates.as.objects",
                 "dsl.combine.counts",
                 "errors.skip.scope",
+                "shadow.of",
+                "shadow.calls.enabled",
                 "sink.retention.ms",
                 "watermarks.enabled",
                 "watermark.idle.ms",

@@ -27,6 +27,7 @@ import io.streamwright.runtime.deployment.DeploymentTopic;
 import io.streamwright.task.replay.Replay;
 import io.streamwright.task.replay.ReplayState;
 import io.streamwright.task.replay.ReplayTopic;
+import io.streamwright.topology.ShadowTopics;
 import io.streamwright.topology.SinkDefinition;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -92,7 +93,7 @@ public final class DeadLetterQueue {
         }
         this.settings = settings;
         this.logs = logs;
-        this.topic = name;
+        this.topic = ShadowTopics.writtenFor(name, settings);
         this.progress = progress;
         this.warnings = warnings;
         this.accepted = Set.copyOf(accepted);

@@ -1,7 +1,9 @@
 package io.streamwright.runtime;
 
+import com.google.common.collect.Sets;
 import io.streamwright.Dialect;
 import io.streamwright.StreamsConfig;
+import io.streamwright.assign.Subscription;
 import io.streamwright.assign.TaskLayout;
 import io.streamwright.assign.TaskSpec;
 import io.streamwright.log.GroupMembership;
@@ -29,9 +31,11 @@ import io.streamwright.task.fault.RunHistory;
 import io.streamwright.task.graph.SharedWork;
 import io.streamwright.task.input.MetadataLimit;
 import io.streamwright.task.input.TaskInput;
+import io.streamwright.task.output.Redirection;
 import io.streamwright.task.replay.ReplayFeed;
 import io.streamwright.task.time.TimeSettings;
 import io.streamwright.task.time.UpstreamMonitor;
+import io.streamwright.topology.ShadowTopics;
 import io.streamwright.transaction.RowPicker;
 import io.streamwright.transaction.TransactionEvent;
 import io.streamwright.transaction.TransactionResources;
@@ -118,6 +122,9 @@ final class Engine {
                 background);
         upstream.awaitRows((task, committed) -> definitions.fills().plan().owesRows(task.id(), committed));
         upstream.ignoreSilenceWhile(() -> services.board().control().limits().isDrain());
+        this.repartitionTopics = services.topology().repartitionTopics().values().stream()
+                .map(topic -> topic.topic().resolve(settings.applicationId()))
+                .collect(Collectors.toUnmodifiableSet());
         this.forTasks = new InstanceServices(
                 upstream,
                 new MetadataLimit(log),
@@ -125,6 +132,7 @@ final class Engine {
                 definitions.tracing(),
                 history,
                 services.localTasks().partitioner(),
+                background == null ? Optional.empty() : ShadowTopics.of(config).map(this::redirection),
                 definitions.fills(),
                 services.board().control(),
                 new ReplayFeed(
@@ -132,9 +140,6 @@ final class Engine {
                         config,
                         log.forBookkeeping(),
                         background == null ? Runnable::run : background));
-        this.repartitionTopics = services.topology().repartitionTopics().values().stream()
-                .map(topic -> topic.topic().resolve(settings.applicationId()))
-                .collect(Collectors.toUnmodifiableSet());
         this.purge = new RecordPurge(
                 log.topics(),
                 log.blockingCalls(),
@@ -146,6 +151,11 @@ final class Engine {
         Optional<GlobalTask> globalTask = definitions.openGlobal();
         globalTask.ifPresent(task -> cleanup.add(task::close)); // not by its loop, since workers may still be reading
         this.globalLoop = globalTask.map(task -> new GlobalLoop(layout.get().globalInputs(), task, log, services));
+    }
+
+    private Redirection redirection(ShadowTopics names) {
+        return new Redirection(
+                Sets.union(repartitionTopics, Set.of(names.id() + Subscription.REPLAYS_TOPIC_SUFFIX)), names::copyOf);
     }
 
     private static Optional<Snapshots> openSnapshots(AppServices services, Executor threads) {

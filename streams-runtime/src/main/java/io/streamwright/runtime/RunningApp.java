@@ -39,6 +39,8 @@ import io.streamwright.runtime.offsets.ExpiredOffsetsCheck;
 import io.streamwright.runtime.query.MetadataQueries;
 import io.streamwright.runtime.reading.Supervisor;
 import io.streamwright.runtime.request.RequestFeed;
+import io.streamwright.runtime.shadow.OriginalOffsets;
+import io.streamwright.runtime.shadow.ShadowStart;
 import io.streamwright.runtime.standby.StandbySupport;
 import io.streamwright.runtime.standby.Standbys;
 import io.streamwright.runtime.status.ProgressMeter;
@@ -52,7 +54,9 @@ import io.streamwright.store.rocksdb.DiskSpaceWait;
 import io.streamwright.task.StandbyTask;
 import io.streamwright.task.fault.RunHistory;
 import io.streamwright.task.graph.SharedWork;
+import io.streamwright.task.input.InputLimits;
 import io.streamwright.topology.Blueprint;
+import io.streamwright.topology.ShadowTopics;
 import io.streamwright.transaction.RetryPolicy;
 import io.streamwright.transaction.committer.ThreadedLoops;
 import java.time.Duration;
@@ -90,6 +94,7 @@ final class RunningApp {
     private final Standbys standbys;
     private final WorkerPool workers;
     private final RequestFeed requests;
+    private final Optional<OriginalOffsets> original;
     // Volatile: set by the thread that starts the workers.
     private volatile boolean hasStartedWorkers;
 
@@ -114,17 +119,24 @@ final class RunningApp {
         String applicationId = settings.applicationId();
         Duration metadataMaxAge = TopicWatcher.metadataMaxAge(config);
         boolean isRemote = log.topics().areMadeByOthers();
+        Optional<ShadowStart> shadow =
+                ShadowTopics.of(config).map(any -> new ShadowStart(services.topology(), config, log.forBookkeeping()));
         var topics = new TopicSetup(
                 log,
                 config.getBoolean(StreamsConfig.EMBEDDED_AUTO_CREATE_TOPICS_CONFIG) && !isRemote,
                 config.getInt(StreamsConfig.EMBEDDED_DEFAULT_PARTITIONS_CONFIG),
-                settings.strictness());
+                settings.strictness(),
+                topic -> shadow.ifPresent(start -> start.createIfCopy(topic)));
         if (isRemote && settings.strictness() == Strictness.LENIENT) {
             awaitBrokers();
         }
+        shadow.ifPresent(start -> run("create the copies of the outputs", start::createCopies));
         LayoutTracker layout = lookUpTopics(config);
         var deployment = new DeploymentCheck(
                 services.topology(), layout.current(), config, log.forBookkeeping(), services.clock());
+        shadow.ifPresent(start -> run(
+                "record the shadow",
+                () -> start.record(layout.current(), services.clock().nowMs())));
         call("check the deployment", deployment::verify).log();
         OutputPartitioner partitioner = deployment.openPartitioner();
         cleanup.add(partitioner::close);
@@ -230,6 +242,9 @@ final class RunningApp {
                         () -> services.localTasks().assignedStandbys().size());
         this.workers = new WorkerPool(engine, layout, standbys, member.directories(), membership);
 
+        this.original = shadow.map(
+                start -> call("look up the original", () -> start.limits(layout::current, this::limitShadow)));
+        original.ifPresent(limits -> limits.start(UntracedLoops.of(loops, definitions)));
         this.requests = new RequestFeed(
                 log.forBookkeeping(),
                 applicationId,
@@ -260,6 +275,11 @@ final class RunningApp {
         logStart(config, layout.current());
         this.limitations =
                 isRemote ? () -> logLimitations(config, layout.current(), member.failoverTimeoutMs() > 0) : () -> {};
+    }
+
+    private void limitShadow(InputLimits limits) {
+        services.board().control().limitShadow(limits);
+        workers.wakeup();
     }
 
     private void everySecond(DiskSpaceWait diskSpace, FillEnd fillEnd, Readings readings, Executor background) {
@@ -453,8 +473,10 @@ final class RunningApp {
     }
 
     private static Set<String> fixedOutputs(Blueprint topology, StreamsConfig config) {
-        Set<String> outputs = new HashSet<>(topology.outputs(config.applicationId()));
-        Optional.ofNullable(config.deadLetterQueueTopic()).ifPresent(outputs::add);
+        Set<String> outputs = new HashSet<>(ShadowTopics.writtenFor(topology, config));
+        Optional.ofNullable(config.deadLetterQueueTopic())
+                .map(topic -> ShadowTopics.writtenFor(topic, config))
+                .ifPresent(outputs::add);
         return outputs;
     }
 
@@ -516,7 +538,9 @@ final class RunningApp {
                         engine.writers().committers()::mayHoldBackOutput,
                         engine.upstream(),
                         engine.repartitionTopics(),
-                        engine.replays())
+                        engine.replays(),
+                        ends -> original.map(offsets -> offsets.readableEnds(ends))
+                                .orElse(ends))
                 .read();
     }
 

@@ -25,6 +25,7 @@ import io.streamwright.runtime.disk.StateDirectory;
 import io.streamwright.runtime.group.RebalanceParticipant;
 import io.streamwright.runtime.query.KeyLookup;
 import io.streamwright.runtime.query.RoutedQueries;
+import io.streamwright.runtime.shadow.ShadowTopology;
 import io.streamwright.runtime.status.StatusBoard;
 import io.streamwright.runtime.status.TaskReports;
 import io.streamwright.task.TaskStatus;
@@ -174,12 +175,12 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
     }
 
     private StreamsApp(Topology topology, StreamsConfig config, LogProvider logProvider, Clock clock) {
-        super(topology.blueprint(config), config, clock);
+        super(ShadowTopology.of(topology.blueprint(config), topology.settings(config)), config, clock);
         this.board = new StatusBoard(clock);
         this.clock = clock;
         this.topology = topology;
-        this.blueprint = topology.blueprint(config);
         this.config = topology.settings(config);
+        this.blueprint = ShadowTopology.of(topology.blueprint(config), this.config);
         this.logProvider = logProvider;
         this.routed = new RoutedQueries(blueprint, this.config, queries(), localTasks());
         config.checkApplicationId();

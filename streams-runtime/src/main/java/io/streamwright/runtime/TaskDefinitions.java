@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Maps;
 import io.streamwright.AutoOffsetReset;
+import io.streamwright.StreamsConfig;
 import io.streamwright.Strictness;
 import io.streamwright.assign.TaskSpec;
 import io.streamwright.log.LogClient;
@@ -170,6 +171,9 @@ final class TaskDefinitions {
     /** Returns null if deleted input stops the task. Records of internal topics are results that must not get lost. */
     private @Nullable AutoOffsetReset offsetReset(SourceNode source) {
         AutoOffsetReset given = source.offsetReset() == null ? settings.offsetReset() : source.offsetReset();
+        if (given != null && settings.configs().get(StreamsConfig.SHADOW_OF_CONFIG) != null) {
+            return AutoOffsetReset.earliest(); // any other start could lie beyond the original
+        }
         boolean needsPolicy = settings.strictness() == Strictness.STRICT
                 || source.topics().stream().anyMatch(TopicRef::internal);
         return given != null || needsPolicy ? given : AutoOffsetReset.earliest();

@@ -8,6 +8,7 @@ import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.WriterLoad;
 import io.streamwright.store.TaskStore;
+import io.streamwright.topology.ShadowTopics;
 import io.streamwright.topology.SubTopology;
 import io.streamwright.topology.TopicRef;
 import io.streamwright.transaction.TaskWriter;
@@ -43,6 +44,7 @@ final class TaskWriters {
 
     private final AppServices services;
     private final RuntimeSettings settings;
+    private final StreamsConfig config;
     private final TaskDefinitions definitions;
 
     private final int initialTasks;
@@ -63,6 +65,7 @@ final class TaskWriters {
             List<TaskSpec> tasks,
             Loops loops) {
         this.services = services;
+        this.config = config;
         this.settings = services.settings();
         this.definitions = definitions;
         this.initialTasks = tasks.size();
@@ -70,6 +73,7 @@ final class TaskWriters {
                         Strings.nullToEmpty(config.deadLetterQueueTopic()),
                         Strings.nullToEmpty(config.getString(StreamsConfig.LATE_RECORDS_TOPIC_CONFIG)))
                 .filter(topic -> !topic.isBlank())
+                .map(topic -> ShadowTopics.writtenFor(topic, config))
                 .collect(Collectors.toSet());
         GroupCommitSupport support = GroupCommitSupport.of(log);
         var committerSettings = new CommitterSettings(
@@ -159,7 +163,7 @@ final class TaskWriters {
 
     private WriterLoad loadOf(TaskSpec spec) {
         Set<String> sinkTopics = new HashSet<>(sideOutputs);
-        spec.subTopology().outputs().forEach(topic -> sinkTopics.add(topic.resolve(settings.applicationId())));
+        spec.subTopology().outputs().forEach(topic -> sinkTopics.add(ShadowTopics.writtenFor(topic, config)));
         boolean hasDynamicTopics = spec.subTopology().sinks().stream()
                 .anyMatch(sink -> sink.topic().isEmpty());
         Set<String> changelogs = definitions.stores(spec).stream()

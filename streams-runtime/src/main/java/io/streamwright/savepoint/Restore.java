@@ -59,6 +59,7 @@ record Restore(
                 new HashMap<>(Maps.transformValues(plan.inputOffsets, OffsetAndMetadata::new));
         Map<TopicPartition, OffsetAndMetadata> present = plan.inventory.inputOffsetsWithoutTime();
         created.tryIntermediateTopics();
+
         created.inputs.forEach(topics::create);
         repair.begin(
                 first,
@@ -82,6 +83,7 @@ record Restore(
             }
             manifest.topics().forEach(topic -> restore(topic, writer, offsets));
             plan.repeatedInputs.forEach(input -> repeatUnread(input, writer));
+            plan.shadow.mark(repair.creation(), writer);
             beforeGrowth.run();
             plan.grownTopics.forEach(topics::growTo);
 
@@ -91,8 +93,8 @@ record Restore(
 
     private Deployment deployment() {
         var stores = new Deployment(
-                Maps.transformValues(manifest.deployment(), store -> store.copied(this::newName)), Map.of());
-        return manifest.recorded().isComplete()
+                Maps.transformValues(manifest.deployment(), store -> store.copied(plan::newName)), Map.of());
+        return manifest.recorded().isComplete() && plan.shadow.copies.isEmpty()
                 ? stores.withTopics(manifest.recorded().renamed(plan.newNames))
                 : stores;
     }
@@ -100,7 +102,7 @@ record Restore(
     private void repeatUnread(SavedTopic input, TransactionalWriter writer) {
         for (int number = 0; number < input.partitions().size(); number++) {
             SavedTopic.Partition saved = input.partitions().get(number);
-            var partition = new TopicPartition(input.name(), number);
+            var partition = new TopicPartition(plan.newName(input.name()), number);
             copy(
                     visitor -> input.forEachUnread(target.log(), partition.partition(), visitor),
                     saved.endOffset() - saved.committed().offset(),
@@ -110,16 +112,12 @@ record Restore(
         }
     }
 
-    private String newName(String topic) {
-        return plan.newNames.getOrDefault(topic, topic);
-    }
-
     private void restore(SavedTopic topic, TransactionalWriter writer, Map<TopicPartition, OffsetAndMetadata> offsets) {
         boolean isOfSink = topic.isOfSink();
         boolean isKept = plan.keptTopics.contains(topic.name());
         for (int number = 0; number < topic.partitions().size(); number++) {
             SavedTopic.Partition saved = topic.partitions().get(number);
-            var partition = new TopicPartition(newName(topic.name()), number);
+            var partition = new TopicPartition(plan.newName(topic.name()), number);
             long copiedBelow = copy(
                     visitor -> saved.file().forEach(directory, visitor),
                     saved.file().records(),
@@ -140,7 +138,7 @@ record Restore(
             }
         }
         if (topic.role() != Role.INPUT && !isKept) {
-            progress.accept("wrote " + topic.describeRecords() + " to " + newName(topic.name()));
+            progress.accept("wrote " + topic.describeRecords() + " to " + plan.newName(topic.name()));
         }
     }
 

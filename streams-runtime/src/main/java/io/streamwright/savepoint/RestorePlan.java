@@ -5,6 +5,7 @@ import static org.apache.kafka.common.acl.AclOperation.CREATE;
 import static org.apache.kafka.common.acl.AclOperation.READ;
 import static org.apache.kafka.common.acl.AclOperation.WRITE;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
@@ -25,6 +26,7 @@ import io.streamwright.reset.stopped.Repair;
 import io.streamwright.reset.stopped.ReplayLedger;
 import io.streamwright.reset.stopped.Rewind;
 import io.streamwright.reset.stopped.StoppedApplication;
+import io.streamwright.runtime.shadow.Copies;
 import io.streamwright.savepoint.SavedTopic.Role;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -44,6 +46,7 @@ final class RestorePlan {
     final Inventory inventory;
     final Repair repair;
     final InputCheck inputs;
+    final ShadowRestore shadow;
     final Set<String> deletedTopics = new TreeSet<>();
     final List<SavedTopic> newInputs = new ArrayList<>();
     final Map<TopicPartition, Long> inputOffsets = new HashMap<>();
@@ -88,6 +91,7 @@ final class RestorePlan {
         Sets.difference(options.intermediateTopics, Sets.union(savedInputs, inventory.inputs()))
                 .forEach(topic -> check.refuse("the application does not read an intermediate topic " + topic
                         + ". Choose among " + savedInputs));
+        this.shadow = new ShadowRestore(manifest, check, options.intermediateTopics, settings);
         manifest.topics(Role.INPUT).forEach(this::planInput);
         planLaterInputs();
         manifest.topics(Role.CHANGELOG, Role.REPARTITION).forEach(this::planInternalTopic);
@@ -98,13 +102,19 @@ final class RestorePlan {
                     Maps.filterKeys(
                             inputOffsets, input -> check.presenceOf(input.topic()) == Preflight.Presence.PRESENT));
         }
+        shadow.verify(Iterables.concat(grownTopics.keySet(), Lists.transform(newInputs, SavedTopic::name)));
         checkComplete();
         check.conclude();
         check.warnings().forEach(warning -> lines.add("WARNING: " + warning));
+        shadow.warningOnSameLog().filter(any -> isSameLog).ifPresent(warning -> lines.add("WARNING: " + warning));
         lines.addAll(manifest.omissions());
         if (topics.areMadeByOthers() && !deletedTopics.isEmpty()) {
             lines.add("if Kafka Streams is to run this application again, call its cleanUp() on each instance first");
         }
+    }
+
+    String newName(String savedTopic) {
+        return newNames.getOrDefault(savedTopic, shadow.copies.getOrDefault(savedTopic, savedTopic));
     }
 
     boolean isSameLog() {
@@ -289,7 +299,7 @@ final class RestorePlan {
         }
         boolean hasSavedRecords = available.equals(saved)
                 && (isSameTopic || options.start.equals(Optional.of(StartingPoint.shiftedBy(0))));
-        if (options.intermediateTopics.contains(name)) {
+        if (options.intermediateTopics.contains(name) || shadow.copies.containsKey(name)) {
             planIntermediate(input, hasSavedRecords);
             return;
         }
@@ -336,11 +346,28 @@ final class RestorePlan {
     }
 
     private void planIntermediate(SavedTopic input, boolean hasSavedRecords) {
-        skip(input.name());
+        String written = newName(input.name());
+        if (target.partitionsOf(Set.of(written)).isEmpty()) { // a shadow's copy
+            check.need(written, CREATE);
+            newInputs.add(new SavedTopic(
+                    written,
+                    Role.INPUT,
+                    input.id(),
+                    Copies.settingsFor(input.config(), repair.creation()),
+                    input.partitions()));
+            IntStream.range(0, input.partitions().size())
+                    .forEach(number -> inputOffsets.put(new TopicPartition(written, number), 0L));
+        } else if (target.partitionsOf(Set.of(written)).size()
+                != target.partitionsOf(Set.of(input.name())).size()) {
+            check.refuse(
+                    "topic " + written + " has another partition count than " + input.name() + ". Delete that copy");
+        } else {
+            skip(written);
+        }
         if (hasSavedRecords && input.hasLag()) {
-            check.need(input.name(), WRITE);
+            check.need(written, WRITE);
             repeatedInputs.add(input);
-            lines.add("append the records of " + input.name() + " again that were unread at the savepoint");
+            lines.add("append the records of " + written + " again that were unread at the savepoint");
         } else {
             askIfUnread(input);
         }
@@ -417,6 +444,7 @@ final class RestorePlan {
                 .map(TopicPartition::topic)
                 .filter(topic -> !deletedTopics.contains(topic) && !newNames.containsValue(topic))
                 .collect(Collectors.toCollection(TreeSet::new));
+        later.removeAll(shadow.copies.keySet());
         Sets.intersection(later, options.intermediateTopics).forEach(this::skip);
         later.removeAll(options.intermediateTopics);
         if (!later.isEmpty()) {

@@ -103,10 +103,12 @@ final class RestoredTopics {
 
     /** Only a topic itself can show limits that this user may not read. Its readers may see the aborted records, so no dry run does this. */
     void tryIntermediateTopics() {
-        plan.repeatedInputs.forEach(input -> trial.write(
-                new TopicPartition(input.name(), 0),
-                unreadExtremes(input),
-                "Raise that limit of the topic. To try regardless"));
+        plan.repeatedInputs.stream()
+                .filter(input -> !plan.shadow.copies.containsKey(input.name()))
+                .forEach(input -> trial.write(
+                        new TopicPartition(input.name(), 0),
+                        unreadExtremes(input),
+                        "Raise that limit of the topic. To try regardless"));
         check.conclude();
     }
 

@@ -7,6 +7,7 @@ import io.streamwright.task.graph.SharedWork;
 import io.streamwright.task.graph.Tracing;
 import io.streamwright.task.input.InputControl;
 import io.streamwright.task.input.MetadataLimit;
+import io.streamwright.task.output.Redirection;
 import io.streamwright.task.replay.ReplayFeed;
 import io.streamwright.task.time.UpstreamMonitor;
 import java.util.Optional;
@@ -15,6 +16,7 @@ import java.util.Optional;
  * What all tasks of an instance share.
  *
  * @param upstream reports how far in event time upstream tasks have written the repartition topics
+ * @param redirection present in a shadow
  */
 public record InstanceServices(
         UpstreamMonitor upstream,
@@ -23,6 +25,7 @@ public record InstanceServices(
         Optional<Tracing> tracing,
         RunHistory history,
         OutputPartitioner partitioner,
+        Optional<Redirection> redirection,
         Fills fills,
         InputControl control,
 

@@ -78,8 +78,7 @@ public record TaskAssembly(
         try {
             Optional<TaskTrace> trace = instance.tracing().map(context::trace);
             Appending buffer = resources.writer()::append;
-            Output output = new TransactionOutput(
-                    trace.map(spans -> spans.sendingTo(buffer)).orElse(buffer), partitionCount, instance.partitioner());
+            Output output = outputTo(trace.map(spans -> spans.sendingTo(buffer)).orElse(buffer));
             RecordHandlers handlers = trace.map(spans -> settings.handlers().reportingTo(spans::failed))
                     .orElse(settings.handlers());
             RecordFaults faults = context.rollback().register(faults(definition, environment, handlers, output));
@@ -95,7 +94,9 @@ public record TaskAssembly(
                     instance,
                     resources.writer());
             trace.ifPresent(spans -> traceRecords(pipeline, spans));
-            connectSink(pipeline);
+            if (instance.redirection().isEmpty()) {
+                connectSink(pipeline);
+            }
             if (instance.fills().concern(definition.subTopology())) {
                 connectFill(pipeline, instance.fills().plan(), definition);
             }
@@ -117,6 +118,15 @@ public record TaskAssembly(
             context.stores().close();
             throw e;
         }
+    }
+
+    private Output outputTo(Appending transaction) {
+        return instance.redirection()
+                .map(copies -> new TransactionOutput(
+                        copies.before(transaction),
+                        partitionCount.compose(copies::destinationOf),
+                        instance.partitioner()))
+                .orElseGet(() -> new TransactionOutput(transaction, partitionCount, instance.partitioner()));
     }
 
     private RecordFaults faults(

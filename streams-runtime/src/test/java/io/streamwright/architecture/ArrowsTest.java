@@ -66,7 +66,8 @@ final class ArrowsTest {
                     "io.streamwright.savepoint",
                     "io.streamwright.replay",
                     "io.streamwright.runtime.deployment",
-                    "io.streamwright.runtime.request")
+                    "io.streamwright.runtime.request",
+                    "io.streamwright.runtime.shadow")
             .should()
             .dependOnClassesThat()
             .areAssignableTo(TransactionalWriter.class);

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 /** Every package has a description and is non-null by default. */
 final class PackageInfoTest {
     private static final Pattern API = Pattern.compile(
-            "io\\.streamwright(\\.(kstream|processor.*|state|query|errors|sink|json|micrometer|runtime|log|drain|replay|reset|savepoint|testing))?");
+            "io\\.streamwright(\\.(kstream|processor.*|state|query|errors|sink|json|micrometer|runtime|log|drain|replay|reset|savepoint|shadow|testing))?");
 
     @Test
     void everyLibraryPackage_saysFirstWhetherItIsApi() {

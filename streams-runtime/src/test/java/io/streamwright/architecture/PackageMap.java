@@ -60,14 +60,15 @@ final class PackageMap {
             task.fault    : PUBLIC loop metrics log transaction task.input task.output task.rollback
             assign        : PUBLIC topology loop metrics log
             inspect       : PUBLIC topology loop metrics log store transaction task task.input task.fault assign
-            runtime       : PUBLIC topology loop lock metrics log log.embedded log.kafka store store.rocksdb transaction task task.input task.fault assign inspect task.time task.graph task.fill rows task.replay
+            runtime       : PUBLIC topology loop lock metrics log log.embedded log.kafka store store.rocksdb transaction task task.input task.fault assign inspect task.output task.time task.graph task.fill rows task.replay
             micrometer    : loop runtime
             reset         : . errors topology loop log assign runtime task.replay
             savepoint     : . errors topology loop lock log assign task.input task.time task.sink task.timer store dsl runtime reset rows task.replay
             drain         : . errors log loop runtime reset task.input
             replay        : . log runtime reset loop topology task.replay task.sink
+            shadow        : . topology loop log runtime reset
             testing       : PUBLIC topology loop metrics log log.embedded store store.rocksdb transaction task task.input task.fault assign inspect runtime task.time
-            cli           : PUBLIC log log.embedded reset savepoint replay drain
+            cli           : PUBLIC log log.embedded reset savepoint replay drain shadow
             jdbc          : PUBLIC
             opentelemetry : PUBLIC topology
             s3            : . store

@@ -21,11 +21,12 @@ public final class Streamwright {
     public static int run(StandardStreams streams, String... args) {
         CommandLine root = new CommandLine(new Streamwright());
         logCommands(streams).forEach(root::addSubcommand);
+        root.addSubcommand(new CompareCommand(streams));
         root.addSubcommand(new DeadLettersCommand(streams));
         return Launcher.run(root.addSubcommand(new ResetCommand(streams)), streams, args);
     }
 
-    /** Returns all commands except {@code reset} and {@code dead-letters}, for which the examples have jobs of their own. */
+    /** Returns the commands that the examples offer too. They have their own jobs for {@code reset} and {@code dead-letters}. */
     public static List<Object> logCommands(StandardStreams streams) {
         return List.of(
                 new TopicsCommand(streams),

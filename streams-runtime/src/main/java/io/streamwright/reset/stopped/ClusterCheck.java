@@ -15,6 +15,7 @@ import io.streamwright.runtime.deployment.RecordedTopics;
 import io.streamwright.runtime.group.Failover;
 import io.streamwright.runtime.topics.Limitations;
 import io.streamwright.task.replay.ReplayTopic;
+import io.streamwright.topology.ShadowTopics;
 import io.streamwright.topology.SinkDefinition;
 import java.util.ArrayList;
 import java.util.List;
@@ -152,6 +153,7 @@ public record ClusterCheck(
 
     private void needToReplay(Inventory inventory) {
         Optional.ofNullable(settings.deadLetterQueueTopic())
+                .map(topic -> ShadowTopics.writtenFor(topic, settings))
                 .ifPresent(topic -> inventory.check().need(topic, READ));
         needToReplay(inventory.check(), inventory.stateTopics());
     }

@@ -378,6 +378,11 @@ public final class History {
         return Optional.ofNullable(savepointsByCreatedMs.get(createdMs));
     }
 
+    /** Returns where the outputs ended at a savepoint, if it was taken while instances ran. */
+    public Optional<OutputEnds> outputsAt(long createdMs) {
+        return savepoint(createdMs).map(cuts::get);
+    }
+
     /** Returns the position of a savepoint. Without its entry, the clocks of the commands tell. */
     public long positionOfSavepoint(long createdMs) {
         return savepoint(createdMs)

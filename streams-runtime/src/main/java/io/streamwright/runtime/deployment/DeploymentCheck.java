@@ -22,6 +22,7 @@ import io.streamwright.store.RowEdits;
 import io.streamwright.task.fill.Fill;
 import io.streamwright.task.fill.Fills;
 import io.streamwright.topology.Blueprint;
+import io.streamwright.topology.ShadowTopics;
 import io.streamwright.topology.SinkDefinition;
 import java.util.HashSet;
 import java.util.List;
@@ -158,7 +159,8 @@ public final class DeploymentCheck {
                 : OutputPartitioner.of(
                         config,
                         topic -> topology.sources().stream()
-                                .anyMatch(source -> source.names(topic, applicationId) || source.matches(topic)));
+                                .anyMatch(source -> Stream.of(topic, ShadowTopics.writtenFor(topic, config))
+                                        .anyMatch(read -> source.names(read, applicationId) || source.matches(read))));
     }
 
     /**
@@ -276,6 +278,7 @@ public final class DeploymentCheck {
         RepairMark.refuseStart(topics, applicationId, recorded);
         Map<String, StoreRecord> before = recorded.stores();
         Set<String> existing = existingTopics(before);
+        requireShadowSetting(existing);
         Map<String, StoreRecord> after = describeStores(existing);
         var report = new DeploymentReport(applicationId, Strictness.of(config.originals()), accepted);
         var compatibility = new StoreCompatibility(topics, applicationId, existing, layout);
@@ -348,6 +351,16 @@ public final class DeploymentCheck {
                 recorded,
                 listsTopics ? next.withTopics(ownTopics.ignoringPartitioner(mustKeepHash(recorded))) : next,
                 report);
+    }
+
+    private void requireShadowSetting(Set<String> existing) {
+        String mark = new ShadowTopics(applicationId).mark();
+        if (existing.contains(mark) && ShadowTopics.of(config).isEmpty()) {
+            throw new IncompatibleDeploymentException(
+                    "application " + applicationId + " is a shadow, and without shadow.of it would write to"
+                            + " the outputs of its original. Set shadow.of again. To use this id for something else, reset it and delete topic "
+                            + mark);
+        }
     }
 
     private void checkPendingWork(

@@ -13,6 +13,7 @@ import io.streamwright.StreamsConfig;
 import io.streamwright.assign.TaskLayout;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.topology.Blueprint;
+import io.streamwright.topology.ShadowTopics;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.util.ArrayList;
@@ -73,9 +74,9 @@ public record RecordedTopics(
                 internal,
                 inputs,
                 Sets.union(
-                        Sets.difference(topology.outputs(config.applicationId()), internal.keySet()),
+                        Sets.difference(ShadowTopics.writtenFor(topology, config), internal.keySet()),
                         outputsIn(config)),
-                choosesTopics && inputs.size() > 1 ? inputs : Set.of(),
+                choosesTopics && inputs.size() > 1 && ShadowTopics.of(config).isEmpty() ? inputs : Set.of(),
                 layout.globalInputs().keySet().stream()
                         .map(TopicPartition::topic)
                         .collect(Collectors.toSet()),
@@ -90,6 +91,7 @@ public record RecordedTopics(
                         StreamsConfig.ERRORS_DEAD_LETTER_QUEUE_TOPIC_NAME_CONFIG,
                         StreamsConfig.LATE_RECORDS_TOPIC_CONFIG)
                 .flatMap(setting -> Stream.ofNullable(config.getString(setting)))
+                .map(topic -> ShadowTopics.writtenFor(topic, config))
                 .collect(Collectors.toSet());
     }
 

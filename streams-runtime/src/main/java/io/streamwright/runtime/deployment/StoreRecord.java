@@ -321,7 +321,7 @@ public record StoreRecord(
                 "",
                 "",
                 newInputs,
-                sources,
+                sources.stream().map(newName).collect(Collectors.toSet()),
                 newOutputs,
                 serdes,
                 partitioning.map(known -> known.renamed(newName)),

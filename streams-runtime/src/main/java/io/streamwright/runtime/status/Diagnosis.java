@@ -5,6 +5,7 @@ import static io.streamwright.runtime.status.Wording.duration;
 import static io.streamwright.runtime.status.Wording.names;
 import static io.streamwright.runtime.status.Wording.time;
 
+import com.google.common.collect.Maps;
 import io.streamwright.assign.TaskSpec;
 import io.streamwright.log.TransactionListing;
 import io.streamwright.processor.TaskId;
@@ -19,6 +20,7 @@ import io.streamwright.task.TaskStatus;
 import io.streamwright.task.TaskStatus.Stage;
 import io.streamwright.task.graph.TaskEnvironment;
 import io.streamwright.task.graph.TaskWatch.Sighting;
+import io.streamwright.task.input.InputLimits;
 import io.streamwright.task.time.TimeStatus;
 import io.streamwright.topology.CallSite;
 import io.streamwright.topology.OperatorWork;
@@ -31,6 +33,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 
@@ -177,6 +180,7 @@ final class Diagnosis {
                 .or(() -> operator(status, OperatorWork.Kind.SINK, Kind.SINK))
                 .or(() -> operator(status, OperatorWork.Kind.CALL, Kind.CALL))
                 .or(() -> drained(status))
+                .or(() -> original(status))
                 .or(() -> table(status, inputs))
                 .or(() -> queuedRecords(task, status, inputs))
                 .or(() -> status.time().failure().map(Diagnosis::unreadableProgress))
@@ -338,6 +342,21 @@ final class Diagnosis {
         return globalRestore()
                 .map(any ->
                         new Wait(Kind.GLOBAL_RESTORE, "Continues when a global store that has failed has caught up."));
+    }
+
+    private Optional<Wait> original(TaskStatus status) {
+        InputLimits limits = sources.board().control().limits();
+        Set<TopicPartition> held = Maps.filterEntries(
+                        status.positions(),
+                        input -> input.getValue() >= limits.endOf(input.getKey())
+                                && seen.offsets()
+                                                .lag(input.getKey(), input.getValue())
+                                                .orElse(0)
+                                        > 0)
+                .keySet();
+        return held.isEmpty() || status.workload().hasDueRecords()
+                ? Optional.empty()
+                : found(Kind.INPUT, "This shadow waits for its original to read more of " + names(held) + ".");
     }
 
     private Optional<Wait> drained(TaskStatus status) {

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -25,6 +26,7 @@ import org.apache.kafka.common.TopicPartition;
  *
  * @param tasks supplies the number of local tasks, including the global task
  * @param isOutputHeldBack tells whether readers may not see committed output yet
+ * @param readable lowers the ends of inputs to those that a shadow may reach
  */
 public record ProgressMeter(
         StatusBoard board,
@@ -33,7 +35,8 @@ public record ProgressMeter(
         BooleanSupplier isOutputHeldBack,
         UpstreamMonitor upstream,
         Set<String> repartitionTopics,
-        ReplayFeed replays) {
+        ReplayFeed replays,
+        UnaryOperator<Map<TopicPartition, Long>> readable) {
     public AppProgress read() {
         StatusBoard.Snapshot before = board.snapshot();
         Map<TopicPartition, Long> consumed = new HashMap<>();
@@ -79,6 +82,6 @@ public record ProgressMeter(
         if (!own.isEmpty()) {
             ends.putAll(log.topics().endOffsets(own));
         }
-        return ends;
+        return readable.apply(ends);
     }
 }

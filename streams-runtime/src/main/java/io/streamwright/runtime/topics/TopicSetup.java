@@ -18,6 +18,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
@@ -43,6 +44,7 @@ public final class TopicSetup implements TopicCatalog {
 
     private final LogTopics topics;
     private final Strictness strictness;
+    private final Consumer<String> prepareOutput;
 
     /** The topics that did not appear on demand. Further records for them are refused without that wait. */
     private final Set<String> demandedInVain = ConcurrentHashMap.newKeySet();
@@ -59,6 +61,17 @@ public final class TopicSetup implements TopicCatalog {
 
     /** Unless strict, the first record for a missing output topic asks the brokers for it, as a producer does. */
     public TopicSetup(LogClient log, boolean autoCreate, int defaultPartitions, Strictness strictness) {
+        this(log, autoCreate, defaultPartitions, strictness, topic -> {});
+    }
+
+    /** Also takes a function that may create an output topic before it is looked up. Any thread may call it. */
+    public TopicSetup(
+            LogClient log,
+            boolean autoCreate,
+            int defaultPartitions,
+            Strictness strictness,
+            Consumer<String> prepareOutput) {
+        this.prepareOutput = prepareOutput;
         this.strictness = strictness;
         this.topics = log.topics();
         this.unknownOutputs = new BoundedLookup<>(log.blockingCalls(), Clock.system(), this::lookUpOrDemand);
@@ -180,6 +193,7 @@ public final class TopicSetup implements TopicCatalog {
     }
 
     private int lookUpOrCreate(String topic) {
+        prepareOutput.accept(topic);
         OptionalInt existing = partitionCount(topic);
         if (existing.isPresent()) {
             return existing.getAsInt();

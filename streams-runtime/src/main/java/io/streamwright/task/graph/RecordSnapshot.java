@@ -5,6 +5,7 @@ import io.streamwright.processor.RecordContext;
 import io.streamwright.processor.api.Record;
 import io.streamwright.processor.api.RecordMetadata;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.jspecify.annotations.Nullable;
@@ -12,12 +13,14 @@ import org.jspecify.annotations.Nullable;
 /** Describes the record that a task was processing at one moment. Public, because programs read it by reflection. */
 public final class RecordSnapshot implements RecordContext, RecordMetadata {
     private final Optional<RecordMetadata> origin;
+    private final @Nullable String topic;
     private final long timestamp;
     private final @Nullable Record<?, ?> record;
     private final @Nullable LogRecord raw;
 
-    RecordSnapshot(Cursor cursor) {
+    RecordSnapshot(Cursor cursor, UnaryOperator<String> declaredName) {
         this.origin = cursor.recordMetadata();
+        this.topic = origin.map(RecordMetadata::topic).map(declaredName).orElse(null);
         this.timestamp = cursor.timestamp();
         this.record = cursor.record();
         this.raw = cursor.elsewhere() == null ? cursor.raw() : null; // a buffered result has lost its input's bytes
@@ -26,7 +29,7 @@ public final class RecordSnapshot implements RecordContext, RecordMetadata {
     @Override
     @SuppressWarnings("NullAway") // null without an input record, as RecordContext declares
     public String topic() {
-        return origin.map(RecordMetadata::topic).orElse(null);
+        return topic;
     }
 
     @Override

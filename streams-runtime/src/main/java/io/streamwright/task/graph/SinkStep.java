@@ -121,13 +121,15 @@ final class SinkStep extends GraphNode {
     @SuppressWarnings("unchecked") // the graph is untyped; types are checked when the topology is built
     private @Nullable Destination destinationOf(Record<@Nullable Object, @Nullable Object> record) {
         if (target instanceof SinkNode.FixedTopic only) {
-            fixed = new Destination(only.topic().resolve(task.environment().applicationId()));
+            fixed = new Destination(
+                    task.declaredName(only.topic().resolve(task.environment().applicationId())));
             return fixed;
         }
         TopicNameExtractor<@Nullable Object, @Nullable Object> extractor =
                 (TopicNameExtractor<@Nullable Object, @Nullable Object>) ((SinkNode.ChosenTopic) target).extractor();
         try {
-            String topic = extractor.extract(record.key(), record.value(), new RecordSnapshot(task.cursor()));
+            String topic = extractor.extract(
+                    record.key(), record.value(), new RecordSnapshot(task.cursor(), task::declaredName));
             if (topic == null) {
                 throw new IllegalStateException("the topic name extractor of sink " + name() + " returned null");
             }

@@ -93,7 +93,9 @@ final class SourceStep extends GraphNode implements InputSource {
     private void leaveOut(Verdict verdict, TopicPartition partition, LogRecord record) {
         task.cursor().enterRecord(partition, record, record.timestamp());
         task.setbacks().search().taken(partition, record.offset());
-        Record<?, ?> shown = verdict.skips().isEmpty() ? forHandler(partition.topic(), record, verdict.error()) : null;
+        Record<?, ?> shown = verdict.skips().isEmpty()
+                ? forHandler(task.declaredName(partition.topic()), record, verdict.error())
+                : null;
         new WorkUnits(task, faults).leaveOut(verdict, this, shown, verdict.hasEffects());
     }
 
@@ -122,13 +124,14 @@ final class SourceStep extends GraphNode implements InputSource {
         Headers headers = record.headers().length > 0 || extracts || serdesUseHeaders
                 ? new RecordHeaders(record.headers())
                 : null;
+        String topic = task.declaredName(partition.topic());
         InputFormat part = keys;
         Object key;
         Object value;
         try {
-            key = keys.deserialize(partition.topic(), headers, record.key());
+            key = keys.deserialize(topic, headers, record.key());
             part = values;
-            value = values.deserialize(partition.topic(), headers, record.value());
+            value = values.deserialize(topic, headers, record.value());
         } catch (Exception e) { // also checked ones, which other languages throw undeclared
             unreadable(partition, record, part, e);
             task.cursor().moveTo(null);
@@ -193,10 +196,10 @@ final class SourceStep extends GraphNode implements InputSource {
         return bytes == null ? ConsumerRecord.NULL_SIZE : bytes.length;
     }
 
-    private static <T> ConsumerRecord<T, T> consumerRecord(
+    private <T> ConsumerRecord<T, T> consumerRecord(
             TopicPartition partition, LogRecord record, @Nullable T key, @Nullable T value, Headers headers) {
         return new ConsumerRecord<>(
-                partition.topic(),
+                task.declaredName(partition.topic()),
                 partition.partition(),
                 record.offset(),
                 record.timestamp(),

@@ -1,5 +1,6 @@
 package io.streamwright.task.graph;
 
+import io.streamwright.StreamsConfig;
 import io.streamwright.log.LogRecord;
 import io.streamwright.loop.Clock;
 import io.streamwright.processor.StateStore;
@@ -22,6 +23,7 @@ import io.streamwright.topology.DropReason;
 import io.streamwright.topology.HeldResult;
 import io.streamwright.topology.RawInput;
 import io.streamwright.topology.SerializedOrigin;
+import io.streamwright.topology.ShadowTopics;
 import io.streamwright.topology.SourceNode;
 import io.streamwright.topology.SubTopology;
 import io.streamwright.topology.TopicRef;
@@ -52,6 +54,7 @@ public final class TaskContext implements TransactionalState {
     private final Clock clock;
     private final RollbackRegistry rollback = new RollbackRegistry();
     private final Cursor cursor = new Cursor();
+    private final @Nullable ShadowTopics shadowTopics;
     private final BackgroundWork work = new BackgroundWork();
     private final TaskStores stores;
     private final OperatorClocks clocks;
@@ -90,6 +93,9 @@ public final class TaskContext implements TransactionalState {
         this.environment = environment;
         this.clock = environment.clock();
         this.subTopology = subTopology;
+        this.shadowTopics = environment.configs().get(StreamsConfig.SHADOW_OF_CONFIG) == null
+                ? null
+                : new ShadowTopics(environment.applicationId());
         this.internalInputs = subTopology.nodes().stream()
                 .flatMap(node -> node instanceof SourceNode source ? source.topics().stream() : Stream.empty())
                 .filter(TopicRef::internal)
@@ -135,6 +141,16 @@ public final class TaskContext implements TransactionalState {
         TaskTrace trace = rollback.register(new TaskTrace(tracing, environment.taskId(), this::requestCommit));
         cursor.trace(trace);
         return trace;
+    }
+
+    /** Returns false in a shadow, which drops the records for sinks. */
+    boolean writesSinks() {
+        return sink != null;
+    }
+
+    /** Returns the name by which user code knows a topic: for a shadow's copy, that of the output. */
+    String declaredName(String topic) {
+        return shadowTopics == null ? topic : shadowTopics.declaredName(topic);
     }
 
     TaskSink sink() {

@@ -95,7 +95,7 @@ public class TaskWideContext implements FullStoreContext, KeyWatch.Source {
 
     @Override
     public RecordSnapshot recordContext() {
-        return new RecordSnapshot(task.cursor());
+        return new RecordSnapshot(task.cursor(), task::declaredName);
     }
 
     /** Returns the source, processor or sink that is running; null if none is. */

@@ -63,6 +63,9 @@ final class WorkHost implements SinkDelivery.Services, StoredTimers.Times {
 
     @Override
     public Runnable openSink(SinkTopic topic) {
+        if (!task.writesSinks()) {
+            return () -> {};
+        }
         List<SinkRecords<?, ?>> sinks =
                 topic.sinks().stream().<SinkRecords<?, ?>>map(this::recordsOf).toList();
         var delivery = new SinkDelivery(topic, sinks, task.sink(), this);
@@ -72,7 +75,9 @@ final class WorkHost implements SinkDelivery.Services, StoredTimers.Times {
 
     @Override
     public void refill(String name, MirrorSink<?, ?> mirror, Optional<Supplier<RowScan>> rows) {
-        task.sink().mirrors().open(name, mirror, rows, this);
+        if (task.writesSinks()) {
+            task.sink().mirrors().open(name, mirror, rows, this);
+        }
     }
 
     private <K extends @Nullable Object, V extends @Nullable Object> SinkRecords<K, V> recordsOf(

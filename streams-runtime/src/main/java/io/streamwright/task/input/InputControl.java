@@ -4,8 +4,10 @@ import com.google.common.util.concurrent.Futures;
 import java.util.concurrent.Future;
 import java.util.function.Supplier;
 
-/** What commands have asked of the tasks of one instance. Thread-safe: each field is replaced as a whole. */
+/** What holds back the tasks of one instance. Thread-safe: each field is replaced as a whole, and a lock orders the changes of limits. */
 public final class InputControl {
+    private InputLimits requested = InputLimits.NONE;
+    private InputLimits ofShadow = InputLimits.NONE;
     private volatile InputLimits limits = InputLimits.NONE;
     private volatile long pausedUntilMs = Long.MIN_VALUE;
     private volatile Supplier<Future<?>> refresher = Futures::immediateVoidFuture;
@@ -14,8 +16,16 @@ public final class InputControl {
         return limits;
     }
 
-    public void limit(InputLimits next) {
-        limits = next;
+    /** Sets the limits that commands have asked for. */
+    public synchronized void limit(InputLimits next) {
+        requested = next;
+        limits = requested.within(ofShadow);
+    }
+
+    /** Sets how far the original of a shadow has read. */
+    public synchronized void limitShadow(InputLimits next) {
+        ofShadow = next;
+        limits = requested.within(ofShadow);
     }
 
     public boolean isPaused(long monotonicMs) {

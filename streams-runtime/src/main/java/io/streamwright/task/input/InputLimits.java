@@ -1,5 +1,6 @@
 package io.streamwright.task.input;
 
+import com.google.common.collect.Maps;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -39,6 +40,18 @@ public record InputLimits(
         return isLimited.test(partition.topic()) && !intermediate.contains(partition.topic())
                 ? endOffsets.getOrDefault(partition, NO_END)
                 : NO_END;
+    }
+
+    /** Returns limits that keep both these and some outer ones. */
+    InputLimits within(InputLimits outer) {
+        if (equals(NONE)) {
+            return outer;
+        }
+        return new InputLimits(
+                isLimited.or(outer.isLimited),
+                Maps.transformEntries(endOffsets, (partition, end) -> Math.min(end, outer.limitOf(partition))),
+                intermediate,
+                drainId);
     }
 
     public boolean isDrain() {

@@ -1,0 +1,111 @@
+package io.streamwright.savepoint;
+
+import com.google.common.collect.Lists;
+import com.google.common.collect.Sets;
+import io.streamwright.StreamsConfig;
+import io.streamwright.log.TransactionalWriter;
+import io.streamwright.log.client.TopicCreation;
+import io.streamwright.loop.Clock;
+import io.streamwright.reset.stopped.History;
+import io.streamwright.reset.stopped.Preflight;
+import io.streamwright.reset.stopped.StoppedApplication;
+import io.streamwright.runtime.deployment.StoreRecord;
+import io.streamwright.runtime.shadow.ShadowRecord;
+import io.streamwright.topology.ShadowTopics;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.TopicPartition;
+
+/** Keeps the restore of a shadow under its prefix. The shadow's copies take the place of the intermediate topics. */
+final class ShadowRestore {
+    /** The copies of the intermediate topics, by their saved names. */
+    final Map<String, String> copies = new TreeMap<>();
+
+    private final Manifest manifest;
+    private final Preflight check;
+    private final ShadowTopics names;
+    private final ShadowTopics savedNames;
+    private final boolean isShadow;
+
+    ShadowRestore(Manifest manifest, Preflight check, Set<String> intermediate, StreamsConfig settings) {
+        this.manifest = manifest;
+        this.check = check;
+        this.names = new ShadowTopics(check.application().id());
+        this.savedNames = new ShadowTopics(manifest.applicationId());
+        this.isShadow = ShadowTopics.of(settings).isPresent()
+                || check.application().log().topics().names().contains(names.mark());
+        if (names.id().equals(settings.getString(StreamsConfig.SHADOW_OF_CONFIG))) {
+            check.refuse("shadow.of names the application itself. Give the shadow another application.id");
+        }
+        for (String input : Lists.transform(manifest.topics(SavedTopic.Role.INPUT), SavedTopic::name)) {
+            if (isShadow
+                    && !names.isCopy(input)
+                    && (intermediate.contains(input)
+                            || manifest.recorded().outputs().contains(input))) {
+                copies.put(input, names.copyOf(savedNames.declaredName(input)));
+            } else if (!isShadow && savedNames.isCopy(input)) {
+                check.refuse("the savepoint is of a shadow that reads its copy " + input
+                        + ", so it suits only a shadow. Set shadow.of");
+            }
+        }
+    }
+
+    /** Takes the topics that the restore would create or grow beside the internal ones. */
+    void verify(Iterable<String> changedTopics) {
+        if (!isShadow) {
+            return;
+        }
+        for (String topic : changedTopics) {
+            if (!names.isCopy(topic)) {
+                check.refuse("a shadow must not create or grow topic " + topic
+                        + ". Change the original, and restore a savepoint of it");
+            }
+        }
+        Set<String> ofTables = new TreeSet<>(Sets.intersection(
+                manifest.recorded().globals(), manifest.recorded().outputs()));
+        manifest.deployment().values().stream()
+                .map(StoreRecord::topic)
+                .filter(copies::containsKey)
+                .forEach(ofTables::add);
+        ofTables.removeIf(names::isCopy);
+        if (!ofTables.isEmpty()) {
+            check.refuse("tables have their rows only in the outputs " + ofTables
+                    + ", and the shadow's copies lack them. Start the shadow from the beginning");
+        }
+    }
+
+    /** Returns a warning if the result will be a second application with the same outputs. */
+    Optional<String> warningOnSameLog() {
+        return isShadow || names.equals(savedNames)
+                ? Optional.empty()
+                : Optional.of("application " + names.id() + " will write to the same outputs and databases as "
+                        + manifest.applicationId() + ". To run it beside that application, set shadow.of="
+                        + manifest.applicationId() + " (docs/shadows.md)");
+    }
+
+    /** Keeps a shadow from making even its first start without the setting, and notes where its comparisons begin. */
+    void mark(TopicCreation creation, TransactionalWriter writer) {
+        if (!isShadow) {
+            return;
+        }
+        Map<TopicPartition, Long> ends = new HashMap<>();
+        History.ifAllowed(check.application().log(), manifest.applicationId())
+                .flatMap(history -> history.outputsAt(manifest.createdMs()))
+                .ifPresent(outputs -> outputs.topics()
+                        .forEach((name, output) -> IntStream.range(
+                                        0, output.offsets().size())
+                                .forEach(number -> ends.put(
+                                        new TopicPartition(name, number),
+                                        output.offsets().get(number)))));
+        ShadowRecord.createTopic(names, creation);
+        writer.begin();
+        ShadowRecord.ofRestore(manifest.applicationId(), ends)
+                .appendTo(writer, names, Clock.system().nowMs());
+        StoppedApplication.commit(writer);
+    }
+}

@@ -1,0 +1,208 @@
+package io.streamwright.shadow;
+
+import com.google.common.base.Preconditions;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+import io.streamwright.log.LogTopics;
+import io.streamwright.log.client.CommittedScan;
+import io.streamwright.loop.Clock;
+import io.streamwright.loop.Pause;
+import io.streamwright.reset.stopped.Inventory;
+import io.streamwright.reset.stopped.OwnTopics;
+import io.streamwright.reset.stopped.StoppedApplication;
+import io.streamwright.runtime.deployment.DeploymentTopic;
+import io.streamwright.runtime.shadow.ShadowRecord;
+import io.streamwright.topology.ShadowTopics;
+import io.streamwright.topology.SinkDefinition;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.UnstableOffsetCommitException;
+
+/** Waits until a shadow and its original have both processed the input behind their present results. Confined to one thread. */
+final class LagWait {
+    private static final long POLL_MS = 200;
+    private static final long REPORT_INTERVAL_MS = 10_000;
+    private static final long MAX_STALL_MS = 60_000;
+
+    /** Exceeds the default commit interval of Kafka Streams under {@code at_least_once}. */
+    private static final long MAX_COMMIT_DELAY_MS = 35_000;
+
+    private final StoppedApplication shadow;
+    private final LogTopics topics;
+    private final ShadowRecord record;
+    private final Consumer<String> progress;
+    private final Clock clock = Clock.system();
+
+    /** Whether a range of offsets has records, and not only markers and aborted ones. */
+    private final Map<Span, Boolean> scanned = new HashMap<>();
+
+    LagWait(StoppedApplication shadow, ShadowRecord record, Consumer<String> progress) {
+        this.shadow = shadow;
+        this.topics = shadow.log().topics();
+        this.record = record;
+        this.progress = progress;
+    }
+
+    void await() {
+        var names = new ShadowTopics(shadow.id());
+        String original = record.original();
+        Set<String> read = Sets.union(
+                record.inputs(),
+                Sets.difference(Inventory.topicsOf(offsetsOf(shadow.id()).keySet()), record.formerInputs()));
+        Set<String> readByOriginal = Inventory.topicsOf(offsetsOf(original).keySet());
+        Preconditions.checkArgument(!readByOriginal.isEmpty(), "the original %s has no committed offsets", original);
+        Set<String> own = Sets.filter(
+                Sets.difference(read, readByOriginal),
+                topic -> names.isCopy(topic) || OwnTopics.isRepartition(shadow.id(), topic));
+        Set<String> shared = Sets.intersection(read, readByOriginal);
+        Set<String> existing = topics.names();
+        if (!existing.contains(DeploymentTopic.nameFor(original))) {
+            awaitNextCommit(shared);
+        }
+        Set<TopicPartition> inputs = shadow.partitionsOf(shared);
+        require(shadow.id(), stableOffsetsOf(original, inputs));
+        require(
+                original,
+                Maps.filterKeys(offsetsOf(shadow.id()), inputs::contains)); // it is behind only after a rewind
+        Set<String> counterparts = own.stream()
+                .map(topic -> names.isCopy(topic)
+                        ? names.declaredName(topic)
+                        : original + topic.substring(shadow.id().length()))
+                .collect(Collectors.toSet());
+        awaitStages(
+                original,
+                Sets.union(
+                        Sets.intersection(counterparts, existing),
+                        Sets.filter(
+                                Sets.difference(readByOriginal, read),
+                                topic -> OwnTopics.isRepartition(original, topic))));
+        awaitStages(shadow.id(), own);
+    }
+
+    /** Without transactions, results appear before their offsets. An original that commits nothing for long has stopped. */
+    private void awaitNextCommit(Set<String> inputs) {
+        Map<TopicPartition, Long> ends = topics.stableOffsets(shadow.partitionsOf(inputs));
+        Map<TopicPartition, Long> offsets = offsetsOf(record.original());
+        Set<TopicPartition> stalled = awaitOffsets(
+                record.original(),
+                Maps.transformEntries(
+                                ends,
+                                (input, end) ->
+                                        new Span(input, Math.min(end, offsets.getOrDefault(input, 0L) + 1), end))
+                        .values(),
+                MAX_COMMIT_DELAY_MS);
+        if (!stalled.isEmpty()) {
+            progress.accept(record.original() + " has stopped before the end of " + stalled);
+        }
+    }
+
+    /** The output of a transaction can be visible before its offsets are. */
+    private Map<TopicPartition, Long> stableOffsetsOf(String group, Set<TopicPartition> inputs) {
+        Map<TopicPartition, Long> first = offsetsOf(group);
+        Set<TopicPartition> pending = new HashSet<>(inputs);
+        for (long waitedMs = 0; !pending.isEmpty(); waitedMs += POLL_MS) {
+            try {
+                topics.committedOffsets(group, pending);
+                pending.clear();
+            } catch (UnstableOffsetCommitException undecided) {
+                if (waitedMs > MAX_STALL_MS) {
+                    throw new TimeoutException(group + " has an open transaction on its offsets", undecided);
+                }
+                Pause.forMs(POLL_MS);
+                // A busy application always has one open. An offset that has moved is recent enough.
+                Map<TopicPartition, Long> now = offsetsOf(group);
+                pending.removeIf(input -> !Objects.equals(first.get(input), now.get(input)));
+            }
+        }
+        return Maps.filterKeys(offsetsOf(group), inputs::contains);
+    }
+
+    /** Each pass takes the records through at least one more of the topics that an application both writes and reads. */
+    private void awaitStages(String group, Set<String> ownTopics) {
+        Set<String> stages = Sets.filter(ownTopics, topic -> !topic.endsWith(SinkDefinition.TOPIC_SUFFIX));
+        for (int pass = 0; pass < stages.size(); pass++) {
+            require(group, topics.endOffsets(shadow.partitionsOf(stages)));
+        }
+    }
+
+    private void require(String group, Map<TopicPartition, Long> offsets) {
+        Set<TopicPartition> stalled = awaitOffsets(
+                group,
+                Maps.transformEntries(offsets, (input, offset) -> new Span(input, offset, offset))
+                        .values(),
+                MAX_STALL_MS);
+        if (!stalled.isEmpty()) {
+            throw new TimeoutException("application " + group + " lags in " + stalled
+                    + " and makes no progress, so differences cannot be told from lag. Let it run");
+        }
+    }
+
+    /**
+     * Waits until a group has reached the start of each target, or has no record left before its end.
+     *
+     * @return the partitions in which it has stalled instead
+     */
+    private Set<TopicPartition> awaitOffsets(String group, Collection<Span> targets, long maxStallMs) {
+        Set<Span> behind = Set.of();
+        long movedMs = clock.monotonicMs();
+        long reportedMs = movedMs;
+        while (true) {
+            Map<TopicPartition, Long> offsets = offsetsOf(group);
+            Set<Span> before = behind;
+            behind = targets.stream()
+                    .filter(target -> offsets.getOrDefault(target.partition, 0L) < target.startOffset)
+                    .map(target ->
+                            new Span(target.partition, offsets.getOrDefault(target.partition, 0L), target.endOffset))
+                    .collect(Collectors.toSet());
+            long nowMs = clock.monotonicMs();
+            if (!behind.equals(before)) {
+                movedMs = nowMs;
+            } else if (behind.stream().noneMatch(this::hasRecords) || nowMs - movedMs > maxStallMs) {
+                return behind.stream()
+                        .filter(this::hasRecords)
+                        .map(Span::partition)
+                        .collect(Collectors.toSet());
+            }
+            if (nowMs - reportedMs > REPORT_INTERVAL_MS) {
+                reportedMs = nowMs;
+                progress.accept("waiting for " + group + ": lag="
+                        + behind.stream()
+                                .mapToLong(span -> span.endOffset - span.startOffset)
+                                .sum());
+            }
+            scanned.keySet().retainAll(behind);
+            Pause.forMs(POLL_MS);
+        }
+    }
+
+    private boolean hasRecords(Span span) {
+        return scanned.computeIfAbsent(span, any -> {
+            try {
+                return !CommittedScan.scan(
+                        shadow.log(),
+                        span.partition,
+                        span.startOffset,
+                        span.endOffset,
+                        found -> found.offset() >= span.endOffset);
+            } catch (OffsetOutOfRangeException purged) {
+                return true; // the group has moved on, which the next poll shows
+            }
+        });
+    }
+
+    private Map<TopicPartition, Long> offsetsOf(String group) {
+        return Maps.transformValues(topics.lastCommittedOffsets(group), OffsetAndMetadata::offset);
+    }
+
+    private record Span(TopicPartition partition, long startOffset, long endOffset) {}
+}

@@ -1,0 +1,158 @@
+package io.streamwright.shadow;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.base.Preconditions;
+import com.google.common.collect.Collections2;
+import com.google.common.collect.Sets;
+import io.streamwright.StreamsConfig;
+import io.streamwright.log.LogClient;
+import io.streamwright.log.LogRecord;
+import io.streamwright.log.Logs;
+import io.streamwright.loop.Pause;
+import io.streamwright.reset.stopped.StoppedApplication;
+import io.streamwright.runtime.shadow.ShadowRecord;
+import io.streamwright.topology.ShadowTopics;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Compares the outputs of a shadow with those of its original, while both may run. It writes nothing to the log. Immutable.
+ *
+ * <p>It notes the ends of the outputs, and then waits until each side has produced all results of the input that the other had read
+ * by then. A result from before those ends that still has no counterpart is a difference, and not lag.
+ */
+public final class ShadowComparison {
+    private static final Logger LOG = LoggerFactory.getLogger(ShadowComparison.class);
+    private static final Duration DEFAULT_SETTLE_TIME = Duration.ofSeconds(5);
+
+    private final StreamsConfig settings;
+    private final Set<String> selected;
+    private final Set<String> events;
+    private final BiFunction<String, LogRecord, byte[]> values;
+    private final Duration settleTime;
+
+    private ShadowComparison(
+            StreamsConfig settings,
+            Set<String> selected,
+            Set<String> events,
+            BiFunction<String, LogRecord, byte[]> values,
+            Duration settleTime) {
+        this.settings = settings;
+        this.selected = Set.copyOf(selected);
+        this.events = Set.copyOf(events);
+        this.values = values;
+        this.settleTime = settleTime;
+    }
+
+    /**
+     * Returns a comparison of all outputs by the bytes of each key's last value.
+     *
+     * @param settings the shadow's: {@code application.id}, {@code bootstrap.servers} and client settings
+     */
+    public static ShadowComparison of(Map<?, ?> settings) {
+        return new ShadowComparison(
+                new StreamsConfig(settings),
+                Set.of(),
+                Set.of(),
+                (topic, record) -> requireNonNull(record.value()),
+                DEFAULT_SETTLE_TIME);
+    }
+
+    /** Returns a copy that compares only these outputs, or all if none is given. */
+    public ShadowComparison only(Set<String> outputs) {
+        return new ShadowComparison(settings, outputs, events, values, settleTime);
+    }
+
+    /** Returns a copy that compares every record of these outputs, in any order. Records without a key are always compared so. */
+    public ShadowComparison withEvents(Set<String> outputs) {
+        return new ShadowComparison(settings, selected, outputs, values, settleTime);
+    }
+
+    /**
+     * Returns a copy that compares only a part of each value.
+     *
+     * @param part gets the name of the output and a record of either side that is no tombstone
+     */
+    public ShadowComparison comparingValuesBy(BiFunction<String, LogRecord, byte[]> part) {
+        return new ShadowComparison(settings, selected, events, part, settleTime);
+    }
+
+    /** Returns a copy that waits this long, instead of 5 seconds, for results that follow their input, such as those of windows and calls. */
+    public ShadowComparison withSettleTime(Duration time) {
+        Preconditions.checkArgument(!time.isNegative(), "the settle time is negative: %s", time);
+        return new ShadowComparison(settings, selected, events, values, time);
+    }
+
+    /** Like {@link #run(Consumer)}, and logs its progress. */
+    public List<ComparedOutput> run() {
+        return run(LOG::info);
+    }
+
+    /**
+     * Waits for the shadow to catch up, and compares the outputs. It needs about 50 bytes in {@code java.io.tmpdir} for each record of
+     * an output and its copy.
+     *
+     * @param progress receives lines of text
+     * @return the results, sorted by topic
+     * @throws IllegalArgumentException if the application has never run as a shadow, or lacks an output that was named
+     * @throws org.apache.kafka.common.errors.TimeoutException if a side lags and makes no progress for a minute
+     */
+    public List<ComparedOutput> run(Consumer<String> progress) {
+        StoppedApplication.requireLog(settings, "compared");
+        Map<String, Object> clients = new HashMap<>(settings.originals());
+        clients.remove(StreamsConfig.APPLICATION_ID_CONFIG); // it would claim the directory of an embedded log
+        try (LogClient log = Logs.open(settings.bootstrapServers(), clients)) {
+            var names = new ShadowTopics(settings.applicationId());
+            ShadowRecord shadow = ShadowRecord.read(log, names)
+                    .filter(ShadowRecord::hasStarted)
+                    .orElseThrow(() -> new IllegalArgumentException("application " + names.id()
+                            + " has not run with shadow.of. Name the shadow, and not its original"));
+            var application = new StoppedApplication(names.id(), log);
+            var lag = new LagWait(application, shadow, progress);
+            lag.await(); // a shadow that is far behind would leave most keys undecided
+            Set<String> outputs = outputs(log.topics().names(), names);
+            Set<String> both = Sets.union(outputs, Set.copyOf(Collections2.transform(outputs, names::copyOf)));
+            Map<TopicPartition, Long> due = log.topics().stableOffsets(application.partitionsOf(both));
+            lag.await();
+            Pause.forMs(settleTime.toMillis());
+            var scan = new OutputScan(
+                    log,
+                    names,
+                    shadow.beginning(),
+                    due,
+                    log.topics().endOffsets(application.partitionsOf(both)),
+                    values);
+            List<ComparedOutput> results = new ArrayList<>();
+            for (String output : outputs) {
+                progress.accept("reading " + output + " and its copy");
+                results.add(scan.compare(output, events.contains(output)));
+            }
+            return results;
+        }
+    }
+
+    /** An output that is chosen for each record has no copy until the shadow writes it, and is compared if it is named. */
+    private Set<String> outputs(Set<String> existing, ShadowTopics names) {
+        Set<String> copied = existing.stream()
+                .filter(names::isCopy)
+                .map(names::declaredName)
+                .collect(Collectors.toCollection(TreeSet::new));
+        Set<String> unknown = Sets.difference(Sets.union(selected, events), Sets.union(copied, existing));
+        Preconditions.checkArgument(unknown.isEmpty(), "there are no outputs %s. Choose among %s", unknown, copied);
+        Set<String> outputs = new TreeSet<>(Sets.union(selected.isEmpty() ? copied : selected, events));
+        Preconditions.checkArgument(!outputs.isEmpty(), "shadow %s has no output topic to compare", names.id());
+        return outputs;
+    }
+}

@@ -1,0 +1,9 @@
+/**
+ * Public API: compares the outputs of a shadow with those of its original.
+ *
+ * <p>Runs on the caller's thread.
+ */
+@NullMarked
+package io.streamwright.shadow;
+
+import org.jspecify.annotations.NullMarked;
