@@ -1,5 +1,7 @@
 package io.streamwright.testing.oracle;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.simulated.Partition;
 import io.streamwright.runtime.SimulatedApp;
@@ -19,6 +21,8 @@ final class DrainAudit {
 
     private final SimulatedApp app;
 
+    private Map<TopicPartition, OffsetAndMetadata> lastRead = Map.of();
+
     /** The offsets at the end of the drain; empty unless the application is drained. */
     private Map<TopicPartition, OffsetAndMetadata> drainedAt = Map.of();
 
@@ -31,8 +35,14 @@ final class DrainAudit {
         });
     }
 
+    /** Notes the offsets that the command reads. A database that forgets commits can move a sink's back at any later moment. */
+    void read() {
+        lastRead = Map.copyOf(app.cluster().committedOffsets());
+    }
+
     void drained() {
-        drainedAt = Map.copyOf(app.cluster().committedOffsets());
+        drainedAt = lastRead;
+        assertThat(drainedAt).as("the offsets that the drain has read").isNotEmpty();
         check();
     }
 

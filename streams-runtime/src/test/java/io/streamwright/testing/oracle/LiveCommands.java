@@ -157,7 +157,7 @@ final class LiveCommands {
                 "drain",
                 dice,
                 process -> {
-                    process.onStableOffsets(this::noteWorkToDrain);
+                    process.onStableOffsets(this::noteReadingOfDrain);
                     SimulatedDrain.run(drainOf(process), DRAIN_TIMEOUT, process.time());
                 },
                 () -> {
@@ -179,7 +179,8 @@ final class LiveCommands {
         resume(dice);
     }
 
-    private void noteWorkToDrain() {
+    private void noteReadingOfDrain() {
+        drains.read();
         drains.unread(app.cluster().committedOffsets())
                 .findAny()
                 .ifPresent(any -> met.accept(Situation.DRAINED_REPARTITION));
