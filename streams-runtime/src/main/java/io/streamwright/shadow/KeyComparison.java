@@ -46,6 +46,10 @@ final class KeyComparison {
     }
 
     private Finding compareValues() {
+        // Writing nothing equals a tombstone only if the shadow did not start with the row.
+        if (shadow.records == 0 && original.hadEarlyRow) {
+            return Finding.MISSING_IN_SHADOW;
+        }
         if (!Collections.disjoint(original.values(), shadow.values())) {
             return Finding.AGREES;
         }
@@ -74,10 +78,14 @@ final class KeyComparison {
         private final Set<Long> recent = new HashSet<>();
         private long records;
         private long dueRecords;
+        private boolean hadEarlyRow;
 
         void add(Fingerprint print) {
             Age age = print.place().age();
             records++;
+            if (age == Age.EARLY) {
+                hadEarlyRow = print.value() != Fingerprint.ABSENT;
+            }
             dueRecords += age == Age.DUE ? 1 : 0;
             if (age == Age.EARLY || age == Age.DUE) {
                 lastByPartition.put(print.place().partition(), print);

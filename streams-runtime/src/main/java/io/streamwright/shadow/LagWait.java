@@ -26,6 +26,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.UnstableOffsetCommitException;
 
 /** Waits until a shadow and its original have both processed the input behind their present results. Confined to one thread. */
@@ -45,6 +46,8 @@ final class LagWait {
 
     /** Whether a range of offsets has records, and not only markers and aborted ones. */
     private final Map<Span, Boolean> scanned = new HashMap<>();
+
+    private long reportedMs = clock.monotonicMs();
 
     LagWait(StoppedApplication shadow, ShadowRecord record, Consumer<String> progress) {
         this.shadow = shadow;
@@ -79,6 +82,7 @@ final class LagWait {
                         ? names.declaredName(topic)
                         : original + topic.substring(shadow.id().length()))
                 .collect(Collectors.toSet());
+        Sets.difference(counterparts, existing).forEach(this::warnIfHidden);
         awaitStages(
                 original,
                 Sets.union(
@@ -87,6 +91,15 @@ final class LagWait {
                                 Sets.difference(readByOriginal, read),
                                 topic -> OwnTopics.isRepartition(original, topic))));
         awaitStages(shadow.id(), own);
+    }
+
+    private void warnIfHidden(String topic) {
+        try {
+            topics.partitionCounts(Set.of(topic));
+        } catch (TopicAuthorizationException hidden) {
+            progress.accept("WARNING: the ACLs hide topic " + topic
+                    + ", so the original's lag there can appear as differences. Grant READ on it");
+        }
     }
 
     /** Without transactions, results appear before their offsets. An original that commits nothing for long has stopped. */
@@ -155,7 +168,7 @@ final class LagWait {
     private Set<TopicPartition> awaitOffsets(String group, Collection<Span> targets, long maxStallMs) {
         Set<Span> behind = Set.of();
         long movedMs = clock.monotonicMs();
-        long reportedMs = movedMs;
+
         while (true) {
             Map<TopicPartition, Long> offsets = offsetsOf(group);
             Set<Span> before = behind;

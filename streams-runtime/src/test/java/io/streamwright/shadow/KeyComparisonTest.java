@@ -27,6 +27,7 @@ final class KeyComparisonTest {
             false | D1 D-    | D1    | {MISSING_IN_ORIGINAL=1}
             false | D1 D-    | ''    | {AGREES=1}
             false | E1       | D1    | {AGREES=1}
+            false | E1 D-    | ''    | {MISSING_IN_SHADOW=1}
             false | E1 R2    | ''    | {}
             true  | D1 D1    | D1 R1 | {AGREES=2}
             true  | D1 D1 D1 | D1    | {AGREES=1, MISSING_IN_SHADOW=2}
