@@ -2,10 +2,10 @@ package io.streamwright.drain;
 
 import com.google.common.collect.Streams;
 import io.streamwright.StreamsConfig;
-import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogProvider;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.Logs;
+import io.streamwright.log.client.LogInUseException;
 import io.streamwright.reset.running.CommandTime;
 import io.streamwright.reset.running.RunningInstances;
 import io.streamwright.reset.stopped.StoppedApplication;
@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.apache.kafka.common.errors.GroupMaxSizeReachedException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -94,13 +95,17 @@ public final class ApplicationDrain {
     }
 
     private void requireRunning(StoppedApplication application) {
-        try (GroupMembership membership = application.joinIfStopped()) {
-            if (membership != null) {
-                application.requireKnown(settings.bootstrapServers(), "drained");
-                throw new IllegalArgumentException("no instance of application " + application.id()
-                        + " runs, so nothing would empty its topics. Start it, and drain it then");
-            }
+        try {
+            application.log().join(application.id()).close();
+        } catch (GroupMaxSizeReachedException running) {
+            return;
+        } catch (LogInUseException byAnyApplication) {
+            application.requireKnown(settings.bootstrapServers(), "drained");
+            return;
         }
+        application.requireKnown(settings.bootstrapServers(), "drained");
+        throw new IllegalArgumentException("no instance of application " + application.id()
+                + " runs, so nothing would empty its topics. Start it, and drain it then");
     }
 
     /**

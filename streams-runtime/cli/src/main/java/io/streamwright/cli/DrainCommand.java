@@ -1,6 +1,7 @@
 package io.streamwright.cli;
 
 import io.streamwright.StreamsConfig;
+import io.streamwright.cli.launch.Between;
 import io.streamwright.cli.launch.StandardStreams;
 import io.streamwright.drain.ApplicationDrain;
 import java.time.Duration;
@@ -25,6 +26,7 @@ final class DrainCommand implements Runnable {
             names = "--timeout",
             paramLabel = "SECONDS",
             description = "When to give up and resume the application (default: 300).")
+    @Between(min = 1)
     long timeoutSeconds = 300;
 
     private final StandardStreams streams;

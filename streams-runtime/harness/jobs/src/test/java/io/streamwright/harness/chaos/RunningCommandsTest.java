@@ -2,9 +2,11 @@ package io.streamwright.harness.chaos;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.streamwright.cli.Streamwright;
 import io.streamwright.cli.launch.StandardStreams;
+import io.streamwright.drain.ApplicationDrain;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
@@ -14,6 +16,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -46,6 +49,9 @@ final class RunningCommandsTest {
             Map<String, String> expected;
             try (LogClient log = Logs.open(address(), Map.of());
                     var feed = new CounterFeed(batch -> write(log, batch))) {
+                assertThatThrownBy(() -> ApplicationDrain.of(processes.settings("mistyped", "command"))
+                                .drain(Duration.ofSeconds(1)))
+                        .hasMessageContaining("has no offsets and no internal topics");
                 assertThat(run(0, "drain")).contains("is drained until");
                 assertThat(run(0, "resume")).contains("was resumed");
                 assertThat(run(0, "resume")).contains("was not drained");
