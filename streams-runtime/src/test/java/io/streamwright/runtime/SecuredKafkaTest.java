@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.common.base.Throwables;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
+import io.streamwright.drain.ApplicationDrain;
 import io.streamwright.errors.CategoryTransactionErrorHandler;
 import io.streamwright.errors.CategoryTransactionErrorHandler.Rule;
 import io.streamwright.errors.ErrorCategory;
@@ -38,6 +39,11 @@ import io.streamwright.runtime.StreamsApp.State;
 import io.streamwright.runtime.deployment.DeploymentTopic;
 import io.streamwright.runtime.group.Failover;
 import io.streamwright.runtime.topics.Limitations;
+import io.streamwright.savepoint.SavedRow;
+import io.streamwright.savepoint.SavedStore;
+import io.streamwright.savepoint.Savepoint;
+import io.streamwright.savepoint.Savepoints;
+import io.streamwright.testing.LongRuns;
 import io.streamwright.testing.Warnings;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -147,6 +153,31 @@ final class SecuredKafkaTest {
         }
         broker.allowOnly(bindings.stream().filter(right -> !isCreate(right)).toList()); // all is created by now
         runToEnd(app());
+        assertExact();
+    }
+
+    @LongRuns.Only
+    @Test
+    void documentedAcls_runningApplicationIsDrainedSavedAndResumed() throws InterruptedException {
+        broker.allowOnly(bindings);
+        write();
+        List<String> progress = new ArrayList<>();
+
+        try (StreamsApp app = app()) {
+            app.start();
+            assertThat(app.awaitCaughtUp(AppHarness.LONG)).isTrue();
+            ApplicationDrain.of(settings()).drain(AppHarness.LONG);
+            write();
+            Savepoint savepoint =
+                    Savepoints.of(settings()).withProgress(progress::add).create(directory.resolve("saved"));
+            assertThat(ApplicationDrain.of(settings()).resume()).isTrue();
+            assertThat(app.awaitCaughtUp(AppHarness.LONG)).isTrue();
+
+            assertThat(savepoint.get(new SavedStore<>("counted", Serdes.String(), Serdes.Long()), "word"))
+                    .extracting(SavedRow::value)
+                    .containsExactly(1L);
+        }
+        assertThat(progress).noneMatch(line -> line.contains("lacks"));
         assertExact();
     }
 
