@@ -87,7 +87,7 @@ final class BackupTrialsTest {
         // With the default commit interval, replication alone saturates two cores.
         start(
                 3,
-                32,
+                Integer.getInteger("partitions", 32),
                 Map.of("log.cleaner.backoff.ms", "200"),
                 Map.of("repartition.purge.interval.ms", "1000", "commit.interval.ms", "1000"));
         log.topics().alterConfig(CHANGELOG, EAGER_COMPACTION, Set.of());
