@@ -134,7 +134,7 @@ record FillCheck(
                     : missingChangelogs.contains(store.topic()) || !feedsRows;
             (isNew ? added : doubtful).add(name);
         });
-        return new StoreChanges(before, now, added, doubtful, consumed, existing);
+        return new StoreChanges(before, now, added, doubtful, consumed, existing, missingChangelogs);
     }
 
     /** A tool that has moved the offsets commits no metadata, and has passed no row to any operator. */

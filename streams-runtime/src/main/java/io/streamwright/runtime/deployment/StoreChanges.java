@@ -18,6 +18,7 @@ import java.util.Set;
  * @param added those without a record or rows in a changelog
  * @param doubtful such stores that count as kept, because the application may have run with them and without a record
  * @param consumed the source nodes with a committed offset above 0, and their topics
+ * @param missingChangelogs those that did not exist when this deployment began
  */
 record StoreChanges(
         Map<String, StoreRecord> before,
@@ -25,7 +26,8 @@ record StoreChanges(
         Set<String> added,
         Set<String> doubtful,
         Multimap<String, String> consumed,
-        Set<String> existingTopics) {
+        Set<String> existingTopics,
+        Set<String> missingChangelogs) {
 
     boolean isDescribed(String store) {
         return now.containsKey(store);
@@ -118,7 +120,12 @@ record StoreChanges(
         StoreRecord next = Objects.requireNonNull(now.get(store));
         StoreRecord old = before.getOrDefault(store, next);
         Map<String, StoreRecord> changed = new HashMap<>(removed());
-        changed.putAll(Maps.filterKeys(now, name -> !isKept(name)));
+        // Without a record, an empty changelog may be that of a store that has had no row yet.
+        changed.putAll(Maps.filterEntries(
+                now,
+                peer -> !isKept(peer.getKey())
+                        && (!before.isEmpty()
+                                || missingChangelogs.contains(peer.getValue().topic()))));
         return Maps.filterKeys(changed, PendingWorkCheck.peersOf(store, old, changed)::contains).values().stream()
                 .anyMatch(peer -> !next.outputs().containsAll(old.outputs())
                         || (peer.outputs().equals(old.outputs())
