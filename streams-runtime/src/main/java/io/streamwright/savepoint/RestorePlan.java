@@ -445,7 +445,16 @@ final class RestorePlan {
                 .filter(topic -> !deletedTopics.contains(topic) && !newNames.containsValue(topic))
                 .collect(Collectors.toCollection(TreeSet::new));
         later.removeAll(shadow.copies.keySet());
-        Sets.intersection(later, options.intermediateTopics).forEach(this::skip);
+        for (String input : Sets.intersection(later, options.intermediateTopics)) {
+            skip(input);
+            if (!manifest.recorded().isComplete()) { // it lists only the inputs that had offsets
+                check.askAbout(
+                        Question.LOSE_UNREAD,
+                        input,
+                        "the savepoint does not show whether topic " + input
+                                + " had unread records. If it had none, or to lose them");
+            }
+        }
         later.removeAll(options.intermediateTopics);
         if (!later.isEmpty()) {
             Map<TopicPartition, Long> starts = topics.startOffsets(target.partitionsOf(later));

@@ -117,6 +117,18 @@ final class BatchOracleTest {
         assertThat(missing).isEmpty();
     }
 
+    /**
+     * Both applications have no deployment record. In 322, one of several sums has no row at a restart. In 540, a savepoint precedes the
+     * first commit in an intermediate topic.
+     */
+    @ParameterizedTest(name = "seed={0}")
+    @Tag("slow")
+    @ValueSource(longs = {322, 540})
+    void seedThatFoundAnErrorInAHistory_passes(long seed, @TempDir(factory = InMemoryTempDir.class) Path directory)
+            throws IOException {
+        check(seed, ",HISTORY", directory);
+    }
+
     static LongStream seedsOfEvolutions() {
         return QuickShare.seeds(6, 1_000);
     }
