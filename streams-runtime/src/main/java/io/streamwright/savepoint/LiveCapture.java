@@ -351,7 +351,7 @@ final class LiveCapture {
                 && own.stream()
                         .allMatch(input ->
                                 Objects.equals(now.get(input), last.offsets().get(input))));
-        return stuck + " did not finish writing"
+        return stuck + ", or an instance that has crashed, did not finish writing"
                 + (last.open().isEmpty() ? "" : " " + RunningInstances.list(last.open()));
     }
 }
