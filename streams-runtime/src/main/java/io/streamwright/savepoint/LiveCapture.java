@@ -2,8 +2,10 @@ package io.streamwright.savepoint;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Multiset;
 import com.google.common.collect.Sets;
 import io.streamwright.StreamsConfig;
 import io.streamwright.log.LogErrors;
@@ -51,11 +53,13 @@ final class LiveCapture {
     /** The time between the first two pauses. It doubles, so that all tries outlast a failover. */
     private static final long BACKOFF_MS = 1_000;
 
-    /** How long the first pause waits for the last commits. It doubles, since they take longer on an overloaded cluster. */
+    /** How long the first pause waits for each of the last commits. It doubles, since they take longer on an overloaded cluster. */
     private static final long SETTLING_MS = 1_000;
 
-    /** Leaves time for both readings before the instances go on by themselves. */
-    private static final long MAX_SETTLING_MS = Requests.PAUSE_MS - SETTLING_MS;
+    private static final long MAX_SETTLING_MS = 8_000;
+
+    /** A task that commits more often within a pause does not follow it. */
+    private static final int MAX_LAST_COMMITS = 4;
 
     /** However slow the log is, a pause lasts for this many readings. */
     private static final int MIN_READINGS = 3;
@@ -244,21 +248,42 @@ final class LiveCapture {
         }
     }
 
+    /** Renews the pause for as long as the tasks are finishing their last commits. */
     private Optional<Found> cutInPause(long settlingMs) {
         ask(Stage.PAUSED);
         long startMs = time.monotonicMs();
+        long askedAtMs = startMs;
+        long deadlineMs = startMs + settlingMs;
+        Multiset<TopicPartition> commits = HashMultiset.create();
         readings.clear();
         Optional<Found> found = Optional.empty();
         while (found.filter(this::hasAllOutputs).isEmpty()
-                && (readings.size() < MIN_READINGS || time.monotonicMs() - startMs < settlingMs)) {
+                && (readings.size() < MIN_READINGS || time.monotonicMs() < deadlineMs)) {
+            if (time.monotonicMs() - askedAtMs > Requests.PAUSE_MS / 3) {
+                ask(Stage.PAUSED);
+                askedAtMs = time.monotonicMs();
+            }
             time.sleepMs(PAUSED_POLL_MS);
-            found = tryCut(startMs + Requests.PAUSE_MS);
+            found = tryCut(askedAtMs + Requests.PAUSE_MS);
+            if (commits.addAll(movedSince(Math.max(0, readings.size() - 2)))) {
+                boolean readsOn = commits.entrySet().stream().anyMatch(input -> input.getCount() > MAX_LAST_COMMITS);
+                deadlineMs = readsOn ? startMs + SETTLING_MS : time.monotonicMs() + settlingMs;
+            }
         }
         ask(Stage.ANNOUNCED);
         if (mayWrite()) {
             progress.accept("paused the application for " + (time.monotonicMs() - startMs) + " ms");
         }
         return found;
+    }
+
+    /** Returns the inputs whose offsets have changed since one of the readings. */
+    private Set<TopicPartition> movedSince(int index) {
+        return Maps.difference(
+                        readings.get(index).offsets(),
+                        Iterables.getLast(readings).offsets())
+                .entriesDiffering()
+                .keySet();
     }
 
     private Optional<Found> tryCut(long deadlineMs) {
@@ -335,9 +360,7 @@ final class LiveCapture {
     private String describeObstacle() {
         GroupReading middle = readings.get(readings.size() / 2);
         GroupReading last = Iterables.getLast(readings);
-        Set<TopicPartition> read = Maps.difference(middle.offsets(), last.offsets())
-                .entriesDiffering()
-                .keySet();
+        Set<TopicPartition> read = movedSince(readings.size() / 2);
         if (!read.isEmpty()) {
             return instances.name(own -> !Collections.disjoint(own, read)) + " kept reading "
                     + RunningInstances.list(read);

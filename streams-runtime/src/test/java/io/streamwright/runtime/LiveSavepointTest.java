@@ -23,10 +23,12 @@ import io.streamwright.log.WriterOptions;
 import io.streamwright.log.simulated.Proxies;
 import io.streamwright.replay.DeadLetter.Status;
 import io.streamwright.replay.DeadLetterQueue;
+import io.streamwright.runtime.request.Requests;
 import io.streamwright.savepoint.RestoreOptions;
 import io.streamwright.savepoint.SavedStore;
 import io.streamwright.savepoint.Savepoint;
 import io.streamwright.savepoint.Savepoints;
+import io.streamwright.testing.LongRuns;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -90,14 +92,15 @@ final class LiveSavepointTest {
     }
 
     @Test
-    void commitsOutlastTheFirstPause_aLongerOneFindsTheCut() throws InterruptedException {
+    @LongRuns.Only
+    void commitsOutlastOneRequest_aRenewedPauseFindsTheCut() throws InterruptedException {
         try (StreamsApp app = start(counts())) {
             Stopwatch pause = Stopwatch.createStarted();
             Savepoints tool = tool((method, arguments, call) -> {
                 if (!isPaused(app)) {
                     pause.reset().start();
                 }
-                if (method.equals("committedOffsets") && pause.elapsed().toMillis() < 1_500) {
+                if (method.equals("committedOffsets") && pause.elapsed().toMillis() < Requests.PAUSE_MS + 500) {
                     throw new UnstableOffsetCommitException("the last commit is slow");
                 }
                 return call.get();

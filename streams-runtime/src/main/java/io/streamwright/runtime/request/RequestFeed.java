@@ -215,10 +215,11 @@ public final class RequestFeed implements SteppedLoop {
 
     private void pause(Requests.Stage stage) {
         long nowMs = clock.monotonicMs();
+        boolean wasPaused = board.control().isPaused(nowMs);
         announcedUntilMs = stage == Requests.Stage.ENDED ? Long.MIN_VALUE : nowMs + Requests.ANNOUNCEMENT_MS;
         board.control().pauseUntil(stage == Requests.Stage.PAUSED ? nowMs + Requests.PAUSE_MS : Long.MIN_VALUE);
-        if (stage == Requests.Stage.PAUSED) {
-            LOG.info("application {} pauses for a savepoint, for at most {} ms", applicationId, Requests.PAUSE_MS);
+        if (stage == Requests.Stage.PAUSED && !wasPaused) {
+            LOG.info("application {} pauses for a savepoint", applicationId);
         }
         onChange.run();
     }

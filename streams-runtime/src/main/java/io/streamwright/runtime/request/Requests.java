@@ -31,7 +31,7 @@ public final class Requests {
     /** The value of the entry that precedes the first replay. */
     public static final String REPLAYS = "replays";
 
-    /** How long an instance pauses unless it is told to go on. */
+    /** How long an instance pauses unless the request is renewed or withdrawn. */
     public static final long PAUSE_MS = 5_000;
 
     /** How long an instance expects a pause that was announced. */
