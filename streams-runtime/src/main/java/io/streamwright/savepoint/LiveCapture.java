@@ -202,20 +202,25 @@ final class LiveCapture {
 
     private Found findCut() {
         String obstacle = "";
-        for (int pauses = 0; pauses < (mayWrite() ? MAX_PAUSES : 1); pauses++) {
+        int tries = mayWrite() ? MAX_PAUSES : 1;
+        for (int pauses = 0; pauses < tries; pauses++) {
             copy.assign(layout.internal());
             long settlingMs = Math.min(SETTLING_MS << pauses, MAX_SETTLING_MS);
             Optional<Found> found =
                     follow(pauses == 0 ? 0 : BACKOFF_MS << (pauses - 1)).or(() -> cutInPause(settlingMs));
             Layout before = layout;
             layout = readLayout();
-            if (found.isPresent() && layout.isSame(before)) {
+            if (found.isPresent() && layout.isSame(before) && (ordersDeadLetters(found.get()) || pauses == tries - 1)) {
                 return found.get();
             }
             if (!Maps.difference(layout.ids(), before.ids()).entriesDiffering().isEmpty()) {
                 copy.assign(Set.of());
             }
-            obstacle = found.isPresent() ? "its deployment has changed meanwhile" : describeObstacle();
+            obstacle = found.isEmpty()
+                    ? describeObstacle()
+                    : layout.isSame(before)
+                            ? "a transaction is open in " + configuredOutputs
+                            : "its deployment has changed meanwhile";
             progress.accept("no consistent cut yet: " + obstacle);
         }
         throw new SavepointException("there is no savepoint of application " + application.id() + ", because "
@@ -326,6 +331,14 @@ final class LiveCapture {
             }
             time.sleepMs(PAUSED_POLL_MS);
         }
+    }
+
+    /** Without the ends of their topics, a replay after a restore must ask which dead letters are void. */
+    private boolean ordersDeadLetters(Found found) {
+        return found.outputs()
+                .topics()
+                .keySet()
+                .containsAll(Sets.intersection(configuredOutputs, Inventory.topicsOf(layout.outputs())));
     }
 
     /** A cut without the end of some output is taken only if a whole pause gives no better one. */
