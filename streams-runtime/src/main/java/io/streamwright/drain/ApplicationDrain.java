@@ -1,19 +1,15 @@
 package io.streamwright.drain;
 
-import com.google.common.collect.Streams;
 import io.streamwright.StreamsConfig;
 import io.streamwright.log.LogProvider;
-import io.streamwright.log.LogRecord;
 import io.streamwright.log.Logs;
 import io.streamwright.log.client.LogInUseException;
 import io.streamwright.reset.running.CommandTime;
+import io.streamwright.reset.running.DrainRun;
 import io.streamwright.reset.running.RunningInstances;
 import io.streamwright.reset.stopped.StoppedApplication;
-import io.streamwright.runtime.deployment.DeploymentTopic;
-import io.streamwright.runtime.request.Requests;
+import io.streamwright.runtime.request.Standing;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -84,6 +80,8 @@ public final class ApplicationDrain {
             application.requireWholeState();
             var run = new DrainRun(application, instances, time, progress);
             boolean wasDrained = isDrained(application, instances);
+            run.ask();
+            progress.accept("asked the instances of application " + application.id() + " to stop reading their inputs");
             run.obstacleAfter(TimeUnit.MILLISECONDS.convert(timeout)).ifPresent(obstacle -> {
                 if (!wasDrained) {
                     instances.ask(Optional.empty());
@@ -127,11 +125,15 @@ public final class ApplicationDrain {
 
     private static boolean isDrained(StoppedApplication application, RunningInstances instances) {
         var unused = instances.writer(); // decides the last transaction of a command that was killed
-        List<LogRecord> entries = new ArrayList<>();
-        DeploymentTopic.of(application.log(), application.id(), entries::add);
-        return Streams.findLast(entries.stream().filter(Requests::isAboutDrain))
-                .flatMap(Requests::drainIn)
-                .isPresent();
+        Standing standing = Standing.of(application.log(), application.id());
+        standing.retirement().ifPresent(retirement -> {
+            throw new IllegalArgumentException(retirement.explain(application.id()));
+        });
+        if (standing.cutFor(application.id()).isPresent()) {
+            throw new IllegalArgumentException("the switch to application " + application.id()
+                    + " is unfinished. Run streamwright switch again, or with --cancel");
+        }
+        return standing.drain().isPresent();
     }
 
     private StoppedApplication open(String participle) {

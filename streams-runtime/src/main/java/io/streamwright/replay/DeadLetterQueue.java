@@ -24,10 +24,10 @@ import io.streamwright.reset.stopped.Preflight;
 import io.streamwright.reset.stopped.Question;
 import io.streamwright.reset.stopped.StoppedApplication;
 import io.streamwright.runtime.deployment.DeploymentTopic;
+import io.streamwright.runtime.request.Standing;
 import io.streamwright.task.replay.Replay;
 import io.streamwright.task.replay.ReplayState;
 import io.streamwright.task.replay.ReplayTopic;
-import io.streamwright.topology.ShadowTopics;
 import io.streamwright.topology.SinkDefinition;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -93,7 +93,7 @@ public final class DeadLetterQueue {
         }
         this.settings = settings;
         this.logs = logs;
-        this.topic = ShadowTopics.writtenFor(name, settings);
+        this.topic = name;
         this.progress = progress;
         this.warnings = warnings;
         this.accepted = Set.copyOf(accepted);
@@ -127,10 +127,14 @@ public final class DeadLetterQueue {
     /** Passes all dead letters to a visitor, partition by partition. The application may run. */
     public void forEach(Consumer<DeadLetter> visitor) {
         try (StoppedApplication application = open()) {
-            var scan = new DeadLetterScan(application, topic, accepted.contains(UNORDERED_ROWS), /* isExact= */ false);
+            var scan = new DeadLetterScan(
+                    application,
+                    Standing.writtenFor(topic, settings, application.log()),
+                    accepted.contains(UNORDERED_ROWS),
+                    /* isExact= */ false);
             Set<String> doubts = new TreeSet<>();
             scan.forEach((deadLetter, input) -> {
-                input.flatMap(any -> scan.history().doubtAbout(deadLetter.headers(), topic))
+                input.flatMap(any -> scan.history().doubtAbout(deadLetter.headers(), scan.topic()))
                         .ifPresent(doubts::add);
                 visitor.accept(deadLetter);
             });
@@ -145,7 +149,10 @@ public final class DeadLetterQueue {
             return check(
                             application,
                             new DeadLetterScan(
-                                    application, topic, accepted.contains(UNORDERED_ROWS), /* isExact= */ false),
+                                    application,
+                                    Standing.writtenFor(topic, settings, application.log()),
+                                    accepted.contains(UNORDERED_ROWS),
+                                    /* isExact= */ false),
                             filter)
                     .size();
         }
@@ -175,7 +182,11 @@ public final class DeadLetterQueue {
     }
 
     private long replay(StoppedApplication application, TransactionalWriter writer, Predicate<DeadLetter> filter) {
-        var scan = new DeadLetterScan(application, topic, accepted.contains(UNORDERED_ROWS), /* isExact= */ true);
+        var scan = new DeadLetterScan(
+                application,
+                Standing.writtenFor(topic, settings, application.log()),
+                accepted.contains(UNORDERED_ROWS),
+                /* isExact= */ true);
         Multiset<TopicPartition> sources = check(application, scan, filter);
         if (sources.isEmpty()) {
             return 0;
@@ -253,7 +264,7 @@ public final class DeadLetterQueue {
             if (isFirst.test(deadLetter)) {
                 sources.add(deadLetter.source().orElseThrow());
             }
-            scan.history().askAbout(deadLetter.headers(), topic, check);
+            scan.history().askAbout(deadLetter.headers(), scan.topic(), check);
             if (deadLetter.mayHaveEffects()) {
                 withEffects.add(deadLetter.inputId());
             }

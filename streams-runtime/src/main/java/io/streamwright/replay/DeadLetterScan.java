@@ -64,6 +64,7 @@ final class DeadLetterScan {
     private final StoppedApplication application;
     private final Map<TopicPartition, Long> ends;
     private final ReplayLedger ledger;
+    private final String scannedTopic;
     private final History history;
     private final Map<String, String> topicIds = new HashMap<>();
     private final Map<String, String> recordedIds = new HashMap<>();
@@ -96,6 +97,7 @@ final class DeadLetterScan {
      * @param isExact whether to wait for the open transactions of tasks, which can hide earlier replays
      */
     DeadLetterScan(StoppedApplication application, String topic, boolean acceptsUnordered, boolean isExact) {
+        this.scannedTopic = topic;
         Set<TopicPartition> partitions = application.partitionsOf(Set.of(topic));
         if (partitions.isEmpty()) {
             throw new UnknownTopicOrPartitionException("topic " + topic + " does not exist; check the name");
@@ -211,6 +213,10 @@ final class DeadLetterScan {
         if (status != Status.WAITING) {
             identities.forEach(identity -> decided.putIfAbsent(identity, status));
         }
+    }
+
+    String topic() {
+        return scannedTopic;
     }
 
     History history() {

@@ -155,7 +155,10 @@ final class Engine {
 
     private Redirection redirection(ShadowTopics names) {
         return new Redirection(
-                Sets.union(repartitionTopics, Set.of(names.id() + Subscription.REPLAYS_TOPIC_SUFFIX)), names::copyOf);
+                Sets.union(repartitionTopics, Set.of(names.id() + Subscription.REPLAYS_TOPIC_SUFFIX)),
+                Sets.filter(services.topology().outputs(names.id()), names::isCopy),
+                names,
+                services.board().control()::isLive);
     }
 
     private static Optional<Snapshots> openSnapshots(AppServices services, Executor threads) {

@@ -90,6 +90,7 @@ final class RunningApp {
     private final RebalanceParticipant participant;
     private final GroupMembership membership;
     private final Runnable limitations;
+    private final Set<String> fixedOutputs;
     private final Engine engine;
     private final Standbys standbys;
     private final WorkerPool workers;
@@ -130,11 +131,14 @@ final class RunningApp {
         if (isRemote && settings.strictness() == Strictness.LENIENT) {
             awaitBrokers();
         }
-        shadow.ifPresent(start -> run("create the copies of the outputs", start::createCopies));
+        Optional<ShadowStart> following = shadow.filter(start -> !call("look up the history", start::isLive));
+        shadow.ifPresent(start -> run(
+                "create the copies of the outputs",
+                following.isPresent() ? start::createCopies : start::createReadCopies));
         LayoutTracker layout = lookUpTopics(config);
         var deployment = new DeploymentCheck(
                 services.topology(), layout.current(), config, log.forBookkeeping(), services.clock());
-        shadow.ifPresent(start -> run(
+        following.ifPresent(start -> run(
                 "record the shadow",
                 () -> start.record(layout.current(), services.clock().nowMs())));
         call("check the deployment", deployment::verify).log();
@@ -168,7 +172,8 @@ final class RunningApp {
                 "check the local state",
                 () -> ReplacedState.delete(
                         new StateDirectory(settings.stateDirectory()), log.forBookkeeping(), applicationId));
-        topics.lookUpOutputs(fixedOutputs(services.topology(), config));
+        this.fixedOutputs = fixedOutputs(services.topology(), config, following.isPresent());
+        topics.lookUpOutputs(fixedOutputs);
         this.membership = call("join the group", () -> log.join(member.options(), participant));
         cleanup.add(() -> leaveGroup(remainsInGroup.getAsBoolean()));
         if (config.bootstrapServers().startsWith("memory:")
@@ -242,9 +247,10 @@ final class RunningApp {
                         () -> services.localTasks().assignedStandbys().size());
         this.workers = new WorkerPool(engine, layout, standbys, member.directories(), membership);
 
-        this.original = shadow.map(
+        this.original = following.map(
                 start -> call("look up the original", () -> start.limits(layout::current, this::limitShadow)));
-        original.ifPresent(limits -> limits.start(UntracedLoops.of(loops, definitions)));
+        original.ifPresent(limits -> limits.start(
+                UntracedLoops.of(loops, definitions), services.board().control()::isLive));
         this.requests = new RequestFeed(
                 log.forBookkeeping(),
                 applicationId,
@@ -335,7 +341,7 @@ final class RunningApp {
                             applicationId,
                             layout.internalTopics().stream()
                                     .collect(Collectors.toMap(TopicSpec::name, TopicSpec::config)),
-                            fixedOutputs(services.topology(), config),
+                            fixedOutputs,
                             optional)
                     .log();
         } catch (RuntimeException failure) { // also that of a log which is closed meanwhile
@@ -472,12 +478,16 @@ final class RunningApp {
         }
     }
 
-    private static Set<String> fixedOutputs(Blueprint topology, StreamsConfig config) {
+    private static Set<String> fixedOutputs(Blueprint topology, StreamsConfig config, boolean isShadow) {
         Set<String> outputs = new HashSet<>(ShadowTopics.writtenFor(topology, config));
         Optional.ofNullable(config.deadLetterQueueTopic())
                 .map(topic -> ShadowTopics.writtenFor(topic, config))
                 .ifPresent(outputs::add);
-        return outputs;
+        return isShadow
+                ? outputs
+                : outputs.stream()
+                        .map(new ShadowTopics(config.applicationId())::declaredName)
+                        .collect(Collectors.toSet());
     }
 
     private String threadName(String role) {

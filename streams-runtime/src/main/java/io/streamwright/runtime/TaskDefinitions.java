@@ -171,7 +171,9 @@ final class TaskDefinitions {
     /** Returns null if deleted input stops the task. Records of internal topics are results that must not get lost. */
     private @Nullable AutoOffsetReset offsetReset(SourceNode source) {
         AutoOffsetReset given = source.offsetReset() == null ? settings.offsetReset() : source.offsetReset();
-        if (given != null && settings.configs().get(StreamsConfig.SHADOW_OF_CONFIG) != null) {
+        if (given != null
+                && settings.configs().get(StreamsConfig.SHADOW_OF_CONFIG) != null
+                && !services.board().control().isLive()) {
             return AutoOffsetReset.earliest(); // any other start could lie beyond the original
         }
         boolean needsPolicy = settings.strictness() == Strictness.STRICT

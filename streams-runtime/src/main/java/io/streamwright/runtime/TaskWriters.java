@@ -164,6 +164,10 @@ final class TaskWriters {
     private WriterLoad loadOf(TaskSpec spec) {
         Set<String> sinkTopics = new HashSet<>(sideOutputs);
         spec.subTopology().outputs().forEach(topic -> sinkTopics.add(ShadowTopics.writtenFor(topic, config)));
+        // A shadow may go live.
+        ShadowTopics.of(config)
+                .ifPresent(names -> sinkTopics.addAll(
+                        sinkTopics.stream().map(names::declaredName).toList()));
         boolean hasDynamicTopics = spec.subTopology().sinks().stream()
                 .anyMatch(sink -> sink.topic().isEmpty());
         Set<String> changelogs = definitions.stores(spec).stream()

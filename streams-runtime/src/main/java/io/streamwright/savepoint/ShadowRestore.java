@@ -3,6 +3,7 @@ package io.streamwright.savepoint;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Sets;
 import io.streamwright.StreamsConfig;
+import io.streamwright.log.LogClient;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.client.TopicCreation;
 import io.streamwright.loop.Clock;
@@ -10,6 +11,7 @@ import io.streamwright.reset.stopped.History;
 import io.streamwright.reset.stopped.Preflight;
 import io.streamwright.reset.stopped.StoppedApplication;
 import io.streamwright.runtime.deployment.StoreRecord;
+import io.streamwright.runtime.request.Standing;
 import io.streamwright.runtime.shadow.ShadowRecord;
 import io.streamwright.topology.ShadowTopics;
 import java.util.HashMap;
@@ -37,8 +39,10 @@ final class ShadowRestore {
         this.check = check;
         this.names = new ShadowTopics(check.application().id());
         this.savedNames = new ShadowTopics(manifest.applicationId());
-        this.isShadow = ShadowTopics.of(settings).isPresent()
-                || check.application().log().topics().names().contains(names.mark());
+        LogClient log = check.application().log();
+        boolean wasShadow =
+                ShadowTopics.of(settings).isPresent() || log.topics().names().contains(names.mark());
+        this.isShadow = wasShadow && !Standing.of(log, names.id()).isLive();
         if (names.id().equals(settings.getString(StreamsConfig.SHADOW_OF_CONFIG))) {
             check.refuse("shadow.of names the application itself. Give the shadow another application.id");
         }
@@ -48,7 +52,7 @@ final class ShadowRestore {
                     && (intermediate.contains(input)
                             || manifest.recorded().outputs().contains(input))) {
                 copies.put(input, names.copyOf(savedNames.declaredName(input)));
-            } else if (!isShadow && savedNames.isCopy(input)) {
+            } else if (!isShadow && savedNames.isCopy(input) && !(wasShadow && names.isCopy(input))) {
                 check.refuse("the savepoint is of a shadow that reads its copy " + input
                         + ", so it suits only a shadow. Set shadow.of");
             }

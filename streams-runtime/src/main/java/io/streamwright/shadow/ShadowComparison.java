@@ -11,6 +11,7 @@ import io.streamwright.log.LogRecord;
 import io.streamwright.log.Logs;
 import io.streamwright.loop.Pause;
 import io.streamwright.reset.stopped.StoppedApplication;
+import io.streamwright.runtime.request.Standing;
 import io.streamwright.runtime.shadow.ShadowRecord;
 import io.streamwright.topology.ShadowTopics;
 import java.time.Duration;
@@ -115,10 +116,12 @@ public final class ShadowComparison {
         clients.remove(StreamsConfig.APPLICATION_ID_CONFIG); // it would claim the directory of an embedded log
         try (LogClient log = Logs.open(settings.bootstrapServers(), clients)) {
             var names = new ShadowTopics(settings.applicationId());
-            ShadowRecord shadow = ShadowRecord.read(log, names)
-                    .filter(ShadowRecord::hasStarted)
-                    .orElseThrow(() -> new IllegalArgumentException("application " + names.id()
-                            + " has not run with shadow.of. Name the shadow, and not its original"));
+            ShadowRecord shadow = ShadowRecord.require(log, names);
+            Preconditions.checkArgument(
+                    !Standing.of(log, names.id()).isLive(),
+                    "application %s has taken over from %s, so there is nothing to compare",
+                    names.id(),
+                    shadow.original());
             var application = new StoppedApplication(names.id(), log);
             var lag = new LagWait(application, shadow, progress);
             lag.await(); // a shadow that is far behind would leave most keys undecided

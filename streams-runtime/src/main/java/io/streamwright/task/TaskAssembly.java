@@ -94,7 +94,7 @@ public record TaskAssembly(
                     instance,
                     resources.writer());
             trace.ifPresent(spans -> traceRecords(pipeline, spans));
-            if (instance.redirection().isEmpty()) {
+            if (instance.redirection().isEmpty() || instance.control().isLive()) {
                 connectSink(pipeline);
             }
             if (instance.fills().concern(definition.subTopology())) {
@@ -123,9 +123,7 @@ public record TaskAssembly(
     private Output outputTo(Appending transaction) {
         return instance.redirection()
                 .map(copies -> new TransactionOutput(
-                        copies.before(transaction),
-                        partitionCount.compose(copies::destinationOf),
-                        instance.partitioner()))
+                        copies.before(transaction), copies.before(partitionCount), instance.partitioner()))
                 .orElseGet(() -> new TransactionOutput(transaction, partitionCount, instance.partitioner()));
     }
 

@@ -8,6 +8,8 @@ import io.streamwright.task.input.OffsetKeeper;
 import io.streamwright.task.input.SavedTimes;
 import io.streamwright.task.input.TableGate;
 import io.streamwright.task.time.EventTime;
+import io.streamwright.task.time.OperatorTime;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.function.IntSupplier;
@@ -29,6 +31,7 @@ final class TaskLimits implements OffsetKeeper {
     private InputLimits applied = InputLimits.NONE;
 
     private Optional<DrainMark> saved = Optional.empty();
+    private boolean hasOpened;
 
     /** Set until {@link #apply} succeeds, if the task's former owner may have known of a request that has not reached this instance yet. */
     private @Nullable Future<?> refresh;
@@ -52,12 +55,14 @@ final class TaskLimits implements OffsetKeeper {
         if (refresh != null && !refresh.isDone()) {
             return false;
         }
-        refresh = null;
         InputLimits latest = control.limits();
-        if (latest != applied) {
+        if (latest != applied || refresh != null) {
+            refresh = null;
             applied = latest;
 
             queues.all().forEach(queue -> queue.limitBy(latest));
+            int partition = queues.all().iterator().next().partition().partition();
+            time.cutAt(latest.cut().map(cut -> cut.floors().row(partition)).orElse(null));
         }
         return true;
     }
@@ -97,7 +102,11 @@ final class TaskLimits implements OffsetKeeper {
 
     @Override
     public boolean hasState() {
-        return saved.isPresent() || isDraining();
+        return saved.isPresent() || isDraining() || reportsUnrepeatable();
+    }
+
+    private boolean reportsUnrepeatable() {
+        return (applied.cut().isPresent() || control.isShadow()) && time.isUnrepeatable();
     }
 
     @Override
@@ -106,13 +115,19 @@ final class TaskLimits implements OffsetKeeper {
             saved = mark();
         }
         saved.ifPresent(mark -> mark.saveIn(metadata));
+        if (reportsUnrepeatable()) {
+            metadata.put(OperatorTime.UNREPEATABLE, 1);
+        }
     }
 
     @Override
     public void restore(SavedTimes committed) {
         saved = DrainMark.in(committed);
-        if (saved.isPresent() && !isDraining()) {
+        // A shadow's task may have gone live, which leaves no mark.
+        if (!hasOpened && (saved.isPresent() || control.isShadow())) {
             refresh = control.refresh();
+            time.cutAt(Map.of()); // a task that closes meanwhile may commit
         }
+        hasOpened = true;
     }
 }

@@ -56,17 +56,17 @@ final class PackageMap {
             task.rollback :
             task.input    : PUBLIC topology loop log task.rollback
             task.time     : PUBLIC topology loop log assign task.input
-            task.output   : PUBLIC log transaction task.rollback
+            task.output   : PUBLIC topology log transaction task.rollback
             task.fault    : PUBLIC loop metrics log transaction task.input task.output task.rollback
             assign        : PUBLIC topology loop metrics log
             inspect       : PUBLIC topology loop metrics log store transaction task task.input task.fault assign
             runtime       : PUBLIC topology loop lock metrics log log.embedded log.kafka store store.rocksdb transaction task task.input task.fault assign inspect task.output task.time task.graph task.fill rows task.replay
             micrometer    : loop runtime
-            reset         : . errors topology loop log assign runtime task.replay
+            reset         : . errors topology loop log assign runtime task.replay task.input
             savepoint     : . errors topology loop lock log assign task.input task.time task.sink task.timer store dsl runtime reset rows task.replay
-            drain         : . errors log loop runtime reset task.input
+            drain         : . errors log runtime reset
             replay        : . log runtime reset loop topology task.replay task.sink
-            shadow        : . topology loop log runtime reset
+            shadow        : . errors topology loop log runtime reset task.input task.time
             testing       : PUBLIC topology loop metrics log log.embedded store store.rocksdb transaction task task.input task.fault assign inspect runtime task.time
             cli           : PUBLIC log log.embedded reset savepoint replay drain shadow
             jdbc          : PUBLIC

@@ -22,6 +22,7 @@ public final class Streamwright {
         CommandLine root = new CommandLine(new Streamwright());
         logCommands(streams).forEach(root::addSubcommand);
         root.addSubcommand(new CompareCommand(streams));
+        root.addSubcommand(new SwitchCommand(streams));
         root.addSubcommand(new DeadLettersCommand(streams));
         return Launcher.run(root.addSubcommand(new ResetCommand(streams)), streams, args);
     }

@@ -92,7 +92,8 @@ public final class RunningInstances implements AutoCloseable {
         commit(open -> Requests.write(open, application.id(), drain));
     }
 
-    private void commit(Consumer<TransactionalWriter> request) {
+    /** Writes a request in one transaction. */
+    public void commit(Consumer<TransactionalWriter> request) {
         try {
             writer().begin();
             request.accept(writer());

@@ -13,9 +13,9 @@ import io.streamwright.loop.Causes;
 import io.streamwright.runtime.deployment.DeploymentTopic;
 import io.streamwright.runtime.deployment.RecordedTopics;
 import io.streamwright.runtime.group.Failover;
+import io.streamwright.runtime.request.Standing;
 import io.streamwright.runtime.topics.Limitations;
 import io.streamwright.task.replay.ReplayTopic;
-import io.streamwright.topology.ShadowTopics;
 import io.streamwright.topology.SinkDefinition;
 import java.util.ArrayList;
 import java.util.List;
@@ -153,7 +153,8 @@ public record ClusterCheck(
 
     private void needToReplay(Inventory inventory) {
         Optional.ofNullable(settings.deadLetterQueueTopic())
-                .map(topic -> ShadowTopics.writtenFor(topic, settings))
+                .map(topic -> Standing.writtenFor(
+                        topic, settings, inventory.application().log()))
                 .ifPresent(topic -> inventory.check().need(topic, READ));
         needToReplay(inventory.check(), inventory.stateTopics());
     }

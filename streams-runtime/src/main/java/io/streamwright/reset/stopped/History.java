@@ -106,7 +106,7 @@ public final class History {
         Deployment deployment = DeploymentTopic.of(application.log(), application.id(), record -> {
             if (DeploymentTopic.isWitness(record)) {
                 hasWitness = record.value() != null;
-            } else if (!Requests.isAboutPause(record) && !Requests.isAboutDrain(record)) {
+            } else if (!Requests.includes(record)) {
                 add(FIRST_POSITION + record.offset(), record.timestamp(), fieldsOf(record));
             }
         });

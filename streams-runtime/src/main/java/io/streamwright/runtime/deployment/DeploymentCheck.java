@@ -17,6 +17,7 @@ import io.streamwright.log.OutputPartitioner;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.loop.Clock;
 import io.streamwright.runtime.deployment.AcceptedChanges.Kind;
+import io.streamwright.runtime.request.Standing;
 import io.streamwright.store.KeyWatch;
 import io.streamwright.store.RowEdits;
 import io.streamwright.task.fill.Fill;
@@ -278,7 +279,8 @@ public final class DeploymentCheck {
         RepairMark.refuseStart(topics, applicationId, recorded);
         Map<String, StoreRecord> before = recorded.stores();
         Set<String> existing = existingTopics(before);
-        requireShadowSetting(existing);
+        Standing standing = Standing.in(deploymentTopic.lastRead().records());
+        RecordedTopics written = new RoleCheck(config, standing).verify(existing, recorded, ownTopics);
         Map<String, StoreRecord> after = describeStores(existing);
         var report = new DeploymentReport(applicationId, Strictness.of(config.originals()), accepted);
         var compatibility = new StoreCompatibility(topics, applicationId, existing, layout);
@@ -349,18 +351,8 @@ public final class DeploymentCheck {
                 ownTopics.isNeeded() || !after.isEmpty() || recorded.topics().isPresent();
         return new Comparison(
                 recorded,
-                listsTopics ? next.withTopics(ownTopics.ignoringPartitioner(mustKeepHash(recorded))) : next,
+                listsTopics ? next.withTopics(written.ignoringPartitioner(mustKeepHash(recorded))) : next,
                 report);
-    }
-
-    private void requireShadowSetting(Set<String> existing) {
-        String mark = new ShadowTopics(applicationId).mark();
-        if (existing.contains(mark) && ShadowTopics.of(config).isEmpty()) {
-            throw new IncompatibleDeploymentException(
-                    "application " + applicationId + " is a shadow, and without shadow.of it would write to"
-                            + " the outputs of its original. Set shadow.of again. To use this id for something else, reset it and delete topic "
-                            + mark);
-        }
     }
 
     private void checkPendingWork(

@@ -152,6 +152,25 @@ public record RecordedTopics(
         return new RecordedTopics(renamed, inputs, outputs, routable, globals, common, isComplete, ignoresPartitioner);
     }
 
+    /** Returns the copies of its own outputs that a shadow reads. */
+    public Set<String> readCopies(ShadowTopics names) {
+        return Sets.filter(Sets.union(inputs, globals), names::isCopy);
+    }
+
+    /** Returns the topics that a shadow has once it is live. */
+    public RecordedTopics live(ShadowTopics names) {
+        Set<String> real = outputs.stream().map(names::declaredName).collect(Collectors.toSet());
+        return new RecordedTopics(
+                internal,
+                inputs,
+                Sets.union(real, readCopies(names)),
+                routable,
+                globals,
+                common,
+                isComplete,
+                ignoresPartitioner);
+    }
+
     RecordedTopics ignoringPartitioner(boolean ignores) {
         return new RecordedTopics(internal, inputs, outputs, routable, globals, common, isComplete, ignores);
     }

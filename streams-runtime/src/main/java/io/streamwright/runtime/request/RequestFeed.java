@@ -64,6 +64,7 @@ public final class RequestFeed implements SteppedLoop {
 
     private @Nullable LogReader reader;
     private boolean exists;
+    private boolean isRetired;
     private long position;
     private long endOffset;
     private long lookupDueMs = AT_ONCE;
@@ -204,10 +205,23 @@ public final class RequestFeed implements SteppedLoop {
     }
 
     private void apply(List<LogRecord> entries) {
+        Standing standing = Standing.in(entries);
+        if (standing.isLive()) { // before the drain, whose marks confirm it
+            board.control().goLive();
+            LOG.info("application {} has taken over from its original, and writes the real outputs", applicationId);
+        }
+        standing.retirement().ifPresent(retirement -> {
+            isRetired = true;
+            LOG.warn("{}", retirement.explain(applicationId));
+        });
         Streams.findLast(entries.stream().filter(Requests::isAboutPause))
                 .ifPresent(entry -> pause(Requests.stageIn(entry, clock.nowMs())));
-        Streams.findLast(entries.stream().filter(Requests::isAboutDrain))
-                .ifPresent(entry -> drain(Requests.drainIn(entry)));
+        Streams.findLast(entries.stream()
+                        .filter(Requests::isAboutDrain)
+                        .map(Requests::drainIn)
+                        .filter(request -> !isRetired
+                                || request.flatMap(Requests.Drain::cut).isPresent()))
+                .ifPresent(this::drain);
         if (entries.stream().anyMatch(Requests::isAboutReplays)) {
             mayHaveReplays = true;
         }
@@ -228,8 +242,12 @@ public final class RequestFeed implements SteppedLoop {
         InputControl control = board.control();
         if (request.isPresent() && !control.limits().isDrain()) {
             LOG.warn(
-                    "application {} is drained: it reads no further input until you run streamwright resume",
-                    applicationId);
+                    "application {} is drained: it reads no further input until {}",
+                    applicationId,
+                    request.get()
+                            .cut()
+                            .map(cut -> "the switch to " + cut.shadow() + " has ended")
+                            .orElse("you run streamwright resume"));
         } else if (request.isEmpty() && control.limits().isDrain()) {
             LOG.info("application {} is resumed, and reads its input again", applicationId);
         }
@@ -237,7 +255,8 @@ public final class RequestFeed implements SteppedLoop {
                         topic -> !internalTopics.contains(topic),
                         drain.endOffsets(),
                         drain.intermediate(),
-                        OptionalLong.of(drain.id())))
+                        OptionalLong.of(drain.id()),
+                        drain.cut()))
                 .orElse(InputLimits.NONE));
         onChange.run();
     }

@@ -5,11 +5,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.common.base.Joiner;
 import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.ImmutableTable;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.runtime.deployment.DeploymentTopic;
+import io.streamwright.task.input.Cut;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -25,6 +30,8 @@ import org.apache.kafka.common.TopicPartition;
  * <ul>
  *   <li>{@code pause} is {@code STAGE TIME_MS}.
  *   <li>{@code drain} is {@code resume}, or {@code drain ID INTERMEDIATE,INTERMEDIATE...} and then {@code TOPIC PARTITION OFFSET} for each end.
+ *       A cut has a second line: {@code SHADOW WAS_DRAINED}, and then {@code STORE PARTITION TIME_MS} for each floor.
+ *   <li>{@code role} is {@code live}, or {@code retired SUCCESSOR TABLE...} with the outputs that the switch corrects.
  * </ul>
  */
 public final class Requests {
@@ -40,6 +47,9 @@ public final class Requests {
     private static final String PAUSE = "pause";
     private static final String DRAIN = "drain";
     private static final String RESUME = "resume";
+    private static final String ROLE = "role";
+    private static final String LIVE = "live";
+    private static final String RETIRED = "retired";
 
     private Requests() {}
 
@@ -51,7 +61,16 @@ public final class Requests {
     }
 
     /** A drain. {@link io.streamwright.task.input.InputLimits} explains the ends. */
-    public record Drain(long id, Map<TopicPartition, Long> endOffsets, Set<String> intermediate) {}
+    public record Drain(long id, Map<TopicPartition, Long> endOffsets, Set<String> intermediate, Optional<Cut> cut) {}
+
+    /** The end of an application whose shadow takes over. */
+    public record Retirement(String successor, Set<String> correctedTables) {
+        public String explain(String applicationId) {
+            return "application " + applicationId + " is retired, and " + successor
+                    + " has its outputs. Remove its instances. To go back to its code, run that under a new application.id with shadow.of="
+                    + successor + ", and switch again";
+        }
+    }
 
     /** Returns how often an instance that expects no request looks for one. */
     public static long lookupIntervalMs(LogTopics topics) {
@@ -71,7 +90,56 @@ public final class Requests {
     private static String textOf(Drain drain) {
         List<Object> fields = new ArrayList<>(List.of(DRAIN, drain.id(), String.join(",", drain.intermediate())));
         drain.endOffsets().forEach((input, offset) -> fields.addAll(List.of(input.topic(), input.partition(), offset)));
+        return Joiner.on(' ').join(fields)
+                + drain.cut().map(cut -> "\n" + textOf(cut)).orElse("");
+    }
+
+    private static String textOf(Cut cut) {
+        List<Object> fields = new ArrayList<>(List.of(cut.shadow(), cut.wasDrained()));
+        cut.floors()
+                .cellSet()
+                .forEach(floor -> fields.addAll(
+                        List.of(URLEncoder.encode(floor.getColumnKey(), UTF_8), floor.getRowKey(), floor.getValue())));
         return Joiner.on(' ').join(fields);
+    }
+
+    private static Cut cutIn(String line) {
+        List<String> fields = Splitter.on(' ').splitToList(line);
+        ImmutableTable.Builder<Integer, String, Long> floors = ImmutableTable.builder();
+        Lists.partition(fields.subList(2, fields.size()), 3)
+                .forEach(floor -> floors.put(
+                        Integer.valueOf(floor.get(1)),
+                        URLDecoder.decode(floor.get(0), UTF_8),
+                        Long.valueOf(floor.get(2))));
+        return new Cut(fields.get(0), Boolean.parseBoolean(fields.get(1)), floors.buildOrThrow());
+    }
+
+    public static void retire(TransactionalWriter writer, String applicationId, Retirement retirement) {
+        DeploymentTopic.putEntry(
+                writer,
+                applicationId,
+                ROLE,
+                String.join(
+                        " ", Iterables.concat(List.of(RETIRED, retirement.successor()), retirement.correctedTables())));
+    }
+
+    public static void makeLive(TransactionalWriter writer, String applicationId) {
+        DeploymentTopic.putEntry(writer, applicationId, ROLE, LIVE);
+    }
+
+    static boolean isLive(LogRecord entry) {
+        return DeploymentTopic.isEntry(entry, ROLE) && fieldsOf(entry).get(0).equals(LIVE);
+    }
+
+    static Optional<Retirement> retirementIn(LogRecord entry) {
+        List<String> fields = fieldsOf(entry);
+        return DeploymentTopic.isEntry(entry, ROLE) && fields.get(0).equals(RETIRED)
+                ? Optional.of(new Retirement(fields.get(1), ImmutableSet.copyOf(fields.subList(2, fields.size()))))
+                : Optional.empty();
+    }
+
+    public static boolean includes(LogRecord entry) {
+        return isAboutPause(entry) || isAboutDrain(entry) || DeploymentTopic.isEntry(entry, ROLE);
     }
 
     public static boolean isAboutPause(LogRecord entry) {
@@ -104,10 +172,15 @@ public final class Requests {
         return Optional.of(new Drain(
                 Long.parseLong(fields.get(1)),
                 ends,
-                ImmutableSet.copyOf(Splitter.on(',').omitEmptyStrings().split(fields.get(2)))));
+                ImmutableSet.copyOf(Splitter.on(',').omitEmptyStrings().split(fields.get(2))),
+                linesOf(entry).stream().skip(1).findFirst().map(Requests::cutIn)));
     }
 
     private static List<String> fieldsOf(LogRecord entry) {
-        return Splitter.on(' ').splitToList(new String(Objects.requireNonNullElse(entry.value(), new byte[0]), UTF_8));
+        return Splitter.on(' ').splitToList(linesOf(entry).get(0));
+    }
+
+    private static List<String> linesOf(LogRecord entry) {
+        return Splitter.on('\n').splitToList(new String(Objects.requireNonNullElse(entry.value(), new byte[0]), UTF_8));
     }
 }

@@ -12,8 +12,10 @@ import io.streamwright.transaction.committer.SteppedLoop;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -44,6 +46,7 @@ public final class OriginalOffsets implements SteppedLoop {
     private final Supplier<TaskLayout> layout;
     private final Consumer<InputLimits> onChange;
 
+    private volatile BooleanSupplier isLive = () -> false;
     private Map<TopicPartition, Long> committed = Map.of();
     private Map<TopicPartition, Long> published = Map.of();
     private long movedMs = Long.MAX_VALUE;
@@ -63,13 +66,17 @@ public final class OriginalOffsets implements SteppedLoop {
     }
 
     /** Stops the inputs until their limits are known. Call it before any task opens. */
-    public void start(Loops loops) {
+    public void start(Loops loops, BooleanSupplier isLive) {
+        this.isLive = isLive;
         publish();
         loops.start("shadow", this, new Signal());
     }
 
     /** Lowers the end offsets of inputs to the original's present offsets. Thread-safe. */
     public Map<TopicPartition, Long> readableEnds(Map<TopicPartition, Long> ends) {
+        if (isLive.getAsBoolean()) {
+            return ends;
+        }
         Map<TopicPartition, Long> offsets = lookUp();
         return Maps.transformEntries(
                 ends,
@@ -78,6 +85,9 @@ public final class OriginalOffsets implements SteppedLoop {
 
     @Override
     public long step(long nowMs) {
+        if (isLive.getAsBoolean()) {
+            return NEVER;
+        }
         try {
             follow(nowMs);
             return nowMs + INTERVAL_MS;
@@ -141,7 +151,7 @@ public final class OriginalOffsets implements SteppedLoop {
     }
 
     private void publish() {
-        onChange.accept(new InputLimits(isLimited, published, Set.of(), OptionalLong.empty()));
+        onChange.accept(new InputLimits(isLimited, published, Set.of(), OptionalLong.empty(), Optional.empty()));
     }
 
     @Override

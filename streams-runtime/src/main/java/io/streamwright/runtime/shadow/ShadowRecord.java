@@ -61,6 +61,14 @@ public record ShadowRecord(String original, Beginning beginning, Set<String> inp
         return Streams.findLast(values.stream()).map(value -> parse(new String(value, UTF_8)));
     }
 
+    /** Returns the record of the application that a command names as a shadow. */
+    public static ShadowRecord require(LogClient log, ShadowTopics names) {
+        return read(log, names)
+                .filter(ShadowRecord::hasStarted)
+                .orElseThrow(() -> new IllegalArgumentException("application " + names.id()
+                        + " has not run with shadow.of. Name the shadow, and not its original"));
+    }
+
     private static ShadowRecord parse(String text) {
         Map<String, String> fields =
                 Splitter.on('\n').withKeyValueSeparator('=').split(text);

@@ -28,6 +28,7 @@ import io.streamwright.log.client.TopicCreation;
 import io.streamwright.runtime.deployment.Deployment;
 import io.streamwright.runtime.deployment.DeploymentTopic;
 import io.streamwright.runtime.deployment.RecordedTopics;
+import io.streamwright.runtime.request.Standing;
 import io.streamwright.task.input.InputLimits;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.ShadowTopics;
@@ -83,6 +84,16 @@ public final class ShadowStart {
                 .filter(names::isCopy)
                 .map(names::declaredName)
                 .collect(Collectors.toSet());
+    }
+
+    /** Returns whether a switch has made the shadow live. It then needs neither its record nor its original. */
+    public boolean isLive() {
+        return Standing.of(log, names.id()).isLive();
+    }
+
+    /** Creates the copies that the topology reads, which are the only ones that a live application writes. */
+    public void createReadCopies() {
+        topology.outputs(names.id()).forEach(this::createIfCopy);
     }
 
     /** Creates the copies of the known outputs. The layout needs those that the shadow reads. */

@@ -362,7 +362,16 @@ final class Diagnosis {
     private Optional<Wait> drained(TaskStatus status) {
         return sources.board().control().limits().isDrain()
                         && !status.workload().hasDueRecords()
-                ? found(Kind.DRAINED, "The application is drained, and reads no input until streamwright resume.")
+                ? found(
+                        Kind.DRAINED,
+                        sources.board()
+                                .control()
+                                .limits()
+                                .cut()
+                                .map(
+                                        cut -> "The switch to " + cut.shadow()
+                                                + " has stopped this application. If that command has not finished, run it again.")
+                                .orElse("The application is drained, and reads no input until streamwright resume."))
                 : Optional.empty();
     }
 

@@ -549,7 +549,7 @@ public final class NodeContext extends TaskWideContext
     public Cancellable schedule(Duration interval, PunctuationType type, Punctuator punctuator) {
         checkThread();
         requireTask("punctuations");
-        node.time().schedulesPunctuation();
+        node.time().schedulesPunctuation(type);
         long intervalMs = positiveMs(interval);
         long first = switch (type) {
             // due at the first record, then at multiples of the interval
@@ -564,7 +564,7 @@ public final class NodeContext extends TaskWideContext
     public Cancellable schedule(Instant startTime, Duration interval, PunctuationType type, Punctuator punctuator) {
         checkThread();
         requireTask("punctuations");
-        node.time().schedulesPunctuation();
+        node.time().schedulesPunctuation(type);
         long intervalMs = positiveMs(interval);
         long first = startTime.toEpochMilli();
         if (first < 0) {

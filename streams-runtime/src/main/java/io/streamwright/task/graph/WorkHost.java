@@ -6,6 +6,7 @@ import io.streamwright.StreamsConfig;
 import io.streamwright.errors.ErrorCategory;
 import io.streamwright.log.LogRecord;
 import io.streamwright.loop.Nonces;
+import io.streamwright.processor.PunctuationType;
 import io.streamwright.sink.MirrorSink;
 import io.streamwright.sink.RecordRejectedBySinkException;
 import io.streamwright.task.fault.FaultContext;
@@ -257,6 +258,11 @@ final class WorkHost implements SinkDelivery.Services, StoredTimers.Times {
 
     @Override
     public void usesWallClock() {
-        node.time().schedulesPunctuation();
+        node.time().schedulesPunctuation(PunctuationType.WALL_CLOCK_TIME);
+    }
+
+    @Override
+    public void keepsTimersIn(String store) {
+        node.time().keepsTimersIn(store);
     }
 }

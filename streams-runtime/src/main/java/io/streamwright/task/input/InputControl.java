@@ -9,6 +9,7 @@ public final class InputControl {
     private InputLimits requested = InputLimits.NONE;
     private InputLimits ofShadow = InputLimits.NONE;
     private volatile InputLimits limits = InputLimits.NONE;
+    private volatile boolean isLive;
     private volatile long pausedUntilMs = Long.MIN_VALUE;
     private volatile Supplier<Future<?>> refresher = Futures::immediateVoidFuture;
 
@@ -24,8 +25,23 @@ public final class InputControl {
 
     /** Sets how far the original of a shadow has read. */
     public synchronized void limitShadow(InputLimits next) {
-        ofShadow = next;
+        ofShadow = isLive ? InputLimits.NONE : next;
         limits = requested.within(ofShadow);
+    }
+
+    /** Lets a shadow write the real outputs and pass its original, for good. */
+    public synchronized void goLive() {
+        isLive = true;
+        limitShadow(InputLimits.NONE);
+    }
+
+    /** Returns whether the application was a shadow, and has taken over. */
+    public boolean isLive() {
+        return isLive;
+    }
+
+    public synchronized boolean isShadow() {
+        return !ofShadow.equals(InputLimits.NONE);
     }
 
     public boolean isPaused(long monotonicMs) {

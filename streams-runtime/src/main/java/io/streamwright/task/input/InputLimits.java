@@ -2,6 +2,7 @@ package io.streamwright.task.input;
 
 import com.google.common.collect.Maps;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -22,9 +23,11 @@ public record InputLimits(
         Predicate<String> isLimited,
         Map<TopicPartition, Long> endOffsets,
         Set<String> intermediate,
-        OptionalLong drainId) {
+        OptionalLong drainId,
+        Optional<Cut> cut) {
     public static final long NO_END = Long.MAX_VALUE;
-    public static final InputLimits NONE = new InputLimits(topic -> false, Map.of(), Set.of(), OptionalLong.empty());
+    public static final InputLimits NONE =
+            new InputLimits(topic -> false, Map.of(), Set.of(), OptionalLong.empty(), Optional.empty());
 
     public InputLimits {
         endOffsets = Map.copyOf(endOffsets);
@@ -51,7 +54,8 @@ public record InputLimits(
                 isLimited.or(outer.isLimited),
                 Maps.transformEntries(endOffsets, (partition, end) -> Math.min(end, outer.limitOf(partition))),
                 intermediate,
-                drainId);
+                drainId,
+                cut);
     }
 
     public boolean isDrain() {

@@ -6,6 +6,7 @@ import com.google.common.collect.Maps;
 import com.google.common.math.LongMath;
 import io.streamwright.processor.TaskId;
 import io.streamwright.task.input.CatchUp;
+import io.streamwright.task.input.Cut;
 import io.streamwright.task.input.InputLimits;
 import io.streamwright.task.input.InputQueue;
 import io.streamwright.task.input.SavedTimes;
@@ -15,6 +16,7 @@ import io.streamwright.task.input.TimeTable;
 import io.streamwright.topology.OperatorWork;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -22,12 +24,14 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.function.ObjLongConsumer;
 import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Propagates event time through one task: from its input partitions to its operators, and on to the repartition topics
@@ -189,6 +193,20 @@ public final class EventTime implements TableGate.Upstream {
         monitor.unwatch(sources.keySet());
     }
 
+    /** Stops time at the floors of a {@link Cut}, by store. Null lets it go on. It takes effect in the next commit. */
+    public void cutAt(@Nullable Map<String, Long> floors) {
+        if (clocks.isCut() && floors == null) {
+            progress = Progress.NONE; // so that the next poll finds what has become due
+        }
+        clocks.cutAt(floors);
+    }
+
+    /** Returns whether results depend on more than the input and the {@link OperatorTime}s. */
+    public boolean isUnrepeatable() {
+        boolean stepsVary = hasWatermark || advancesWhenIdle || inputs.size() > 1;
+        return clocks.nodes().stream().anyMatch(node -> node.isUnrepeatable(stepsVary));
+    }
+
     public boolean needsReadings() {
         return needsReadings;
     }
@@ -219,7 +237,7 @@ public final class EventTime implements TableGate.Upstream {
             decideUrgency();
         }
         if ((applyReadings() && hasMovedOffsets()) || changed) {
-            passAfterMs = previewPass(othersWait);
+            passAfterMs = clocks.isCut() ? OptionalLong.empty() : previewPass(othersWait);
         }
     }
 
@@ -338,10 +356,10 @@ public final class EventTime implements TableGate.Upstream {
         if (needsReadings) {
             applyReadings();
         }
-        if ((passes || clocks.isPaused()) && !clocks.isHeld()) {
-            long nextMs = Math.max(taskTime.streamTime(), nextStreamTimeMs());
+        if ((passes || owesResults()) && !clocks.isHeld()) {
+            long nextMs = Math.max(taskTime.streamTime(), clocks.isCut() ? UNKNOWN : nextStreamTimeMs());
             clocks.pass(visitNodes, node -> node.takeStreamTime(nextMs, punctuateNode));
-            if (!clocks.isPaused()) {
+            if (!owesResults()) {
                 // Only now, or tables with a time to live would drop the results of the pass.
                 taskTime.advance(nextMs);
                 streamTimeLimitMs = watermarkMs().orElse(Long.MAX_VALUE);
@@ -352,8 +370,8 @@ public final class EventTime implements TableGate.Upstream {
         if (!outputs.isEmpty()) {
             clocks.readInputs();
             long number = lastOutputNumber() + 1;
-            outputs.forEach(output -> output.advance(number, sharedNewestMs(output), clocks.isPaused()));
-            awaited.stream().filter(any -> !clocks.isPaused()).forEach(InputTime::passed);
+            outputs.forEach(output -> output.advance(number, sharedNewestMs(output), owesResults()));
+            awaited.stream().filter(any -> !owesResults()).forEach(InputTime::passed);
             if (!clocks.isHeld()) {
                 processed.poll(Maps.toMap(queues, InputQueue::consumedOffset), () -> true, clocks.work(any -> true));
             }
@@ -364,6 +382,11 @@ public final class EventTime implements TableGate.Upstream {
         passAfterMs = OptionalLong.empty();
         savedOffsetSum = offsetSum();
         transactionOpen = false;
+    }
+
+    /** Returns whether operators may hold results that the time of their inputs has passed. */
+    private boolean owesResults() {
+        return clocks.isPaused() || clocks.isCut();
     }
 
     /** Returns the stream time after a pass: it follows the records up to the watermark, and all inputs without records. */
@@ -388,7 +411,7 @@ public final class EventTime implements TableGate.Upstream {
         return passes
                 || !outputs.isEmpty()
                 || !clocks.clocks().isEmpty()
-                || clocks.isPaused()
+                || owesResults()
                 || queue.handedRecords() > 0
                 || taskTime.streamTime() != partitionTimeMs();
     }
@@ -402,7 +425,10 @@ public final class EventTime implements TableGate.Upstream {
         SavedTimes saved = new SavedTimes();
         input(queue).save(saved, !outputs.isEmpty() && awaited.contains(input(queue)));
         if (passes || !outputs.isEmpty()) {
-            clocks.nodes().forEach(node -> node.save(saved));
+            clocks.nodes().forEach(node -> node.save(saved, compact));
+        }
+        if (clocks.isCut()) {
+            saveOperatorTimes(saved, compact);
         }
         clocks.clocks().forEach(clock -> clock.save(saved, !compact, hasWatermark));
         outputs.forEach(
@@ -421,6 +447,22 @@ public final class EventTime implements TableGate.Upstream {
             saved.put(STREAM_TIME, taskTime.streamTime());
         }
         return saved;
+    }
+
+    private void saveOperatorTimes(SavedTimes saved, boolean compact) {
+        Map<String, OperatorTime> times = new HashMap<>();
+        for (NodeTime node : clocks.nodes()) {
+            node.report(
+                    taskTime.streamTime(),
+                    partitionTimeMs(),
+                    () -> timed.depths().applyAsInt(node.name),
+                    (store, time) -> times.merge(
+                            store, time, BinaryOperator.maxBy(Comparator.comparingInt(OperatorTime::depth))));
+        }
+        saved.put(OperatorTime.COUNT, times.size());
+        if (!compact) {
+            times.forEach((store, time) -> time.saveIn(saved, store));
+        }
     }
 
     public TimeTable table() {

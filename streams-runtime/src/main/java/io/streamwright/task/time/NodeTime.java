@@ -4,6 +4,7 @@ import static io.streamwright.task.time.Watermark.UNKNOWN;
 
 import com.google.common.collect.Sets;
 import com.google.common.primitives.Longs;
+import io.streamwright.processor.PunctuationType;
 import io.streamwright.task.input.SavedTimes;
 import io.streamwright.topology.OperatorClock;
 import io.streamwright.topology.OperatorWork;
@@ -14,6 +15,8 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.IntSupplier;
 import java.util.function.LongUnaryOperator;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +52,7 @@ public final class NodeTime {
     private boolean waits;
     private boolean storeWaits;
     private boolean punctuates;
+    private boolean usesWallClock;
     private boolean hasForwarded;
     /** Whether no node before this one holds or shifts time. */
     private boolean isDirect;
@@ -56,6 +60,12 @@ public final class NodeTime {
     private @Nullable Watermark input;
     /** The limit of that watermark in the last pass. */
     private long passedMs = UNKNOWN;
+
+    /** The name of the store of its timers; null if it has none. */
+    private @Nullable String timers;
+
+    /** The highest time up to which its timers were due while it waited. Unlike {@code passedMs}, it outlasts every restart. */
+    private long firedMs = UNKNOWN;
 
     private long newestMs = UNKNOWN;
     private long newestForwardedMs = UNKNOWN;
@@ -146,8 +156,13 @@ public final class NodeTime {
     }
 
     /** Notes that the node's processor has scheduled a punctuation, from which it may forward records that it held. */
-    public void schedulesPunctuation() {
+    public void schedulesPunctuation(PunctuationType type) {
         punctuates = true;
+        usesWallClock |= type == PunctuationType.WALL_CLOCK_TIME;
+    }
+
+    public void keepsTimersIn(String store) {
+        timers = store;
     }
 
     /**
@@ -194,7 +209,13 @@ public final class NodeTime {
         for (InputTime source : inputs) {
             timeMs = Math.max(timeMs, source.newestMs());
         }
-        return waits ? Math.min(timeMs, passedMs) : timeMs;
+        if (task.isCut() && timers != null) {
+            timeMs = Math.max(waits ? firedMs : timeMs, task.floorMs(timers));
+        } else if (waits) {
+            timeMs = Math.min(timeMs, passedMs);
+        }
+        firedMs = waits ? Math.max(firedMs, timeMs) : UNKNOWN;
+        return timeMs;
     }
 
     /**
@@ -207,7 +228,8 @@ public final class NodeTime {
 
     /** Lets the node expire rows or run its punctuations before the operators behind it close their windows. */
     void takeStreamTime(long timeMs, ObjLongConsumer<String> punctuateNode) {
-        streamTimeMs = Math.max(streamTimeMs, timeMs);
+        streamTimeMs =
+                Longs.max(streamTimeMs, timeMs, clock != null && expiresRows() ? task.floorMs(clock.store) : UNKNOWN);
         if (!builtIn) {
             punctuateNode.accept(name, timeMs);
         }
@@ -217,7 +239,7 @@ public final class NodeTime {
     public void advance() {
         if (task.startTurn(this)) {
             readParents();
-            passedMs = Math.max(passedMs, input == null ? UNKNOWN : input.limitMs());
+            passedMs = Math.max(passedMs, input == null || task.isCut() ? UNKNOWN : input.limitMs());
             // Only at its last node have the parents of all the clock's nodes had their turn.
             if (clock != null && clock.lastUser().equals(this)) {
                 clock.advance();
@@ -346,7 +368,40 @@ public final class NodeTime {
         return waits || storeWriters.stream().anyMatch(writer -> writer.waits);
     }
 
-    void save(SavedTimes saved) {
+    /** Returns whether it is a table with a time to live, which follows stream time and not its clock. */
+    private boolean expiresRows() {
+        return builtIn && punctuates && clock != null;
+    }
+
+    /** Passes on the time by which the node emits or drops records, if it has one, with the name of its store. */
+    void report(long taskTimeMs, long partitionTimeMs, IntSupplier depth, BiConsumer<String, OperatorTime> times) {
+        if (timers != null) {
+            times.accept(
+                    timers,
+                    new OperatorTime(timerTimeMs(taskTimeMs), partitionTimeMs, depth.getAsInt(), OperatorTime.BY_ROW));
+        } else if (clock != null) {
+            times.accept(
+                    clock.store,
+                    expiresRows()
+                            ? new OperatorTime(
+                                    streamTimeMs(taskTimeMs), partitionTimeMs, depth.getAsInt(), OperatorTime.BY_ROW)
+                            : new OperatorTime(clock.timeMs(), clock.newestMs(), depth.getAsInt(), clock.rule()));
+        }
+    }
+
+    /**
+     * Returns whether another run on the same input can emit other results up to the same time.
+     *
+     * @param stepsVary whether the task's stream time advances in other steps in each run
+     */
+    boolean isUnrepeatable(boolean stepsVary) {
+        return usesWallClock || (punctuates && !builtIn && stepsVary) || (clock != null && clock.mayBeOverdue());
+    }
+
+    void save(SavedTimes saved, boolean compact) {
+        if (firedMs != UNKNOWN && !compact) {
+            saved.put("fired/" + name, firedMs);
+        }
         if (work != null && (punctuates || (waits && work.dueEventTimeMs() <= passedMs))) {
             saved.put("passed/" + name, passedMs); // its timers need that before the first pass after a restart
         }
@@ -358,6 +413,9 @@ public final class NodeTime {
     void rewind(SavedTimes saved) {
         clock = null;
         punctuates = false;
+        usesWallClock = false;
+        timers = null;
+        firedMs = saved.get("fired/" + name);
         hasForwarded = false;
         newestMs = UNKNOWN;
         newestForwardedMs = UNKNOWN;

@@ -50,6 +50,9 @@ public final class OperatorClocks {
     private boolean isHeld;
     private long mark;
 
+    /** The floors by store during a cut; null at other times. */
+    private @Nullable Map<String, Long> cut;
+
     /** Creates nodes that follow their records and never pause, as standby and global stores need. */
     public OperatorClocks(SubTopology subTopology) {
         for (TopologyNode node : subTopology.nodes()) {
@@ -124,6 +127,19 @@ public final class OperatorClocks {
                 : working.stream().filter(at).map(NodeTime::work).toList();
     }
 
+    void cutAt(@Nullable Map<String, Long> floors) {
+        cut = floors;
+    }
+
+    boolean isCut() {
+        return cut != null;
+    }
+
+    /** Returns the time that a cut demands of a store's operator. */
+    long floorMs(String store) {
+        return cut == null ? Watermark.UNKNOWN : cut.getOrDefault(store, Watermark.UNKNOWN);
+    }
+
     boolean advancesWhenIdle() {
         return advancesWhenIdle;
     }
@@ -158,7 +174,7 @@ public final class OperatorClocks {
         } finally {
             pass = null;
         }
-        if (!paused) {
+        if (!paused && !isCut()) {
             nodes.values().forEach(NodeTime::advanceStores);
         }
     }

@@ -2,6 +2,7 @@ package io.streamwright.task.time;
 
 import static com.google.common.base.Preconditions.checkState;
 
+import com.google.common.hash.Hashing;
 import com.google.common.primitives.Longs;
 import io.streamwright.task.input.SavedTimes;
 import io.streamwright.topology.OperatorClock;
@@ -20,6 +21,13 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to the task's thread.
  */
 final class SharedClock implements OperatorClock {
+    /** Two versions of an operator are compared in the year after this time. */
+    private static final long PROBE_MS = 1_700_000_000_000L;
+
+    private static final long YEAR_MS = 1L << 35;
+
+    final String store;
+
     private final OperatorClocks task;
     private final String key;
     private final LongUnaryOperator earliestResult;
@@ -53,6 +61,7 @@ final class SharedClock implements OperatorClock {
             LongUnaryOperator earliestResult,
             SavedTimes committed) {
         this.task = task;
+        this.store = name;
         this.key = keyOf(name);
         this.earliestResult = earliestResult;
         this.committed = committed;
@@ -122,6 +131,9 @@ final class SharedClock implements OperatorClock {
     /** Returns the time that the current watermark allows; never less than the current time. */
     long nextMs() {
         long nextMs = waits ? timeMs : Math.max(timeMs, newestMs);
+        if (task.isCut()) {
+            return Math.max(nextMs, task.floorMs(store));
+        }
         Watermark input = Watermark.of(users, NodeTime::input);
         if (input == null || !(waits || task.advancesWhenIdle())) {
             return nextMs;
@@ -214,6 +226,31 @@ final class SharedClock implements OperatorClock {
     @Override
     public void mayHoldDueResults() {
         mayBeOverdue = true;
+    }
+
+    /** Returns the {@link OperatorTime#rule}: a hash of one time at which the earliest result changes, and of that change. */
+    int rule() {
+        if (!holdsResults()) {
+            return OperatorTime.NO_RESULTS;
+        }
+        long firstMs = earliestResult.applyAsLong(PROBE_MS);
+        long untilMs = PROBE_MS;
+        for (long stepMs = YEAR_MS / 2; stepMs > 0; stepMs /= 2) {
+            untilMs += earliestResult.applyAsLong(untilMs + stepMs) == firstMs ? stepMs : 0;
+        }
+        return Hashing.murmur3_128()
+                        .newHasher()
+                        .putLong(firstMs)
+                        .putLong(untilMs)
+                        .putLong(earliestResult.applyAsLong(untilMs + 1))
+                        .hash()
+                        .asInt()
+                | 1;
+    }
+
+    /** Returns whether the operator waits for an idle input by the wall clock. */
+    boolean mayBeOverdue() {
+        return mayBeOverdue;
     }
 
     boolean holdsResults() {

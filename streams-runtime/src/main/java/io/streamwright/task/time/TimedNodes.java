@@ -6,6 +6,7 @@ import com.google.common.collect.Lists;
 import com.google.common.collect.Multimaps;
 import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Sets;
+import com.google.common.graph.Traverser;
 import io.streamwright.task.input.TimeTable;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.ProcessorNode;
@@ -17,7 +18,11 @@ import io.streamwright.topology.TopologyNode;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.ToIntFunction;
+import java.util.stream.Collectors;
 
 /**
  * The nodes, stores and repartition topics of a sub-topology that depend on event time.
@@ -31,6 +36,7 @@ import java.util.Set;
  *     user's processor
  * @param sharedKeys the names of the numbers that its tasks commit for each other
  * @param table the names of the times that a task saves for each of its nodes and outputs
+ * @param depths by node, how many nodes that may depend on time lie before it in the whole topology
  */
 record TimedNodes(
         SetMultimap<String, String> sources,
@@ -39,7 +45,8 @@ record TimedNodes(
         List<List<String>> stores,
         boolean usesTime,
         List<String> sharedKeys,
-        TimeTable table) {
+        TimeTable table,
+        ToIntFunction<String> depths) {
 
     static TimedNodes of(SubTopology subTopology, Blueprint topology, String applicationId) {
         SetMultimap<String, String> ofNode = HashMultimap.create();
@@ -79,7 +86,30 @@ record TimedNodes(
         Set<String> held = heldNodes(subTopology, topology, Sets.difference(users, processors));
         Set<String> heldTopics =
                 Set.copyOf(Multimaps.filterValues(sinks, held::contains).keySet());
-        return new TimedNodes(sources, sinks, heldTopics, stores, usesTime, shared, new TimeTable(columns));
+        Map<String, Integer> depths = new ConcurrentHashMap<>();
+        return new TimedNodes(
+                sources,
+                sinks,
+                heldTopics,
+                stores,
+                usesTime,
+                shared,
+                new TimeTable(columns),
+                node -> depths.computeIfAbsent(node, any -> depthOf(node, topology)));
+    }
+
+    private static int depthOf(String node, Blueprint topology) {
+        Set<String> timed = topology.stores().values().stream()
+                .filter(store -> store.role().isTimed() || store.role().mayHaveTimers())
+                .flatMap(store -> store.processors().stream())
+                .collect(Collectors.toSet());
+        Traverser<TopologyNode> upstream = Traverser.forGraph(next -> next instanceof SourceNode source
+                ? Iterables.filter(
+                        topology.sinks(),
+                        sink -> sink.topic().filter(source::reads).isPresent())
+                : topology.nodes(next.parents()));
+        return Iterables.size(Iterables.filter(
+                upstream.breadthFirst(topology.nodes(List.of(node))), before -> timed.contains(before.name())));
     }
 
     /**

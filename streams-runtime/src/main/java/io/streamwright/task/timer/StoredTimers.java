@@ -73,6 +73,7 @@ public final class StoredTimers<K extends @Nullable Object, P extends @Nullable 
         this.inEventTime = new DueIndex(store, EVENT_TIME);
         this.inWallClockTime = new DueIndex(store, WALL_CLOCK);
         this.traceContexts = new TimerContexts(store);
+        times.keepsTimersIn(declared.name());
         if (inWallClockTime.first() != null) {
             times.usesWallClock();
         }
@@ -271,6 +272,8 @@ public final class StoredTimers<K extends @Nullable Object, P extends @Nullable 
 
         /** Notes that the processor may forward records at any event time. */
         void usesWallClock();
+
+        void keepsTimersIn(String store);
 
         /** Returns the headers with which a timer can continue the running trace; none if there is no trace. */
         Header[] traceContext();

@@ -1,23 +1,22 @@
-package io.streamwright.drain;
+package io.streamwright.reset.running;
 
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.streamwright.loop.Nonces;
-import io.streamwright.reset.running.CommandTime;
-import io.streamwright.reset.running.GroupReading;
-import io.streamwright.reset.running.RunningInstances;
 import io.streamwright.reset.stopped.Inventory;
 import io.streamwright.reset.stopped.Preflight;
 import io.streamwright.reset.stopped.StoppedApplication;
 import io.streamwright.runtime.deployment.RecordedTopics;
 import io.streamwright.runtime.request.Requests;
 import io.streamwright.task.input.CommittedTime;
+import io.streamwright.task.input.Cut;
 import io.streamwright.task.input.DrainMark;
 import io.streamwright.task.input.DrainMark.State;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -35,11 +34,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Confined to one thread.
  */
-final class DrainRun {
+public final class DrainRun {
     private static final long POLL_MS = 100;
+
+    /** The outputs are silent during a cut. */
+    private static final long CUT_POLL_MS = 30;
+
     private static final long REPORT_INTERVAL_MS = 5_000;
 
-    /** The time between the two readings, in which event time reaches the tasks behind a repartition. */
+    /** The time between the two readings, in which event time reaches the tasks behind a repartition. A cut needs none. */
     private static final long QUIET_MS = 2_000;
 
     /** How often records may pass through intermediate topics before that counts as an endless cycle. */
@@ -49,23 +52,29 @@ final class DrainRun {
     private final RunningInstances instances;
     private final CommandTime time;
     private final Consumer<String> progress;
-    private final long id = Nonces.next();
+
     private final Map<TopicPartition, Long> ends = new HashMap<>();
 
     /** The partitions that had a mark of this drain at the last reading. */
     private final Set<TopicPartition> answered = new HashSet<>();
 
+    private final Set<String> seenTopics = new HashSet<>();
+
     private RecordedTopics recorded;
+    private long id = Nonces.next();
+    private Optional<Cut> cut = Optional.empty();
     private int rounds;
     private @Nullable GroupReading last;
     private long changedAtMs;
 
-    DrainRun(StoppedApplication application, RunningInstances instances, CommandTime time, Consumer<String> progress) {
+    public DrainRun(
+            StoppedApplication application, RunningInstances instances, CommandTime time, Consumer<String> progress) {
         this.application = application;
         this.instances = instances;
         this.time = time;
         this.progress = progress;
         this.recorded = readRecord(application);
+        seenTopics.addAll(Sets.union(recorded.inputs(), recorded.internal().keySet()));
     }
 
     private static RecordedTopics readRecord(StoppedApplication application) {
@@ -75,10 +84,26 @@ final class DrainRun {
         return inventory.recorded().with(inventory.own().names());
     }
 
-    /** Runs the drain, and returns why it has not ended; empty if it has. */
-    Optional<String> obstacleAfter(long timeoutMs) {
+    /** Asks for a cut, which all tasks must answer anew when they have read some inputs up to their ends. */
+    public void cutAt(Cut next, Map<TopicPartition, Long> endOffsets) {
+        id = Nonces.next();
+        cut = Optional.of(next);
+        ends.putAll(endOffsets);
         ask();
-        progress.accept("asked the instances of application " + application.id() + " to stop reading their inputs");
+    }
+
+    /** Returns the offsets of all tasks at the end of the last run. */
+    public Map<TopicPartition, OffsetAndMetadata> offsets() {
+        return Objects.requireNonNull(last).offsets();
+    }
+
+    /** Returns those of them that are not in internal topics. */
+    public Map<TopicPartition, Long> inputOffsets() {
+        return Maps.transformValues(Maps.filterKeys(offsets(), input -> !isInternal(input)), OffsetAndMetadata::offset);
+    }
+
+    /** Waits for the drain that was asked for, and returns why it has not ended; empty if it has. */
+    public Optional<String> obstacleAfter(long timeoutMs) {
         long startMs = time.monotonicMs();
         long reportedAtMs = startMs;
         while (rounds <= MAX_ROUNDS) {
@@ -89,7 +114,7 @@ final class DrainRun {
                 warnOfChosenTopics();
                 return Optional.empty();
             }
-            time.sleepMs(POLL_MS);
+            time.sleepMs(cut.isPresent() ? CUT_POLL_MS : POLL_MS);
             String reason = obstacle.orElse("its tasks keep committing, or a transaction stays open");
             long nowMs = time.monotonicMs();
             if (nowMs - startMs >= timeoutMs) {
@@ -113,25 +138,25 @@ final class DrainRun {
             changedAtMs = time.monotonicMs();
             return false;
         }
-        return time.monotonicMs() - changedAtMs >= QUIET_MS;
+        return cut.isPresent() || time.monotonicMs() - changedAtMs >= QUIET_MS;
     }
 
     private void warnOfChosenTopics() {
         Set<String> possible = Sets.difference(recorded.routable(), recorded.outputs());
-        if (!possible.isEmpty()) {
+        if (!possible.isEmpty() && cut.isEmpty()) {
             progress.accept(
                     "WARNING: the application chooses topics for each record. What it has written to its inputs "
                             + possible + ", if anything, stays unread");
         }
     }
 
-    private void ask() {
-        instances.ask(Optional.of(new Requests.Drain(id, ends, intermediateTopics())));
+    public void ask() {
+        instances.ask(Optional.of(new Requests.Drain(id, ends, intermediateTopics(), cut)));
     }
 
     private GroupReading read() {
         Set<TopicPartition> marked = marksIn(application.offsets()).keySet();
-        if (!Inventory.topicsOf(answered).containsAll(Inventory.topicsOf(marked))) {
+        if (seenTopics.addAll(Inventory.topicsOf(marked))) {
             recorded = readRecord(application); // an instance that has just started may have recorded other topics
         }
         answered.clear();

@@ -1,0 +1,38 @@
+package io.streamwright.runtime.deployment;
+
+import io.streamwright.StreamsConfig;
+import io.streamwright.errors.IncompatibleDeploymentException;
+import io.streamwright.runtime.request.Standing;
+import io.streamwright.topology.ShadowTopics;
+import java.util.Set;
+
+/** Refuses a start that does not fit the application's part in a switch: as a shadow, as its successor or as a retired original. */
+record RoleCheck(StreamsConfig config, Standing standing) {
+    /** Returns the topics to record, given those that follow from the topology and the settings. */
+    RecordedTopics verify(Set<String> existing, Deployment recorded, RecordedTopics own) {
+        var names = new ShadowTopics(config.applicationId());
+        standing.retirement().ifPresent(retirement -> {
+            throw new IncompatibleDeploymentException(retirement.explain(names.id()));
+        });
+        Set<String> readCopies =
+                recorded.topics().map(topics -> topics.readCopies(names)).orElse(Set.of());
+        boolean needsSetting = !standing.isLive() || !readCopies.isEmpty();
+        if (needsSetting
+                && existing.contains(names.mark())
+                && ShadowTopics.of(config).isEmpty()) {
+            throw new IncompatibleDeploymentException("application " + names.id()
+                    + (standing.isLive()
+                            ? " has read " + readCopies
+                                    + ", and without shadow.of it would read their records again from its outputs"
+                            : " is a shadow, and without shadow.of it would write to the outputs of its original")
+                    + ". Set shadow.of again. To use this id for something else, reset it and delete topic "
+                    + names.mark());
+        }
+        if (!needsSetting && !own.readCopies(names).isEmpty()) {
+            throw new IncompatibleDeploymentException(
+                    "application " + names.id() + " is no longer a shadow, but would read " + own.readCopies(names)
+                            + " in place of its outputs. Remove shadow.of");
+        }
+        return standing.isLive() ? own.live(names) : own;
+    }
+}

@@ -1,0 +1,126 @@
+package io.streamwright.shadow;
+
+import com.google.common.base.Suppliers;
+import com.google.common.collect.Maps;
+import io.streamwright.StreamsConfig;
+import io.streamwright.log.LogTopics;
+import io.streamwright.loop.Nonces;
+import io.streamwright.reset.running.CommandTime;
+import io.streamwright.reset.running.DrainRun;
+import io.streamwright.reset.running.RunningInstances;
+import io.streamwright.reset.stopped.StoppedApplication;
+import io.streamwright.runtime.deployment.Deployment;
+import io.streamwright.runtime.deployment.DeploymentTopic;
+import io.streamwright.runtime.request.Requests;
+import io.streamwright.runtime.request.Standing;
+import io.streamwright.task.input.Cut;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.apache.kafka.common.TopicPartition;
+
+/** A switch's link to one of its two applications. Confined to one thread. */
+final class Party implements AutoCloseable {
+    private static final long POLL_MS = 100;
+
+    final StoppedApplication application;
+    final RunningInstances instances;
+
+    private final CommandTime time;
+    private final long timeoutMs;
+    private final Supplier<DrainRun> drain;
+
+    Party(
+            StoppedApplication application,
+            StreamsConfig settings,
+            CommandTime time,
+            long timeoutMs,
+            Consumer<String> progress) {
+        this.application = application;
+        this.instances = new RunningInstances(application, time, settings.topicSettings());
+        this.time = time;
+        this.timeoutMs = timeoutMs;
+        this.drain = Suppliers.memoize(() -> new DrainRun(application, instances, time, progress));
+    }
+
+    String id() {
+        return application.id();
+    }
+
+    LogTopics topics() {
+        return application.log().topics();
+    }
+
+    Deployment deployment() {
+        return DeploymentTopic.of(application.log(), id());
+    }
+
+    Standing standing() {
+        return Standing.of(application.log(), id());
+    }
+
+    /** Fences other commands, and returns all that they have asked for. */
+    Standing claim() {
+        var unused = instances.writer();
+        settledEnds(Set.of(DeploymentTopic.nameFor(id())));
+        return standing();
+    }
+
+    /** Returns the present ends of some topics, once no transaction is open below them. */
+    Map<TopicPartition, Long> settledEnds(Set<String> names) {
+        Map<TopicPartition, Long> ends = topics().endOffsets(application.partitionsOf(names));
+        await(ends, () -> topics().stableOffsets(ends.keySet()), "a transaction is still open");
+        return ends;
+    }
+
+    /** Waits until some offsets have reached their targets. */
+    void await(Map<TopicPartition, Long> targets, Supplier<Map<TopicPartition, Long>> offsets, String obstacle) {
+        long startMs = time.monotonicMs();
+        while (true) {
+            Map<TopicPartition, Long> now = offsets.get();
+            Set<TopicPartition> behind = Maps.filterEntries(
+                            targets, target -> now.getOrDefault(target.getKey(), 0L) < target.getValue())
+                    .keySet();
+            if (behind.isEmpty()) {
+                return;
+            }
+            if (time.monotonicMs() - startMs >= timeoutMs) {
+                throw new SwitchException("after " + timeoutMs / 1_000 + " s, " + obstacle + " in "
+                        + RunningInstances.list(behind) + ". Try again later, or allow more time with --timeout");
+            }
+            time.sleepMs(POLL_MS);
+        }
+    }
+
+    DrainRun drain() {
+        return drain.get();
+    }
+
+    /** Returns when all tasks have confirmed the cut, and have no work left before it. */
+    void stopAt(Cut cut, Map<TopicPartition, Long> ends) {
+        drain().cutAt(cut, ends);
+        drain().obstacleAfter(timeoutMs).ifPresent(obstacle -> {
+            throw new SwitchException("application " + id() + " was not drained: " + obstacle);
+        });
+    }
+
+    /** Ends a cut, if there is one. It commits in any case, and so fails if another command has begun. */
+    void release(Optional<Cut> cut) {
+        instances.commit(writer -> {
+            Requests.write(writer, id(), Requests.Stage.ENDED, time.clock().nowMs());
+            cut.ifPresent(ended -> Requests.write(
+                    writer,
+                    id(),
+                    ended.wasDrained()
+                            ? Optional.of(new Requests.Drain(Nonces.next(), Map.of(), Set.of(), Optional.empty()))
+                            : Optional.empty()));
+        });
+    }
+
+    @Override
+    public void close() {
+        instances.close();
+    }
+}

@@ -1,0 +1,258 @@
+package io.streamwright.shadow;
+
+import com.google.common.collect.Collections2;
+import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+import io.streamwright.log.GroupMembership;
+import io.streamwright.log.client.CommittedScan;
+import io.streamwright.reset.stopped.History;
+import io.streamwright.reset.stopped.Inventory;
+import io.streamwright.reset.stopped.Preflight;
+import io.streamwright.runtime.deployment.Deployment;
+import io.streamwright.runtime.deployment.DeploymentTopic;
+import io.streamwright.runtime.deployment.RecordedTopics;
+import io.streamwright.runtime.deployment.StoreRecord;
+import io.streamwright.runtime.request.Standing;
+import io.streamwright.runtime.shadow.ShadowRecord;
+import io.streamwright.task.input.CommittedTime;
+import io.streamwright.task.input.SavedTimes;
+import io.streamwright.task.time.OperatorTime;
+import io.streamwright.topology.ShadowTopics;
+import io.streamwright.topology.SinkDefinition;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.GroupMaxSizeReachedException;
+
+/** Finds what would keep a switch from being exact. It changes nothing. Confined to one thread. */
+final class SwitchCheck {
+    private final Party original;
+    private final Party shadow;
+    private final ShadowRecord record;
+    private final Set<String> tables;
+    private final ShadowTopics names;
+    private final Preflight check;
+    private final Set<String> outputs;
+
+    SwitchCheck(Party original, Party shadow, ShadowRecord record, SwitchOptions options) {
+        this.original = original;
+        this.shadow = shadow;
+        this.record = record;
+        this.tables = options.tables();
+        this.names = new ShadowTopics(shadow.id());
+        this.check = new Preflight(shadow.application, options.accepted(), SwitchException::new);
+        this.outputs = declared(Sets.filter(shadow.topics().names(), names::isCopy));
+    }
+
+    Set<String> outputs() {
+        return outputs;
+    }
+
+    /** Checks what every run needs, also one that finishes an earlier one. */
+    void requireAccess() {
+        var ofOriginal = new Preflight(original.application, Set.of(), SwitchException::new);
+        for (Preflight side : List.of(ofOriginal, check)) {
+            side.needGroup();
+            side.needWriter();
+            side.need(DeploymentTopic.nameFor(side.application().id()), AclOperation.READ, AclOperation.WRITE);
+        }
+        if (!ofOriginal.missingAcls().isEmpty()) {
+            ofOriginal.refuse("give the settings of the original's user with --original-config-file");
+        }
+        ofOriginal.conclude();
+        outputs.forEach(output -> check.need(output, AclOperation.WRITE));
+        for (String table : tables) {
+            if (outputs.contains(table)) {
+                check.need(table, AclOperation.READ);
+            } else {
+                check.refuse("there is no output " + table + " to correct. Choose among " + outputs);
+            }
+        }
+        check.requireAcls();
+        Set<String> written = Sets.union(tables, declared(readCopies()));
+        Map<String, Integer> counts = shadow.topics()
+                .partitionCounts(Sets.union(outputs, Set.copyOf(Collections2.transform(outputs, names::copyOf))));
+        for (String output : outputs) {
+            if (!counts.containsKey(output)) {
+                check.refuse("output " + output
+                        + " does not exist. Create it, or delete its copy if the shadow no longer writes that");
+            } else if (written.contains(output) && !counts.get(output).equals(counts.get(names.copyOf(output)))) {
+                check.refuse("output " + output + " and its copy differ in their partition counts. Start a new shadow");
+            }
+        }
+        check.conclude();
+    }
+
+    /** Checks what shows while both run, and returns warnings. */
+    List<String> beforeCut() {
+        Standing standing = original.standing();
+        standing.retirement().ifPresent(retirement -> check.refuse(retirement.explain(original.id())));
+        if (standing.cutFor(original.id()).isPresent()
+                || (!standing.isLive()
+                        && standing.retirement().isEmpty()
+                        && original.topics().names().contains(new ShadowTopics(original.id()).mark()))) {
+            check.refuse("application " + original.id() + " is a shadow itself. Switch to it first");
+        }
+        if (shadow.standing().drain().filter(drain -> drain.cut().isEmpty()).isPresent()) {
+            check.refuse("the shadow is drained, and cannot catch up. Resume it");
+        }
+        check.conclude();
+        checkRunning(original);
+        checkRunning(shadow);
+        Deployment own = shadow.deployment();
+        if (record.beginning().skipsInput()
+                && record.beginning().rewind().isEmpty()
+                && own.stores().values().stream().anyMatch(StoreRecord::isStore)) {
+            ask(
+                    "partial-state",
+                    "the shadow began without a savepoint and behind the first input records, so its state lacks them. Start it from a savepoint. If its results do not depend on them");
+        }
+        if (!readCopies().isEmpty()) {
+            ask(
+                    "own-output",
+                    "the shadow reads copies of its outputs " + declared(readCopies())
+                            + ". It will write both and go on reading the copies, and so must keep the setting shadow.of. If no other producer writes these outputs");
+        }
+        askAboutWallClock(Maps.filterKeys(
+                shadow.application.offsets(), input -> record.inputs().contains(input.topic())));
+        Optional<RecordedTopics> ofOriginal = original.deployment().topics();
+        ofOriginal.ifPresent(theirs -> own.topics().ifPresent(ours -> askAboutInputs(theirs.inputs(), ours.inputs())));
+        check.conclude();
+        return warnings(ofOriginal);
+    }
+
+    private void checkRunning(Party party) {
+        try (GroupMembership alone = party.application.joinIfStopped()) {
+            if (alone != null) {
+                check.refuse("no instance of application " + party.id() + " runs, so it cannot be drained. Start it");
+                return;
+            }
+        }
+        try {
+            party.instances.requireOwn("switched");
+        } catch (GroupMaxSizeReachedException foreign) {
+            check.refuse(
+                    "application " + party.id()
+                            + " runs on Kafka Streams, or another command holds its group. Kafka Streams cannot be drained: move the application under its own id (docs/migration.md)");
+        }
+        party.application.requireWholeState();
+        party.deployment()
+                .topics()
+                .ifPresent(topics -> refuseSinks(party, topics.internal().keySet()));
+    }
+
+    private void refuseSinks(Party party, Set<String> topics) {
+        topics.stream()
+                .flatMap(topic -> SinkDefinition.readerOf(party.id(), topic).stream())
+                .forEach(sink -> check.refuse("application " + party.id() + " has the database sink " + sink
+                        + ", whose position cannot be carried over. Deploy the new version under the id "
+                        + original.id() + " (docs/deployment.md)"));
+    }
+
+    private List<String> warnings(Optional<RecordedTopics> ofOriginal) {
+        List<String> lines = new ArrayList<>();
+        if (History.of(original.application.log(), original.id()).hasReplays()) {
+            lines.add("the shadow lacks any dead letters that " + original.id()
+                    + " has replayed since the shadow's beginning");
+        }
+        for (String output : Sets.difference(outputs, tables)) {
+            if (isEmpty(output) && !isEmpty(names.copyOf(output))) {
+                lines.add("output " + output
+                        + " is empty, and the results so far stay in its copy. If it is a table, use --correct "
+                        + output);
+            }
+        }
+        ofOriginal
+                .map(topics -> Sets.difference(declared(topics.outputs()), outputs))
+                .filter(dropped -> !dropped.isEmpty())
+                .ifPresent(dropped -> lines.add("the shadow does not write the original's outputs " + dropped));
+        return Lists.transform(lines, line -> "WARNING: " + line);
+    }
+
+    private boolean isEmpty(String topic) {
+        return shadow.topics().endOffsets(shadow.application.partitionsOf(Set.of(topic))).values().stream()
+                .allMatch(end -> end == 0);
+    }
+
+    /** Checks what the tasks have reported in the cut. */
+    void atCut(TimeAlignment times) {
+        for (Party party : List.of(original, shadow)) {
+            askAboutWallClock(party.drain().offsets());
+            refuseSinks(party, Inventory.topicsOf(party.drain().offsets().keySet()));
+        }
+        Map<TopicPartition, Long> theirs = original.drain().inputOffsets();
+        Map<TopicPartition, Long> ours = shadow.drain().inputOffsets();
+        Set<String> read = Inventory.topicsOf(ours.keySet());
+        askAboutInputs(Inventory.topicsOf(theirs.keySet()), read);
+        Maps.filterKeys(theirs, input -> read.contains(input.topic())).forEach((input, offset) -> {
+            Long own = ours.get(input);
+            if (own == null) {
+                check.refuse("the shadow has not noticed the new partition " + input + " yet. Try again when it has");
+            } else if (own > offset
+                    && !CommittedScan.scan(
+                            shadow.application.log(), input, offset, own, found -> found.offset() >= own)) {
+                check.refuse("the shadow is ahead in " + input
+                        + ", because the original was rewound. Try again when that has caught up");
+            }
+        });
+        if (!times.unmatched.isEmpty()) {
+            ask(
+                    "other-windows",
+                    "the operators with the stores " + times.unmatched
+                            + " emit results by event time, and differ between the versions in their names, windows, partitions or timestamps. If their results around the switch may be missing or repeated");
+        }
+        check.conclude();
+    }
+
+    private void askAboutInputs(Set<String> ofOriginal, Set<String> ofShadow) {
+        Set<String> differing = Sets.symmetricDifference(declared(ofOriginal), declared(ofShadow));
+        if (!differing.isEmpty()) {
+            ask(
+                    "other-inputs",
+                    "only one version reads " + differing
+                            + ", so their records have results only on one side of the switch. If that is intended");
+        }
+    }
+
+    private void askAboutWallClock(Map<TopicPartition, OffsetAndMetadata> offsets) {
+        Set<String> inputs = Inventory.topicsOf(Maps.filterValues(
+                        offsets,
+                        offset ->
+                                CommittedTime.decode(offset.metadata()).saved().get(OperatorTime.UNREPEATABLE)
+                                        != SavedTimes.NONE)
+                .keySet());
+        if (!inputs.isEmpty()) {
+            ask(
+                    "wall-clock",
+                    "the tasks that read " + inputs
+                            + " have punctuations, timers or waits that depend on the wall clock, and so differ between two applications. If their results around the switch may be missing or repeated");
+        }
+    }
+
+    private void ask(String answer, String finding) {
+        check.ask(answer, Set.of(), finding);
+    }
+
+    private Set<String> readCopies() {
+        return shadow.deployment()
+                .topics()
+                .map(topics -> topics.readCopies(names))
+                .orElse(Set.of());
+    }
+
+    /** The original has copies too if it was a shadow once. */
+    private Set<String> declared(Set<String> topics) {
+        return topics.stream()
+                .map(names::declaredName)
+                .map(new ShadowTopics(original.id())::declaredName)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+}

@@ -1,0 +1,248 @@
+package io.streamwright.shadow;
+
+import com.google.common.collect.ImmutableTable;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+import io.streamwright.loop.Causes;
+import io.streamwright.reset.running.CommandTime;
+import io.streamwright.reset.stopped.OwnTopics;
+import io.streamwright.runtime.deployment.Deployment;
+import io.streamwright.runtime.deployment.DeploymentTopic;
+import io.streamwright.runtime.request.Requests;
+import io.streamwright.runtime.request.Standing;
+import io.streamwright.runtime.shadow.ShadowRecord;
+import io.streamwright.task.input.Cut;
+import io.streamwright.topology.ShadowTopics;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Takes the steps of a switch that the two histories do not show yet.
+ *
+ * <p><b>Rule: the original is retired only while both stand in a {@link Cut} at the same offsets and times, and the shadow leaves that cut
+ * only when all its tasks are live.</b> The retirement is the one step that decides. It uses the writer that asked for the cut, so it fails if
+ * another command has touched the original since. Before it the switch can be given up, and after it only be finished.
+ *
+ * <p>Confined to one thread.
+ */
+record SwitchRun(Party original, Party shadow, ShadowRecord record, SwitchOptions options, CommandTime time) {
+    /** A shadow that catches up within this time is close enough, and an instance reads a new request within it. */
+    private static final long MOMENT_MS = 1_000;
+
+    List<String> plan() {
+        Standing own = shadow.standing();
+        if (isFinished(own)) {
+            return List.of("application " + shadow.id() + " has taken over already");
+        }
+        SwitchCheck check = check();
+        check.requireAccess();
+        if (own.isLive() || retirementIn(original.standing()).isPresent()) {
+            return List.of("finish the switch, for which application " + original.id() + " is retired already");
+        }
+        List<String> lines = new ArrayList<>(check.beforeCut());
+        lines.add("drain " + original.id() + " and " + shadow.id()
+                + " at the same offsets, and compare their windows and timers");
+        lines.add("retire " + original.id());
+        options.tables().forEach(table -> lines.add("write the rows that differ to " + table));
+        lines.add("let " + shadow.id() + " write " + check.outputs());
+        return lines;
+    }
+
+    boolean run() {
+        if (isFinished(shadow.standing())) {
+            return false;
+        }
+        SwitchCheck check = check();
+        check.requireAccess();
+        Standing ofOriginal = original.claim();
+        Standing own = shadow.claim();
+        if (isFinished(own)) {
+            return false;
+        }
+        Optional<Requests.Retirement> earlier = retirementIn(ofOriginal);
+        boolean isDecided = earlier.isPresent() || own.isLive();
+        if (!isDecided) {
+            giveUp(ofOriginal, own); // the original must not wait while the shadow catches up
+            check.beforeCut().forEach(options.progress());
+        }
+        Cut cut = isDecided
+                ? own.cutFor(shadow.id())
+                        .orElseThrow(() -> new SwitchException("application " + original.id()
+                                + " was retired for an earlier application " + shadow.id() + ", whose history is lost"))
+                : cutOrGiveUp(check);
+        try {
+            if (!isDecided) {
+                original.instances.commit(writer ->
+                        Requests.retire(writer, original.id(), new Requests.Retirement(shadow.id(), options.tables())));
+                options.progress().accept("application " + original.id() + " is retired");
+            } else {
+                shadow.stopAt(cut, own.drain().orElseThrow().endOffsets()); // it may have been reset or restored since
+            }
+            if (!own.isLive()) {
+                goLive(
+                        cut,
+                        Sets.union(
+                                options.tables(),
+                                earlier.map(Requests.Retirement::correctedTables)
+                                        .orElse(Set.of())));
+            }
+            shadow.release(Optional.of(cut));
+            return true;
+        } catch (RuntimeException failure) {
+            throw new SwitchException(
+                    "the switch is unfinished, and neither application may read input until you run it again: "
+                            + Causes.message(failure),
+                    failure);
+        }
+    }
+
+    boolean cancel() {
+        Standing ofOriginal = original.claim();
+        Standing own = shadow.claim();
+        if (own.isLive() || retirementIn(ofOriginal).isPresent()) {
+            throw new SwitchException("the switch cannot be cancelled, because application " + original.id()
+                    + " is retired" + (isFinished(own) ? "" : ". Run it again to finish it"));
+        }
+        return giveUp(ofOriginal, own);
+    }
+
+    private SwitchCheck check() {
+        return new SwitchCheck(original, shadow, record, options);
+    }
+
+    private boolean isFinished(Standing own) {
+        return own.retirement().isPresent()
+                || (own.isLive() && own.cutFor(shadow.id()).isEmpty());
+    }
+
+    private Optional<Requests.Retirement> retirementIn(Standing ofOriginal) {
+        return ofOriginal
+                .retirement()
+                .filter(retirement -> retirement.successor().equals(shadow.id()));
+    }
+
+    private boolean giveUp(Standing ofOriginal, Standing own) {
+        boolean isCut =
+                ofOriginal.cutFor(shadow.id()).or(() -> own.cutFor(shadow.id())).isPresent();
+        if (isCut) {
+            original.release(ofOriginal.cutFor(shadow.id()));
+            shadow.release(own.cutFor(shadow.id()));
+        }
+        return isCut;
+    }
+
+    /** Returns the shadow's cut. */
+    private Cut cutOrGiveUp(SwitchCheck check) {
+        var ofOriginal = new Cut(
+                shadow.id(),
+                original.claim()
+                        .drain()
+                        .map(drain -> drain.cut().map(Cut::wasDrained).orElse(true))
+                        .orElse(false),
+                ImmutableTable.of());
+        var own = new Cut(shadow.id(), false, ImmutableTable.of());
+        try {
+            prepare();
+            return cut(ofOriginal, own, check);
+        } catch (RuntimeException failure) {
+            try {
+                original.release(Optional.of(ofOriginal));
+                shadow.release(Optional.of(own));
+            } catch (RuntimeException again) {
+                failure.addSuppressed(again);
+                throw new SwitchException(
+                        "the switch has failed, and both applications may stand still until you run it again, or with --cancel: "
+                                + Causes.message(failure),
+                        failure);
+            }
+            throw new SwitchException(
+                    "the switch was given up, and application " + original.id() + " goes on as before: "
+                            + Causes.message(failure),
+                    failure);
+        }
+    }
+
+    /** Does whatever takes long while the original still runs. */
+    private void prepare() {
+        options.progress()
+                .accept("waiting for " + shadow.id() + " to catch up, and for all instances to notice the switch");
+        catchUp();
+        for (Party party : List.of(original, shadow)) {
+            party.instances.ask(Requests.Stage.ANNOUNCED);
+            var unused = party.drain();
+        }
+        long intervalMs = Requests.lookupIntervalMs(shadow.topics());
+        time.sleepMs(intervalMs + Math.min(intervalMs, MOMENT_MS));
+        catchUp();
+    }
+
+    /** Lets the shadow reach the original's present offsets, and again for as long as that brings it closer. */
+    private void catchUp() {
+        Set<TopicPartition> inputs = shadow.application.partitionsOf(record.inputs());
+        Set<TopicPartition> internal =
+                Set.copyOf(Sets.filter(inputs, input -> OwnTopics.isRepartition(shadow.id(), input.topic())));
+        Map<TopicPartition, Long> starts = shadow.topics().startOffsets(inputs);
+        long lastMs;
+        long tookMs = Long.MAX_VALUE;
+        do {
+            long startMs = time.monotonicMs();
+            Map<TopicPartition, Long> targets = new HashMap<>(shadow.topics().stableOffsets(internal));
+            targets.putAll(Maps.filterKeys(offsetsOf(original), inputs::contains));
+            targets.entrySet().removeIf(target -> target.getValue() <= starts.getOrDefault(target.getKey(), 0L));
+            shadow.await(targets, () -> offsetsOf(shadow), "the shadow still lags");
+            lastMs = tookMs;
+            tookMs = time.monotonicMs() - startMs;
+        } while (tookMs > MOMENT_MS && tookMs < lastMs);
+    }
+
+    private static Map<TopicPartition, Long> offsetsOf(Party party) {
+        return Maps.transformValues(party.application.offsets(), OffsetAndMetadata::offset);
+    }
+
+    private Cut cut(Cut ofOriginal, Cut own, SwitchCheck check) {
+        Set<String> stores = Sets.union(
+                original.deployment().stores().keySet(),
+                shadow.deployment().stores().keySet());
+        options.progress().accept("draining both applications at the same offsets");
+        original.stopAt(ofOriginal, Map.of());
+        while (true) {
+            shadow.stopAt(own, original.drain().inputOffsets());
+            var times = new TimeAlignment(
+                    stores, original.drain().offsets(), shadow.drain().offsets());
+            check.atCut(times);
+            if (times.forOriginal.isEmpty() && times.forShadow.isEmpty()) {
+                return own;
+            }
+            own = own.raisedTo(times.forShadow);
+            if (!times.forOriginal.isEmpty()) {
+                ofOriginal = ofOriginal.raisedTo(times.forOriginal);
+                original.stopAt(ofOriginal, Map.of());
+            }
+        }
+    }
+
+    private void goLive(Cut cut, Set<String> tables) {
+        for (String table : tables) {
+            options.progress().accept("reading " + table + " and its copy");
+            new TableCorrection(shadow, record.beginning(), table).run(options.progress());
+        }
+        Deployment recorded = shadow.deployment();
+        shadow.instances.commit(writer -> {
+            Requests.makeLive(writer, shadow.id());
+            recorded.topics()
+                    .ifPresent(topics -> DeploymentTopic.replace(
+                            shadow.application.log(),
+                            shadow.id(),
+                            recorded,
+                            recorded.withTopics(topics.live(new ShadowTopics(shadow.id()))),
+                            writer));
+        });
+        shadow.stopAt(cut, Map.of());
+    }
+}

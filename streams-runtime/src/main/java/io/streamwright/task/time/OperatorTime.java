@@ -1,0 +1,47 @@
+package io.streamwright.task.time;
+
+import io.streamwright.task.input.SavedTimes;
+import java.util.Optional;
+
+/**
+ * How far an operator has come in one task. A task saves it with its offsets during a {@link io.streamwright.task.input.Cut}.
+ *
+ * @param timeMs the operator has emitted all that is due up to this time, and nothing else
+ * @param newestMs the highest timestamp from which that time derives
+ * @param depth exceeds that of every such operator before it
+ * @param rule a hash of how its results become due, or {@link #NO_RESULTS} if time only makes its input late
+ */
+public record OperatorTime(long timeMs, long newestMs, int depth, int rule) {
+    /** The name of the number of a task's operators. Compact metadata has only that. */
+    public static final String COUNT = "cut/operators";
+
+    /** The name of an entry that marks a task whose results also depend on when it runs. A shadow's tasks always save it. */
+    public static final String UNREPEATABLE = "cut/unrepeatable";
+
+    static final int NO_RESULTS = 0;
+
+    /** The rule of timers and of a time to live, whose due times are in their rows. */
+    static final int BY_ROW = 2;
+
+    private static final String TIME = "cut/time/";
+    private static final String NEWEST = "cut/newest/";
+    private static final String KIND = "cut/kind/";
+
+    public static Optional<OperatorTime> in(SavedTimes saved, String store) {
+        long kind = saved.get(KIND + store);
+        return kind == SavedTimes.NONE
+                ? Optional.empty()
+                : Optional.of(new OperatorTime(
+                        saved.get(TIME + store), saved.get(NEWEST + store), (int) (kind >> Integer.SIZE), (int) kind));
+    }
+
+    void saveIn(SavedTimes saved, String store) {
+        saved.put(TIME + store, timeMs);
+        saved.put(NEWEST + store, newestMs);
+        saved.put(KIND + store, ((long) depth << Integer.SIZE) | Integer.toUnsignedLong(rule));
+    }
+
+    public boolean emitsByTime() {
+        return rule != NO_RESULTS;
+    }
+}
