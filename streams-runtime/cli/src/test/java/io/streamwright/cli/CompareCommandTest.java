@@ -54,6 +54,10 @@ final class CompareCommandTest {
         assertThat(execute(3, compare + "next --events out --key-serde " + Serdes.ByteBufferSerde.class.getName()))
                 .containsPattern("out +0 +0 +1 +1 +0")
                 .contains("ByteBuffer");
+        assertThat(execute(1, "switch --dry-run --application-id next"))
+                .contains("no instance of application shop runs");
+        assertThat(execute(1, "switch --application-id next --correct typo")).contains("Choose among [out]");
+        assertThat(execute(0, "switch --cancel --application-id next")).contains("no unfinished switch");
         assertThat(execute(2, compare + "shop")).contains("Name the shadow");
         assertThat(execute(2, compare + "next --topic typo")).contains("Choose among [out]");
     }
