@@ -69,7 +69,7 @@ final class StoreSettings {
                     TimeUnit.MINUTES.toMillis(15),
                     1,
                     LOW,
-                    "How often a store that changes is uploaded. More than a day counts as a day."),
+                    "The least time between two snapshots of a store. More than a day counts as a day."),
             bytes(
                     CACHE_MAX_BYTES_BUFFERING,
                     10 * MEBIBYTE,

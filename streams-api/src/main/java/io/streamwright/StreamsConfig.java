@@ -327,7 +327,7 @@ public class StreamsConfig extends AbstractConfig {
      */
     public static final String STATE_SNAPSHOT_LOCATION_CONFIG = "state.snapshot.location";
 
-    /** How often a store that changes is uploaded, in full. Milliseconds; default 15 minutes, and at most a day. */
+    /** The least time between two snapshots of a store. Milliseconds; default 15 minutes, and at most a day. */
     public static final String STATE_SNAPSHOT_INTERVAL_MS_CONFIG = "state.snapshot.interval.ms";
 
     /**

@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CancellationException;
 import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
@@ -36,6 +37,9 @@ final class StoreSnapshots implements SnapshotStore, AutoCloseable {
 
     /** What the latest upload reads. Set under the view's lock while the view is open. */
     private @Nullable FrozenStore frozen;
+
+    // Volatile: each restore sets it, and uploads read it.
+    private volatile OptionalLong tombstoneRetentionMs = OptionalLong.empty();
 
     StoreSnapshots(OpenStore store, TaskView view, Snapshots snapshots) {
         this.store = store;
@@ -67,6 +71,10 @@ final class StoreSnapshots implements SnapshotStore, AutoCloseable {
         }
     }
 
+    void noteTombstoneRetention(OptionalLong retentionMs) {
+        tombstoneRetentionMs = retentionMs;
+    }
+
     Downloads.Download download(Uuid topicId, Function<SnapshotManifest, Optional<String>> objection) {
         return snapshots.download(this, topicId, objection);
     }
@@ -93,6 +101,11 @@ final class StoreSnapshots implements SnapshotStore, AutoCloseable {
     @Override
     public int parts() {
         return parts.size();
+    }
+
+    @Override
+    public OptionalLong tombstoneRetentionMs() {
+        return tombstoneRetentionMs;
     }
 
     @Override

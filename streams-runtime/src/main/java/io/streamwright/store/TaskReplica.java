@@ -60,6 +60,11 @@ public final class TaskReplica implements Replica {
     }
 
     @Override
+    public void noteTombstoneRetention(OptionalLong retentionMs) {
+        stores.snapshotsOf(name()).ifPresent(snapshots -> snapshots.noteTombstoneRetention(retentionMs));
+    }
+
+    @Override
     public OptionalLong revisionAt(Map<TopicPartition, OffsetAndMetadata> committed) {
         return stores.revisionAt(name(), committed);
     }

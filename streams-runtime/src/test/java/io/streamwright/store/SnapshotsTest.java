@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.collect.Maps;
+import com.google.common.primitives.Ints;
 import io.streamwright.kstream.SessionWindow;
 import io.streamwright.kstream.Windowed;
 import io.streamwright.log.client.PartitionLookups;
@@ -39,8 +40,13 @@ import io.streamwright.store.snapshot.Snapshots;
 import io.streamwright.testing.Warnings;
 import io.streamwright.topology.RecordBuffer;
 import io.streamwright.topology.TimeOrderedBuffer;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.PipedInputStream;
+import java.io.SequenceInputStream;
 import java.io.UncheckedIOException;
+import java.nio.channels.Channels;
+import java.nio.channels.ReadableByteChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -52,13 +58,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Queue;
+import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.serialization.Serde;
@@ -227,7 +236,8 @@ final class SnapshotsTest {
             CommittedStorage.Load load =
                     store.prepareLoad(List.of(Files.write(directory.resolve("table"), new byte[99])));
 
-            assertThat(store.load(new SnapshotManifest(9, new Checkpoint(log.topicId, 0, 9), List.of()), List.of(load)))
+            assertThat(store.load(
+                            new SnapshotManifest(9, new Checkpoint(log.topicId, 0, 9), List.of(), 0), List.of(load)))
                     .isPresent();
             assertThat(instance.keys()).isEmpty();
             assertThat(instance.stores.position(STORE)).isZero();
@@ -439,6 +449,85 @@ final class SnapshotsTest {
         assertRestores(0, "a", "b", "c", "d");
     }
 
+    /** A row has 1 kB. The fake log keeps its records on the heap, which needs half of the store's size. */
+    @Test
+    void onePercentChangesInEachInterval_uploadsAverageAtMostATenthOfTheStore() {
+        int rows = Integer.getInteger("snapshot.rows", 2_000);
+        int intervals = 25;
+        var random = new Random(1);
+        List<byte[]> values = Stream.generate(() -> new byte[1_000]).limit(997).toList();
+        values.forEach(random::nextBytes);
+        builder = TaskSetup.bytes(StoreLocation.PERSISTENT, STORE);
+        for (int row = 0; row < rows; row++) {
+            changelog.record(Ints.toByteArray(row), values.get(row % values.size()), 0, new Header[0]);
+        }
+        log.recordsPerPoll(1_000);
+        var uploadedBytes = new AtomicLong();
+        bucket = Proxies.around(Bucket.class, bucket, (method, arguments, call) -> {
+            uploadedBytes.addAndGet(
+                    method.equals("put") ? ((Path) arguments[1]).toFile().length() : 0);
+            return call.get();
+        });
+
+        try (Instance writer = new Instance().restored()) {
+            long storeBytes = uploadedBytes.getAndSet(0);
+            KeyValueStore<Bytes, byte[]> store = TaskSetup.store(writer.stores, STORE);
+            for (int interval = 0; interval < intervals; interval++) {
+                for (int row = interval; row < rows; row += 100) {
+                    store.put(Bytes.wrap(Ints.toByteArray(row)), values.get(random.nextInt(values.size())));
+                }
+                writer.commit();
+                writer.upload();
+            }
+
+            assertThat(uploadedBytes.get() / intervals).isBetween(1L, storeBytes / 10);
+            try (Instance next = new Instance().restored()) {
+                assertThat(next.stores.restoredRecords()).isLessThan(rows / 5);
+                KeyValueStore<Bytes, byte[]> loaded = TaskSetup.store(next.stores, STORE);
+                for (int row = 0; row < rows; row++) {
+                    Bytes key = Bytes.wrap(Ints.toByteArray(row));
+                    assertThat(loaded.get(key)).isEqualTo(store.get(key));
+                }
+            }
+        }
+    }
+
+    @Test
+    void shortTail_snapshotIsReplacedAtHalfOfTheTombstoneRetention() throws IOException {
+        log.tombstoneRetentionMs = OptionalLong.of(4 * INTERVAL.toMillis());
+        IntStream.range(0, 50).forEach(row -> changelog.record("k" + row, "1"));
+
+        snapshotOf("a");
+        assertThat(files(".manifest")).hasSize(1);
+
+        snapshotOf();
+        assertThat(files(".manifest")).hasSize(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {".manifest", ".sst"})
+    void connectionBreaksWithinAnObject_onlyThatObjectIsRequestedAgain(String suffix) {
+        snapshotOf("a", "b");
+        List<Object> requested = new ArrayList<>();
+        bucket = Proxies.around(Bucket.class, bucket, (method, arguments, call) -> {
+            if (!method.equals("get")) {
+                return call.get();
+            }
+            boolean breaks = arguments[0].toString().endsWith(suffix) && !requested.contains(arguments[0]);
+            requested.add(arguments[0]);
+            return breaks ? breakingAfter(10) : call.get();
+        });
+
+        assertRestores(0, "a", "b");
+
+        assertThat(requested).hasSize(3);
+    }
+
+    private static ReadableByteChannel breakingAfter(int bytes) {
+        var unconnected = new PipedInputStream(); // each read throws an IOException
+        return Channels.newChannel(new SequenceInputStream(new ByteArrayInputStream(new byte[bytes]), unconnected));
+    }
+
     @Test
     void unchangedStore_isUploadedAgainOnlyAfterADay() throws IOException {
         snapshotOf("a");
@@ -545,7 +634,7 @@ final class SnapshotsTest {
 
         Instance restored() {
             for (int steps = 0; !step(); steps++) {
-                assertThat(steps).isLessThan(100);
+                assertThat(steps).isLessThan(100 + changelog.endOffset());
                 runTransfers();
             }
             process.close();

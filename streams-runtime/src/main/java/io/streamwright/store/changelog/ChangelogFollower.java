@@ -272,6 +272,7 @@ public final class ChangelogFollower implements AutoCloseable {
             List<Long> before = positions();
             verifier.verify(bounds);
             replica.committed(bounds.committed());
+            replica.noteTombstoneRetention(bounds.tombstoneRetentionMs());
             cursors.forEach(cursor -> cursor.restart(bounds.endOffset(cursor.partition())));
             if (gap != null && positions().equals(before)) {
                 throw gap; // the log's bounds do not explain it, so it counts as a failed read

@@ -34,6 +34,9 @@ public interface Replica {
     /** Passes the group's offsets to a store that {@link #endsAtCommittedOffset}, before any record below them. */
     default void committed(Map<TopicPartition, OffsetAndMetadata> offsets) {}
 
+    /** Passes the topic's {@code delete.retention.ms}, which limits the life of snapshots; empty if it is not compacted. */
+    default void noteTombstoneRetention(OptionalLong retentionMs) {}
+
     /** Returns the next offset of {@code partition} to apply to the store; 0 for an empty store. */
     long position(TopicPartition partition);
 

@@ -1,8 +1,10 @@
 package io.streamwright.store.snapshot;
 
 import io.streamwright.loop.Clock;
+import io.streamwright.loop.Pause;
 import io.streamwright.store.committed.CommittedStorage;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,6 +31,12 @@ public final class Downloads {
 
     /** The least rate for which restores wait: 10 MB a second. */
     private static final long NANOS_PER_BYTE = 100;
+
+    /** How often an object is requested before its snapshot is given up. */
+    private static final int MAX_ATTEMPTS = 6;
+
+    /** Doubles with each attempt. */
+    private static final long FIRST_BACKOFF_MS = 200;
 
     private final SnapshotFiles files;
     private final SnapshotReports reports;
@@ -131,7 +139,7 @@ public final class Downloads {
             try {
                 for (SnapshotName name : SnapshotName.completeIn(objects)) {
                     try {
-                        SnapshotManifest manifest = files.manifest(name);
+                        SnapshotManifest manifest = retrying(name, () -> files.manifest(name));
                         Optional<String> reason = objection.apply(manifest);
                         if (reason.isEmpty()) {
                             return Optional.of(fetch(name, manifest));
@@ -167,13 +175,30 @@ public final class Downloads {
                     if (table.part() == part) {
                         Path file = files.newFile();
                         localFiles.add(file);
-                        ofPart.add(file);
-                        files.download(name.table(index), table, file, this::progress);
+                        String object = name.table(index);
+                        ofPart.add(retrying(name, () -> files.download(object, table, file, this::progress)));
                     }
                 }
                 parts.add(store.prepareLoad(ofPart));
             }
             return new Fetched(name, manifest, parts);
+        }
+
+        /** Repeats the read of one object, so that a broken connection does not cost the tables that have arrived. */
+        private <T> T retrying(SnapshotName name, Read<T> read) throws IOException {
+            for (int attempt = 1; ; attempt++) {
+                try {
+                    return read.run();
+                } catch (DamagedSnapshotException | NoSuchFileException e) {
+                    throw e; // the bucket has answered, and would answer the same
+                } catch (IOException e) {
+                    if (attempt == MAX_ATTEMPTS || isDone()) {
+                        throw e;
+                    }
+                    reports.retrying(name, attempt, e);
+                    Pause.forMs(FIRST_BACKOFF_MS << (attempt - 1));
+                }
+            }
         }
 
         private void progress(int bytes) {
@@ -182,6 +207,10 @@ public final class Downloads {
             }
             received(bytes);
         }
+    }
+
+    private interface Read<T> {
+        T run() throws IOException;
     }
 
     private record Fetched(SnapshotName name, SnapshotManifest manifest, List<CommittedStorage.Load> parts) {}

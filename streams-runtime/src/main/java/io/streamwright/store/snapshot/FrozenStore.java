@@ -24,6 +24,7 @@ public final class FrozenStore implements AutoCloseable {
     private final long position;
     private final Checkpoint checkpoint;
     private CompletableFuture<List<CommittedSnapshot>> parts;
+    private long rowsRead;
     private boolean closed;
 
     /** Takes over the views of a store's rows and indexes, which equal its changelog before {@code position}. */
@@ -60,7 +61,13 @@ public final class FrozenStore implements AutoCloseable {
                 bytes += (long) entry.key.get().length + entry.value.length;
             }
         }
+        rowsRead += part == 0 ? batch.size() : 0;
         return batch;
+    }
+
+    /** Returns how many entries have been read, without those of indexes. */
+    synchronized long rowsRead() {
+        return rowsRead;
     }
 
     @Override

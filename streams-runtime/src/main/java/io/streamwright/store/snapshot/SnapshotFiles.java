@@ -57,7 +57,9 @@ record SnapshotFiles(Bucket bucket, Path scratch) {
                     tables.add(describe(file, part));
                 }
             }
-            Files.write(file, new SnapshotManifest(store.position(), store.checkpoint(), tables).toBytes(name));
+            Files.write(
+                    file,
+                    new SnapshotManifest(store.position(), store.checkpoint(), tables, store.rowsRead()).toBytes(name));
             bucket.put(name.manifest(), file);
         } finally {
             discard(file);
@@ -97,15 +99,19 @@ record SnapshotFiles(Bucket bucket, Path scratch) {
     }
 
     /**
-     * Downloads a table, and checks it.
+     * Downloads a table, and checks it. Returns {@code file}, whose content it has replaced.
      *
      * @param progress receives the size of each chunk, and may throw to end the download
      */
-    void download(String object, SnapshotManifest.Table expected, Path file, IntConsumer progress) throws IOException {
+    Path download(String object, SnapshotManifest.Table expected, Path file, IntConsumer progress) throws IOException {
         var checksum = new CRC32C();
         ByteBuffer buffer = BUFFER.get();
         long sizeBytes = 0;
-        try (FileChannel out = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+        try (FileChannel out = FileChannel.open(
+                        file,
+                        StandardOpenOption.CREATE,
+                        StandardOpenOption.TRUNCATE_EXISTING,
+                        StandardOpenOption.WRITE);
                 ReadableByteChannel in = open(object)) {
             while (sizeBytes <= expected.sizeBytes() && in.read(buffer.clear()) >= 0) {
                 sizeBytes += buffer.position();
@@ -123,6 +129,7 @@ record SnapshotFiles(Bucket bucket, Path scratch) {
         if (checksum.getValue() != expected.checksum()) {
             throw new DamagedSnapshotException(object + " has a wrong checksum");
         }
+        return file;
     }
 
     private ReadableByteChannel open(String table) throws IOException {

@@ -16,14 +16,16 @@ import org.apache.kafka.common.Uuid;
  * Describes a snapshot. It is uploaded last, so a snapshot without one does not exist.
  *
  * <p>In bytes: topic id (16); time, end offset, partition time and expired offset (8 each); number of marks (4), with offset
- * and time (8 each); number of tables (4), with part (4), size and CRC-32C (8 each); and a CRC-32C (8) of the snapshot's
- * name and all of that. The name has the format version, and a snapshot is valid under no other name.
+ * and time (8 each); number of tables (4), with part (4), size and CRC-32C (8 each); number of rows (8), which earlier
+ * releases neither write nor read; and a CRC-32C (8) of the snapshot's name and all of that.
+ * The name has the format version, and a snapshot is valid under no other name.
  *
  * @param position the first changelog offset that the snapshot lacks
  * @param checkpoint when the store was last known to be up to date
  * @param tables the files with the entries, in key order within each part
+ * @param rows the number of entries in part 0; 0 in the snapshots of earlier releases
  */
-public record SnapshotManifest(long position, Checkpoint checkpoint, List<Table> tables) {
+public record SnapshotManifest(long position, Checkpoint checkpoint, List<Table> tables, long rows) {
     static final int VERSION = 1;
 
     /** Enough for a store partition of 50 TB. */
@@ -52,6 +54,7 @@ public record SnapshotManifest(long position, Checkpoint checkpoint, List<Table>
             out.writeLong(table.sizeBytes());
             out.writeLong(table.checksum());
         }
+        out.writeLong(rows);
         out.writeLong(checksum(name, ByteBuffer.wrap(out.toByteArray())));
         return out.toByteArray();
     }
@@ -71,7 +74,8 @@ public record SnapshotManifest(long position, Checkpoint checkpoint, List<Table>
         return new SnapshotManifest(
                 name.position(),
                 checkpoint,
-                readList(in, table -> new Table(table.getInt(), table.getLong(), table.getLong())));
+                readList(in, table -> new Table(table.getInt(), table.getLong(), table.getLong())),
+                in.position() < end ? in.getLong() : 0);
     }
 
     private static long checksum(SnapshotName name, ByteBuffer content) {

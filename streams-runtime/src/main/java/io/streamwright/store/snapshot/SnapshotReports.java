@@ -49,6 +49,11 @@ final class SnapshotReports {
         LOG.info("snapshot {} is ignored: {}", name, reason);
     }
 
+    void retrying(SnapshotName name, int attempt, Exception cause) {
+        LOG.info("the download of snapshot={} is tried again after attempt={}: {}", name, attempt, cause.toString());
+        failures.increment();
+    }
+
     void damaged(SnapshotName name, Exception cause) {
         LOG.warn(
                 "snapshot {} in {} is ignored, which only makes the restore slower: {}",

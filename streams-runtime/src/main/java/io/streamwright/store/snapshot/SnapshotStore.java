@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** A store partition that has snapshots. Thread-safe, except for {@link #load}. */
 public interface SnapshotStore {
@@ -18,6 +19,9 @@ public interface SnapshotStore {
 
     /** Returns the number of its parts: one for the rows, and one for each index. */
     int parts();
+
+    /** Returns the changelog's {@code delete.retention.ms} as of the last restore; empty if it is not compacted. */
+    OptionalLong tombstoneRetentionMs();
 
     /**
      * Returns the entries as of the last commit.

@@ -12,6 +12,9 @@ import org.apache.kafka.common.Uuid;
 /**
  * Keeps the snapshots of an instance's active stores recent, one store at a time.
  *
+ * <p><b>Rule: the changelog's tail is the increment of a snapshot, which is replaced only when that tail is long or about to
+ * lose tombstones.</b> So the uploaded bytes follow the changes, and each snapshot stands alone.
+ *
  * <p>When a snapshot is due follows from the bucket's content, so restarts and rebalances neither cause nor postpone one.
  * Uploads need no fencing: a zombie's store also equals its committed changelog at some offset.
  *
@@ -20,6 +23,9 @@ import org.apache.kafka.common.Uuid;
 public final class Uploads {
     /** The snapshot before the newest stays, for downloads in progress and in case of damage. */
     private static final int KEPT = 2;
+
+    /** A tail is long if it has one offset for so many rows of the snapshot. Each change thus costs the upload of that many rows. */
+    private static final int ROWS_PER_TAIL_OFFSET = 5;
 
     /** The age at which a snapshot is renewed although its store has not changed, so that it does not look abandoned. */
     private static final long RENEWAL_MS = TimeUnit.DAYS.toMillis(1);
@@ -70,10 +76,12 @@ public final class Uploads {
         files.delete(objects, name -> name.timeMs() <= reached.timeMs() && !kept.contains(name));
         if (!kept.isEmpty()) {
             SnapshotName newest = kept.get(0);
-            long dueInMs = (newest.position() + COMMIT_MARKER < reached.position() ? intervalMs : RENEWAL_MS)
-                    - Math.abs(clock.nowMs() - newest.timeMs());
-            if (dueInMs > 0) {
-                return Math.min(dueInMs, intervalMs);
+            long ageMs = ageMs(newest.timeMs());
+            if (ageMs < intervalMs) {
+                return intervalMs - ageMs;
+            }
+            if (ageMs < RENEWAL_MS && !needsReplacement(newest, reached.position(), store)) {
+                return Math.min(RENEWAL_MS - ageMs, intervalMs);
             }
         }
         if (reached.position() > 0) {
@@ -84,6 +92,27 @@ public final class Uploads {
             files.delete(objects, name -> kept.indexOf(name) == KEPT - 1);
         }
         return intervalMs;
+    }
+
+    private boolean needsReplacement(SnapshotName snapshot, long endOffset, SnapshotStore store) throws IOException {
+        long tailOffsets = endOffset - snapshot.position() - COMMIT_MARKER;
+        if (tailOffsets <= 0) {
+            return false;
+        }
+        try {
+            SnapshotManifest manifest = files.manifest(snapshot);
+            // The other half of the retention is left for the next check, the upload and a restore.
+            return tailOffsets >= manifest.rows() / ROWS_PER_TAIL_OFFSET
+                    || ageMs(manifest.checkpoint().timeMs())
+                            >= store.tombstoneRetentionMs().orElse(Long.MAX_VALUE) / 2;
+        } catch (DamagedSnapshotException e) {
+            reports.damaged(snapshot, e);
+            return true;
+        }
+    }
+
+    private long ageMs(long timeMs) {
+        return Math.abs(clock.nowMs() - timeMs);
     }
 
     private void sweepIfDue() throws IOException {
