@@ -3,6 +3,7 @@ module io.streamwright.runtime {
     requires transitive io.streamwright;
     requires com.google.common;
     requires org.slf4j;
+    requires static jdk.management;
     requires static micrometer.core;
     requires static org.jspecify;
 

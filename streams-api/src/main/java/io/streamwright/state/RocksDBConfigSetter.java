@@ -9,10 +9,14 @@ import org.slf4j.LoggerFactory;
  * Customizes the RocksDB options of persistent stores. Set it with {@code rocksdb.config.setter}; the class needs a
  * no-argument constructor.
  *
- * <p>The stores of a task share one RocksDB database, with a column family each. Only column family options therefore
- * apply: write buffers, compaction, compression, levels, blob files and the table format. To change the block size,
- * block cache or filters, modify {@link Options#tableFormatConfig()} and set it again. Database-wide options are
- * ignored with a warning.
+ * <p>The stores of a task share one RocksDB database, with a column family each. Column family options apply to their
+ * store: write buffers, compaction, compression, levels, blob files and the table format. To change the block size,
+ * block cache or filters, modify {@link Options#tableFormatConfig()} and set it again.
+ *
+ * <p>These database options apply to the whole task, and the first store that changes one decides: background jobs and
+ * subcompactions, open files, direct I/O, read-ahead, syncing, the delayed write rate, the manifest's size, the info log's level
+ * and rotation, statistics, a rate limiter, and a write buffer manager that does not stall. Other database options are
+ * ignored with a warning. The threads belong to the process, which has as many as any database has asked for.
  *
  * <p>Options that could change a store's contents or key order are also ignored with a warning: comparators, merge
  * operators, compaction filters, TTL, FIFO compaction, in-place updates, prefix extractors, table formats that are not

@@ -18,6 +18,7 @@ import io.streamwright.processor.api.Record;
 import io.streamwright.state.KeyValueIterator;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.Stores;
+import io.streamwright.store.rocksdb.RocksDbBudget;
 import io.streamwright.testing.TestInputTopic;
 import io.streamwright.testing.TopologyTestDriver;
 import java.math.BigInteger;
@@ -158,7 +159,8 @@ final class MetricValuesTest {
         assertThat(value(STATE, "estimate-num-keys", "rows")).isEqualTo(BigInteger.TWO);
         assertThat(number(STATE, "state-memory-bytes", "rows")).isPositive();
         Metric capacity = metric(STATE, "block-cache-capacity", "rows");
-        assertThat(capacity.metricValue()).isEqualTo(BigInteger.valueOf(128 << 20));
+        assertThat(capacity.metricValue())
+                .isEqualTo(BigInteger.valueOf(RocksDbBudget.ofProcess().cacheBytes()));
 
         driver.close();
         assertThat(capacity.metricValue()).isEqualTo(BigInteger.ZERO);

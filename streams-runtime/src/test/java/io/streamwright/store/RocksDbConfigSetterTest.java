@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.streamwright.StreamsConfig;
+import io.streamwright.rocksdb.RocksDbLibrary;
 import io.streamwright.state.KeyValueIterator;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.RocksDBConfigSetter;
 import io.streamwright.state.StoreLocation;
 import io.streamwright.state.Stores;
+import io.streamwright.testing.Warnings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,9 +29,14 @@ import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BuiltinComparator;
 import org.rocksdb.CompactionStyle;
 import org.rocksdb.CompressionType;
+import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
 import org.rocksdb.PlainTableConfig;
+import org.rocksdb.RateLimiter;
+import org.rocksdb.Statistics;
+import org.rocksdb.TickerType;
+import org.rocksdb.WriteBufferManager;
 
 /** A config setter's RocksDB options apply to its store, but cannot change the store's contents. */
 final class RocksDbConfigSetterTest {
@@ -118,8 +125,62 @@ final class RocksDbConfigSetterTest {
                 .containsEntry("table_factory", "BlockBasedTable");
         assertThat(family.get("ttl")).isNotEqualTo("5");
         Map<String, String> database = optionsFile().get("DBOptions");
-        assertThat(database).containsEntry("atomic_flush", "true").containsEntry("max_background_jobs", "2");
+        assertThat(database)
+                .containsEntry("atomic_flush", "true")
+                .containsEntry("max_background_jobs", "" + (Runtime.getRuntime().availableProcessors() + 1));
         assertThat(database.getOrDefault("wal_dir", "")).doesNotContain("elsewhere");
+    }
+
+    @Test
+    void databaseOptions_applyOrAreNamedInAWarning() throws IOException {
+        List<String> warnings = Warnings.of(
+                "io.streamwright.store.rocksdb.ConfigSetters",
+                () -> open(OfDatabase.class).close());
+
+        assertThat(optionsFile().get("DBOptions"))
+                .containsEntry("max_background_jobs", "6")
+                .containsEntry("max_open_files", "100")
+                .containsEntry("info_log_level", "ERROR_LEVEL")
+                .containsEntry("delayed_write_rate", "123456789"); // taken from the rate limiter
+        assertThat(optionsFile().get("CFOptions \"store-changed\"")).containsEntry("level0_stop_writes_trigger", "40");
+        assertThat(warnings)
+                .satisfiesExactly(
+                        first -> assertThat(first).contains("store=changed", "ignored=[atomicFlush, dbPaths]"),
+                        second -> assertThat(second)
+                                .contains("store=other", "ignored=[atomicFlush, dbPaths, maxOpenFiles, rateLimiter]"));
+    }
+
+    @Test
+    void sharedWriteBufferManagerAndStatistics_areUsedWithoutAWarning() {
+        RocksDbLibrary.load();
+        try (var cache = new LRUCache(8 << 20);
+                var buffers = new WriteBufferManager(4 << 20, cache);
+                var statistics = new Statistics()) {
+            TaskSetup setup = new TaskSetup(directory)
+                    .context(TestContext.in(directory)
+                            .with(Map.of(
+                                    StreamsConfig.ROCKSDB_CONFIG_SETTER_CLASS_CONFIG,
+                                    Sharing.class,
+                                    "buffers",
+                                    buffers,
+                                    "statistics",
+                                    statistics)))
+                    .memoryMaxBytes(0)
+                    .logged(TaskSetup.strings(StoreLocation.PERSISTENT, CHANGED))
+                    .logged(TaskSetup.strings(StoreLocation.PERSISTENT, OTHER));
+
+            List<String> warnings = Warnings.of("io.streamwright.store.rocksdb.ConfigSetters", () -> {
+                try (TaskStores stores = setup.open()) {
+                    TaskSetup.<KeyValueStore<String, String>>store(stores, OTHER)
+                            .put("key", "v".repeat(1 << 20));
+                    TaskSetup.commit(stores);
+                    assertThat(cache.getUsage()).isGreaterThan(1 << 20);
+                }
+            });
+
+            assertThat(warnings).isEmpty();
+            assertThat(statistics.getTickerCount(TickerType.BYTES_WRITTEN)).isGreaterThan(1 << 20);
+        }
     }
 
     @Test
@@ -265,8 +326,38 @@ final class RocksDbConfigSetterTest {
             options.optimizeForPointLookup(1);
             options.setTableFormatConfig(new PlainTableConfig());
             options.setAtomicFlush(false);
-            options.setMaxBackgroundJobs(9);
             options.setWalDir("elsewhere");
+        }
+
+        @Override
+        public void close(String storeName, Options options) {}
+    }
+
+    /** Sets options of the database, some of them differently for each store. */
+    public record OfDatabase() implements RocksDBConfigSetter {
+        @Override
+        public void setConfig(String storeName, Options options, Map<String, Object> configs) {
+            try (var limiter = new RateLimiter(123_456_789)) {
+                options.setRateLimiter(limiter)
+                        .setIncreaseParallelism(6)
+                        .setMaxOpenFiles(storeName.equals(CHANGED) ? 100 : 200)
+                        .setInfoLogLevel(InfoLogLevel.ERROR_LEVEL)
+                        .setLevel0StopWritesTrigger(40)
+                        .setAtomicFlush(false)
+                        .setDbPaths(List.of());
+            }
+        }
+
+        @Override
+        public void close(String storeName, Options options) {}
+    }
+
+    /** Gives all stores the objects in the settings. */
+    public record Sharing() implements RocksDBConfigSetter {
+        @Override
+        public void setConfig(String storeName, Options options, Map<String, Object> configs) {
+            options.setWriteBufferManager((WriteBufferManager) configs.get("buffers"))
+                    .setStatistics((Statistics) configs.get("statistics"));
         }
 
         @Override

@@ -43,7 +43,7 @@ final class ColumnFamilies implements AutoCloseable {
         this.options = options;
         this.database = database;
         this.handles = handles;
-        this.metrics = new RocksDbMetrics(database, options.statistics());
+        this.metrics = new RocksDbMetrics(database, options.database().statistics());
     }
 
     static ColumnFamilies open(

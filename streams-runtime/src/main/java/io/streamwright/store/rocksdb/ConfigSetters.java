@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.config.ConfigException;
 import org.rocksdb.ColumnFamilyOptions;
-import org.rocksdb.DBOptions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -61,10 +60,10 @@ final class ConfigSetters implements AutoCloseable {
     /**
      * Returns the options of a store's column family, which the caller must close.
      *
-     * @param database the database options, which the setter may read
+     * @param database the database options, which the setter may change
      * @param writeBufferBytes the default write buffer size
      */
-    ColumnFamilyOptions of(String store, DBOptions database, long writeBufferBytes) {
+    ColumnFamilyOptions of(String store, DatabaseSettings database, long writeBufferBytes) {
         if (setterClass.isEmpty()) {
             return RocksDbSettings.columnFamily(writeBufferBytes);
         }
@@ -75,13 +74,15 @@ final class ConfigSetters implements AutoCloseable {
         }
 
         changed.add(new Changed(store, setter, options));
-        DatabaseSettings before = DatabaseSettings.in(options);
         setter.setConfig(store, options, configs);
         if (!options.isOwningHandle()) {
             throw new StreamsException(setter.getClass().getName() + " has closed the options of store " + store
                     + ", which still needs them: close only the objects that the setter created");
         }
-        warn(store, setter, options.refused(), before.changedIn(DatabaseSettings.in(options)));
+        warn(store, setter, options.refused(), options.applyToDatabase());
+        // Or RocksDB would raise a setter's stop trigger to our slowdown trigger.
+        options.setLevel0SlowdownWritesTrigger(
+                Math.min(options.level0SlowdownWritesTrigger(), options.level0StopWritesTrigger()));
         return new ColumnFamilyOptions(options);
     }
 
@@ -109,8 +110,7 @@ final class ConfigSetters implements AutoCloseable {
         }
         if (!ofDatabase.isEmpty()) {
             LOG.warn(
-                    "store={} setter={} ignored={} as they are settings of the database that all stores of a task share; leave "
-                            + "them out",
+                    "store={} setter={} ignored={} as the database that all stores of a task share does not allow them, or has other values from an earlier store; see RocksDBConfigSetter",
                     store,
                     setter.getClass().getName(),
                     ofDatabase);

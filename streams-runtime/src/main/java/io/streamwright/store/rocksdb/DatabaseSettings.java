@@ -1,36 +1,82 @@
 package io.streamwright.store.rocksdb;
 
-import com.google.common.collect.Maps;
+import com.google.common.base.CaseFormat;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.rocksdb.DBOptions;
 import org.rocksdb.DBOptionsInterface;
 import org.rocksdb.MutableDBOptionsInterface;
 import org.rocksdb.Options;
 
 /**
- * The values of the database-wide RocksDB options by name, captured to detect which of them a user's config setter
- * changes.
+ * Passes the database-wide options of config setters on to the database that the stores of a task share.
+ *
+ * <p><b>Rule: an option applies if it concerns only resources or diagnostics, and the first store that changes it decides.</b>
+ * Recovery depends on many of the others, so an option that is not known here is ignored.
+ *
+ * <p>Confined to the task's thread.
  */
-record DatabaseSettings(Map<String, Object> values) {
+final class DatabaseSettings {
+    private static final Set<String> APPLICABLE = Set.of(
+            "adviseRandomOnOpen",
+            "bytesPerSync",
+            "compactionReadaheadSize",
+            "delayedWriteRate",
+            "infoLogLevel",
+            "keepLogFileNum",
+            "logFileTimeToRoll",
+            "maxBackgroundCompactions",
+            "maxBackgroundFlushes",
+            "maxBackgroundJobs",
+            "maxFileOpeningThreads",
+            "maxLogFileSize",
+            "maxManifestFileSize",
+            "maxOpenFiles",
+            "maxSubcompactions",
+            "statsDumpPeriodSec",
+            "strictBytesPerSync",
+            "tableCacheNumshardbits",
+            "useDirectIoForFlushAndCompaction",
+            "useDirectReads",
+            "useFsync");
 
-    /** Captures the current values of the database-wide settings in {@code options}. */
-    static DatabaseSettings in(Options options) {
-        Map<String, Object> values = new TreeMap<>();
+    private final DBOptions database;
+    private final Map<String, Object> chosen = new HashMap<>();
+
+    DatabaseSettings(DBOptions database) {
+        this.database = database;
+    }
+
+    DBOptions options() {
+        return database;
+    }
+
+    /** Sets an option, and returns true, unless it was given another value before. */
+    boolean choose(String name, Object value, Consumer<DBOptions> set) {
+        if (chosen.putIfAbsent(name, value) == null) {
+            set.accept(database);
+        }
+        return value.equals(chosen.get(name));
+    }
+
+    /** Returns the options that are numbers, flags or names, by their getters. */
+    static Map<Method, Object> valuesIn(Options options) {
+        Map<Method, Object> values = new HashMap<>();
         for (Class<?> type : List.of(DBOptionsInterface.class, MutableDBOptionsInterface.class)) {
             for (Method getter : type.getMethods()) {
                 if (isComparable(getter)) {
-                    values.put(getter.getName(), valueOf(getter, options));
+                    values.put(getter, valueOf(getter, options));
                 }
             }
         }
-        // For object-valued options, only presence is compared.
-        values.put("rowCache", options.rowCache() != null);
-        values.put("statistics", options.statistics() != null);
-        values.put("writeBufferManager", options.writeBufferManager() != null);
-        return new DatabaseSettings(values);
+        return values;
     }
 
     private static boolean isComparable(Method method) {
@@ -42,7 +88,7 @@ record DatabaseSettings(Map<String, Object> values) {
 
     private static Object valueOf(Method getter, Options options) {
         try {
-            return String.valueOf(getter.invoke(options));
+            return Objects.requireNonNullElse(getter.invoke(options), "");
         } catch (IllegalAccessException e) {
             throw new IllegalStateException("RocksDB does not let " + getter + " be called", e);
         } catch (InvocationTargetException e) {
@@ -53,9 +99,28 @@ record DatabaseSettings(Map<String, Object> values) {
         }
     }
 
-    /** Returns the names of the RocksDB options that have a different value in {@code later}. */
-    List<String> changedIn(DatabaseSettings later) {
-        return List.copyOf(
-                Maps.difference(values, later.values).entriesDiffering().keySet());
+    /** Applies the values that a setter has changed since {@code before}, and returns the names of those that are ignored. */
+    List<String> applyChanges(Map<Method, Object> before, Options options) {
+        List<String> ignored = new ArrayList<>();
+        valuesIn(options).forEach((getter, value) -> {
+            if (!value.equals(before.get(getter)) && !apply(getter, value)) {
+                ignored.add(getter.getName());
+            }
+        });
+        return ignored;
+    }
+
+    private boolean apply(Method getter, Object value) {
+        return APPLICABLE.contains(getter.getName())
+                && choose(getter.getName(), value, target -> set(target, getter, value));
+    }
+
+    private static void set(DBOptions target, Method getter, Object value) {
+        String setter = "set" + CaseFormat.LOWER_CAMEL.to(CaseFormat.UPPER_CAMEL, getter.getName());
+        try {
+            DBOptions.class.getMethod(setter, getter.getReturnType()).invoke(target, value);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("RocksDB's " + setter + " failed", e);
+        }
     }
 }

@@ -1,6 +1,5 @@
 package io.streamwright.store.rocksdb;
 
-import com.google.common.math.IntMath;
 import com.google.common.primitives.Longs;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -20,6 +19,7 @@ import org.slf4j.LoggerFactory;
  * are written once and read only while they are in memory. New rows earn a credit. Replaced rows, expiry and reads of the disk use it up.
  *
  * <p>RocksDB still compacts level 0 when it exceeds {@code max_bytes_for_level_base}, which bounds the extra space.
+ * docs/internals/state.md explains this policy together with those of the heap.
  *
  * <p>Thread-safe: guarded by this object's monitor.
  */
@@ -38,7 +38,7 @@ final class DeferredCompaction {
     private static final int MAX_EXPIRIES = 8;
 
     private static final int DEFAULT_TRIGGER_FILES = 4;
-    private static final int MAX_STORE_FILES = 128;
+    static final int MAX_STORE_FILES = 128;
 
     /** Each file stays open. */
     private static final int MAX_PROCESS_FILES = 1_024;
@@ -48,9 +48,8 @@ final class DeferredCompaction {
 
     private final RocksDB database;
     private final ColumnFamilyHandle family;
-    private final ColumnFamilyOptions configured;
 
-    /** False if a config setter has chosen when to compact. */
+    /** False if a config setter has chosen when to compact or to stall writes. */
     private final boolean isAllowed;
 
     // Volatile: a read takes no lock once the debt is at its limit.
@@ -58,18 +57,15 @@ final class DeferredCompaction {
     private int expiries;
     private boolean defers;
 
-    // The files that RocksDB accepts beyond its configured limits, before it compacts and before it stalls writes.
+    /** The files that RocksDB accepts beyond its default trigger, before it compacts. */
     private int waitingFiles;
-    private int toleratedFiles;
 
     DeferredCompaction(RocksDB database, ColumnFamilyHandle family, ColumnFamilyOptions configured) {
         this.database = database;
         this.family = family;
-        this.configured = configured;
         this.isAllowed = configured.compactionStyle() == CompactionStyle.LEVEL
-                && !configured.disableAutoCompactions()
+                && WriteThrottle.appliesTo(configured)
                 && configured.level0FileNumCompactionTrigger() == DEFAULT_TRIGGER_FILES;
-        adjust(isAllowed);
     }
 
     /** Notes a batch. Rows that may have been on disk before count as replaced. */
@@ -96,7 +92,7 @@ final class DeferredCompaction {
         long next = Longs.constrainToRange(credit + amount, -MAX_CREDIT, MAX_CREDIT);
         credit = next;
         defer(next >= (defers ? 1 : MIN_CREDIT));
-        adjust(toleratedFiles > 0);
+        adjust();
     }
 
     private void defer(boolean next) {
@@ -117,22 +113,15 @@ final class DeferredCompaction {
         return share <= waitingFiles || FREE_FILES.tryAcquire(share - waitingFiles) ? share : waitingFiles;
     }
 
-    private void adjust(boolean mayHavePiledUp) {
+    private void adjust() {
         int before = waitingFiles;
         waitingFiles = reserveFiles();
         try {
-            int tolerated = defers || (mayHavePiledUp && hasPiledUp()) ? MAX_STORE_FILES : 0;
-            if (waitingFiles != before || tolerated != toleratedFiles) {
-
-                toleratedFiles = tolerated;
+            if (waitingFiles != before) {
                 database.setOptions(
                         family,
                         MutableColumnFamilyOptions.builder()
                                 .setLevel0FileNumCompactionTrigger(DEFAULT_TRIGGER_FILES + waitingFiles)
-                                .setLevel0SlowdownWritesTrigger(
-                                        IntMath.saturatedAdd(configured.level0SlowdownWritesTrigger(), tolerated))
-                                .setLevel0StopWritesTrigger(
-                                        IntMath.saturatedAdd(configured.level0StopWritesTrigger(), tolerated))
                                 .build());
             }
         } catch (RocksDBException e) { // no row depends on it, so it must not fail a read or a finished write
@@ -140,9 +129,8 @@ final class DeferredCompaction {
         }
     }
 
-    private boolean hasPiledUp() throws RocksDBException {
-        return Integer.parseInt(database.getProperty(family, "rocksdb.num-files-at-level0"))
-                > 2 * DEFAULT_TRIGGER_FILES;
+    synchronized int waitingFiles() {
+        return waitingFiles;
     }
 
     /** Leaves this store's share of the files to the others. */

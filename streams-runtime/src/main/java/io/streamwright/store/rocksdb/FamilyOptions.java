@@ -3,7 +3,6 @@ package io.streamwright.store.rocksdb;
 import io.streamwright.StreamsConfig;
 import java.util.HashMap;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.DBOptions;
 import org.rocksdb.Statistics;
@@ -15,11 +14,11 @@ import org.rocksdb.Statistics;
  */
 final class FamilyOptions implements AutoCloseable {
     private final DBOptions database = RocksDbSettings.database();
+    private final DatabaseSettings shared = new DatabaseSettings(database);
     private final long writeBufferBytes;
     private final ColumnFamilyOptions defaults;
     private final ConfigSetters setters;
     private final Map<String, ColumnFamilyOptions> custom = new HashMap<>();
-    private final @Nullable Statistics statistics;
 
     /**
      * Creates the default options.
@@ -32,15 +31,16 @@ final class FamilyOptions implements AutoCloseable {
         this.defaults = RocksDbSettings.columnFamily(writeBufferBytes);
         // Statistics slow down every read and write, so they are off at level INFO, as in Kafka Streams.
         Object level = configs.get(StreamsConfig.METRICS_RECORDING_LEVEL_CONFIG);
-        this.statistics = level == null || level.toString().trim().equals("INFO") ? null : new Statistics();
-        if (statistics != null) {
-            database.setStatistics(statistics);
+        if (level != null && !level.toString().trim().equals("INFO")) {
+            try (var statistics = new Statistics()) {
+                database.setStatistics(statistics);
+            }
         }
     }
 
     /** Applies the user's config setter, if any, to a store's column family. */
     void custom(String family, String store) {
-        custom.put(family, setters.of(store, database, writeBufferBytes));
+        custom.put(family, setters.of(store, shared, writeBufferBytes));
     }
 
     ColumnFamilyOptions of(String family) {
@@ -49,11 +49,6 @@ final class FamilyOptions implements AutoCloseable {
 
     DBOptions database() {
         return database;
-    }
-
-    @Nullable
-    Statistics statistics() {
-        return statistics;
     }
 
     void closeAfter(Throwable failure) {
@@ -73,9 +68,6 @@ final class FamilyOptions implements AutoCloseable {
             custom.values().forEach(ColumnFamilyOptions::close);
             defaults.close();
             database.close();
-            if (statistics != null) {
-                statistics.close();
-            }
         }
     }
 }

@@ -58,7 +58,7 @@ final class RocksDbMetrics implements AutoCloseable {
 
     private boolean closed;
 
-    /** @param statistics null if the database keeps none */
+    /** @param statistics a handle that is closed with this object; null if the database keeps none */
     RocksDbMetrics(RocksDB database, @Nullable Statistics statistics) {
         this.database = database;
         this.statistics = statistics;
@@ -74,7 +74,7 @@ final class RocksDbMetrics implements AutoCloseable {
         publishStatistics(store);
     }
 
-    /** The database has no limit on open files, so it keeps all of its live SST files open. */
+    /** The database keeps all of its live SST files open, unless a config setter limits their number. */
     private synchronized long openFiles(ColumnFamilyHandle family) {
         return closed ? 0 : database.getColumnFamilyMetaData(family).fileCount();
     }
@@ -142,5 +142,8 @@ final class RocksDbMetrics implements AutoCloseable {
     @Override
     public synchronized void close() {
         closed = true;
+        if (statistics != null) {
+            statistics.close();
+        }
     }
 }

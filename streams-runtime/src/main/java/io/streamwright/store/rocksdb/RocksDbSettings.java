@@ -17,13 +17,15 @@ import org.rocksdb.WriteBufferManager;
  * the lifetime of the process.
  */
 final class RocksDbSettings {
+    private static final RocksDbBudget BUDGET = RocksDbBudget.ofProcess();
+
     /**
-     * The size of the RocksDB block cache, which covers the data blocks, indexes, filters and write buffers of all
-     * tasks in the process.
+     * The part of the cache that is kept for indexes, filters and blocks that were read twice. The Java binding's default is
+     * none, with which scattered reads or the scan for a snapshot evict the filters that every lookup needs.
      */
-    private static final long SHARED_CACHE_BYTES = 128L << 20;
-    /** The part of the cache for write buffers. Above it, the largest buffer is flushed. */
-    private static final long SHARED_WRITE_BUFFER_BYTES = 64L << 20;
+    private static final double PROTECTED_CACHE_RATIO = 0.5;
+
+    private static final int DEFAULT_SHARD_BITS = -1;
 
     /**
      * The maximum number of memtables per column family. Several can wait to be flushed, so that writes do not wait for
@@ -45,7 +47,6 @@ final class RocksDbSettings {
 
     private static final int BLOCK_BYTES = 8 << 10;
     private static final int BLOOM_BITS_PER_KEY = 10;
-    private static final int BACKGROUND_JOBS = 2;
     private static final int LOG_FILES = 2;
 
     /** RocksDB starts this many threads for each column family that it opens, even an empty one; by default 16. */
@@ -57,8 +58,8 @@ final class RocksDbSettings {
 
     static {
         RocksDbLibrary.load();
-        CACHE = new LRUCache(SHARED_CACHE_BYTES);
-        WRITE_BUFFERS = new WriteBufferManager(SHARED_WRITE_BUFFER_BYTES, CACHE, false);
+        CACHE = new LRUCache(BUDGET.cacheBytes(), DEFAULT_SHARD_BITS, false, PROTECTED_CACHE_RATIO);
+        WRITE_BUFFERS = new WriteBufferManager(BUDGET.writeBufferBytes(), CACHE, false);
         FILTER = newFilter();
     }
 
@@ -76,7 +77,7 @@ final class RocksDbSettings {
                 .setAtomicFlush(true)
                 .setAvoidFlushDuringShutdown(true) // it could wait for disk space without an end
                 .setWriteBufferManager(WRITE_BUFFERS)
-                .setMaxBackgroundJobs(BACKGROUND_JOBS)
+                .setMaxBackgroundJobs(BUDGET.backgroundJobs()) // opening grows the pools of the process to this
                 .setMaxFileOpeningThreads(FILE_OPENING_THREADS)
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                 .setStatsDumpPeriodSec(0)
@@ -89,6 +90,8 @@ final class RocksDbSettings {
                 .setWriteBufferSize(writeBufferBytes)
                 .setArenaBlockSize(ARENA_BLOCK_BYTES)
                 .setMaxWriteBufferNumber(MAX_WRITE_BUFFERS)
+                .setLevel0SlowdownWritesTrigger(WriteThrottle.SLOWDOWN_FILES)
+                .setLevel0StopWritesTrigger(WriteThrottle.STOP_FILES)
                 .setMemtableWholeKeyFiltering(true)
                 .setMemtablePrefixBloomSizeRatio(WRITE_BUFFER_FILTER_RATIO)
                 .setCompressionType(CompressionType.LZ4_COMPRESSION)

@@ -4,6 +4,7 @@ import com.google.common.primitives.Longs;
 import io.streamwright.Dialect;
 import io.streamwright.errors.ProcessorStateException;
 import io.streamwright.loop.Heartbeat;
+import io.streamwright.loop.Pause;
 import io.streamwright.metrics.MetricGroup;
 import io.streamwright.processor.TaskId;
 import io.streamwright.store.committed.BytesIterator;
@@ -309,6 +310,7 @@ final class RocksDbStorage implements CommittedStorage {
                                 update.dropped().isPresent());
                 putProgress(batch, update);
             }
+            throttle(updates, batch.getDataSize());
             DiskSpaceWait.retry(families, () -> families.database().write(withoutLog, batch));
         } catch (RocksDBException e) {
             throw named(updates.get(0).store()).failed("write a commit", e);
@@ -326,12 +328,23 @@ final class RocksDbStorage implements CommittedStorage {
         var ingestion = new Ingestion(families, update.store(), withoutLog);
         try (WriteBatch batch = new WriteBatch()) {
             putProgress(batch, update);
+            throttle(List.of(update), FlushLimits.DEFAULT.writeBufferBytes()); // the usual size of such a file
             ingestion.prepare(update.changes(), batch);
             DiskSpaceWait.retry(families, ingestion::finish);
         } catch (RocksDBException e) {
             throw named(update.store()).failed("write restored records", e);
         }
         positions.put(update.store(), update.position());
+    }
+
+    private void throttle(List<StoreUpdate> updates, long batchBytes) throws RocksDBException {
+        long pauseMs = 0;
+        for (StoreUpdate update : updates) {
+            pauseMs = Math.max(pauseMs, named(update.store()).pauseMs(batchBytes));
+        }
+        if (pauseMs > 0) {
+            Pause.forMs(pauseMs);
+        }
     }
 
     private void putProgress(WriteBatch batch, StoreUpdate update) throws RocksDBException {

@@ -29,6 +29,7 @@ final class RocksDbStore implements CommittedStore {
     private final ColumnFamilyHandle family;
     private final RocksDbMetrics metrics;
     private final DeferredCompaction compaction;
+    private final WriteThrottle throttle;
     private final LongAdder bytesRead = new LongAdder();
 
     private long bytesWritten;
@@ -39,10 +40,16 @@ final class RocksDbStore implements CommittedStore {
         this.family = families.store(name);
         this.metrics = families.metrics();
         this.compaction = new DeferredCompaction(database, family, families.optionsOf(name));
+        this.throttle = new WriteThrottle(database, family, families.optionsOf(name));
     }
 
     DeferredCompaction compaction() {
         return compaction;
+    }
+
+    /** Returns how long a batch must wait, so that compaction keeps up. */
+    long pauseMs(long batchBytes) throws RocksDBException {
+        return throttle.pauseMs(batchBytes, compaction.waitingFiles());
     }
 
     void publishMetrics(MetricGroup state) {

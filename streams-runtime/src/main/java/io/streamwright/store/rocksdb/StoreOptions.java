@@ -1,15 +1,21 @@
 package io.streamwright.store.rocksdb;
 
+import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.AbstractCompactionFilter;
 import org.rocksdb.AbstractCompactionFilterFactory;
 import org.rocksdb.AbstractComparator;
+import org.rocksdb.AbstractEventListener;
 import org.rocksdb.AbstractSlice;
+import org.rocksdb.AbstractWalFilter;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.BuiltinComparator;
@@ -18,14 +24,17 @@ import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompactionStyle;
 import org.rocksdb.DBOptions;
 import org.rocksdb.DbPath;
+import org.rocksdb.Env;
 import org.rocksdb.IndexType;
 import org.rocksdb.LRUCache;
+import org.rocksdb.LoggerInterface;
 import org.rocksdb.MemTableConfig;
 import org.rocksdb.MergeOperator;
 import org.rocksdb.Options;
 import org.rocksdb.RateLimiter;
 import org.rocksdb.RocksObject;
 import org.rocksdb.SkipListMemTableConfig;
+import org.rocksdb.SstFileManager;
 import org.rocksdb.Statistics;
 import org.rocksdb.TableFormatConfig;
 import org.rocksdb.WriteBufferManager;
@@ -50,9 +59,14 @@ final class StoreOptions extends Options {
     private final Cache spareCache = new LRUCache(SPARE_CACHE_BYTES);
     private final BloomFilter filter = RocksDbSettings.newFilter();
     private final Set<String> refused = new LinkedHashSet<>();
+    private final Set<String> ignoredOfDatabase = new TreeSet<>();
+    private final DatabaseSettings database;
+    private final Map<Method, Object> initialValues;
 
-    StoreOptions(DBOptions database, ColumnFamilyOptions family) {
-        super(database, family);
+    StoreOptions(DatabaseSettings database, ColumnFamilyOptions family) {
+        super(database.options(), family);
+        this.database = database;
+        this.initialValues = DatabaseSettings.valuesIn(this);
         // Options does not expose the table format of the options it was built from.
         setTableFormatConfig(RocksDbSettings.tableFormat(spareCache, filter));
     }
@@ -63,6 +77,28 @@ final class StoreOptions extends Options {
      */
     List<String> refused() {
         return new ArrayList<>(refused);
+    }
+
+    /** Applies the setter's remaining changes to the database, and returns the names of all its ignored database options. */
+    List<String> applyToDatabase() {
+        ignoredOfDatabase.addAll(database.applyChanges(initialValues, this));
+        return List.copyOf(ignoredOfDatabase);
+    }
+
+    /** Gives an object to the database at once, because the setter may close it before it returns. Returns whether it is open. */
+    private boolean share(String setting, RocksObject object, Consumer<DBOptions> set) {
+        if (isClosed(object)) {
+            return false;
+        }
+        if (!database.choose(setting, object, set)) {
+            ignore(setting);
+        }
+        return true;
+    }
+
+    private Options ignore(String setting) {
+        ignoredOfDatabase.add(setting);
+        return this;
     }
 
     private Options refuse(String setting) {
@@ -171,22 +207,68 @@ final class StoreOptions extends Options {
 
     @Override
     public Options setWriteBufferManager(WriteBufferManager manager) {
-        return isClosed(manager) ? this : super.setWriteBufferManager(manager);
+        if (manager.allowStall()) {
+            // Only a database that is written flushes, so the buffers of idle tasks could stall the others for ever.
+            return ignore("writeBufferManager with allowStall");
+        }
+        return share("writeBufferManager", manager, shared -> shared.setWriteBufferManager(manager))
+                ? super.setWriteBufferManager(manager)
+                : this;
     }
 
     @Override
     public Options setStatistics(Statistics statistics) {
-        return isClosed(statistics) ? this : super.setStatistics(statistics);
+        return share("statistics", statistics, shared -> shared.setStatistics(statistics))
+                ? super.setStatistics(statistics)
+                : this;
     }
 
     @Override
     public Options setRowCache(Cache cache) {
-        return isClosed(cache) ? this : super.setRowCache(cache);
+        return ignore("rowCache"); // RocksDB would refuse to delete a range
     }
 
     @Override
     public Options setRateLimiter(RateLimiter limiter) {
-        return isClosed(limiter) ? this : super.setRateLimiter(limiter);
+        return share("rateLimiter", limiter, shared -> shared.setRateLimiter(limiter))
+                ? super.setRateLimiter(limiter)
+                : this;
+    }
+
+    @Override
+    public Options setIncreaseParallelism(int totalThreads) {
+        // RocksDB's method would also cut the whole process down to one flush thread.
+        return setMaxBackgroundJobs(totalThreads);
+    }
+
+    @Override
+    public Options setEnv(Env env) {
+        return ignore("env");
+    }
+
+    @Override
+    public Options setDbPaths(Collection<DbPath> dbPaths) {
+        return ignore("dbPaths");
+    }
+
+    @Override
+    public Options setSstFileManager(SstFileManager sstFileManager) {
+        return ignore("sstFileManager");
+    }
+
+    @Override
+    public Options setLogger(LoggerInterface logger) {
+        return ignore("logger");
+    }
+
+    @Override
+    public Options setListeners(List<AbstractEventListener> listeners) {
+        return ignore("listeners");
+    }
+
+    @Override
+    public Options setWalFilter(AbstractWalFilter walFilter) {
+        return ignore("walFilter");
     }
 
     private static boolean isClosed(@Nullable RocksObject object) {
