@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Stores fill it only as far as that saves reads of the disk: each cache miss raises the size at which they begin to
  * evict, and each eviction lowers it a little. So entries that are written and never read again take little memory.
+ * docs/internals/state.md explains this policy together with {@link Eviction} and the deferral of compaction.
  *
  * <p>If applications in one process configure different budgets, the smallest one applies while its stores are open.
  * Thread-safe.
