@@ -3,7 +3,8 @@ module io.streamwright.runtime {
     requires transitive io.streamwright;
     requires com.google.common;
     requires org.slf4j;
-    requires static jdk.management;
+    requires java.management;
+    requires jdk.management;
     requires static micrometer.core;
     requires static org.jspecify;
 
