@@ -11,6 +11,7 @@ import io.streamwright.reset.stopped.Inventory;
 import io.streamwright.reset.stopped.OwnTopics;
 import io.streamwright.reset.stopped.StoppedApplication;
 import io.streamwright.runtime.deployment.DeploymentTopic;
+import io.streamwright.runtime.deployment.RecordedTopics;
 import io.streamwright.runtime.shadow.ShadowRecord;
 import io.streamwright.topology.ShadowTopics;
 import io.streamwright.topology.SinkDefinition;
@@ -40,6 +41,7 @@ final class LagWait {
 
     private final StoppedApplication shadow;
     private final LogTopics topics;
+    private final ShadowTopics names;
     private final ShadowRecord record;
     private final Consumer<String> progress;
     private final Clock clock = Clock.system();
@@ -52,45 +54,89 @@ final class LagWait {
     LagWait(StoppedApplication shadow, ShadowRecord record, Consumer<String> progress) {
         this.shadow = shadow;
         this.topics = shadow.log().topics();
+        this.names = new ShadowTopics(shadow.id());
         this.record = record;
         this.progress = progress;
     }
 
+    /** Waits only for the shadow, whose commits may be far more frequent than the original's. */
+    void awaitShadow() {
+        Inputs inputs = inputs();
+        awaitInputs(inputs);
+        awaitStages(Map.of(shadow.id(), inputs.own));
+    }
+
     void await() {
-        var names = new ShadowTopics(shadow.id());
-        String original = record.original();
+        Inputs inputs = inputs();
+        Set<String> existing = topics.names();
+        if (!existing.contains(DeploymentTopic.nameFor(record.original()))) {
+            awaitNextCommit(inputs.shared);
+        }
+        awaitInputs(inputs);
+        // The original is behind only after a rewind.
+        require(
+                record.original(),
+                Maps.filterKeys(offsetsOf(shadow.id()), shadow.partitionsOf(inputs.shared)::contains));
+        awaitStages(Map.of(shadow.id(), inputs.own, record.original(), ownTopicsOfOriginal(inputs, existing)));
+    }
+
+    private Inputs inputs() {
         Set<String> read = Sets.union(
                 record.inputs(),
                 Sets.difference(Inventory.topicsOf(offsetsOf(shadow.id()).keySet()), record.formerInputs()));
-        Set<String> readByOriginal = Inventory.topicsOf(offsetsOf(original).keySet());
-        Preconditions.checkArgument(!readByOriginal.isEmpty(), "the original %s has no committed offsets", original);
-        Set<String> own = Sets.filter(
-                Sets.difference(read, readByOriginal),
-                topic -> names.isCopy(topic) || OwnTopics.isRepartition(shadow.id(), topic));
-        Set<String> shared = Sets.intersection(read, readByOriginal);
-        Set<String> existing = topics.names();
-        if (!existing.contains(DeploymentTopic.nameFor(original))) {
-            awaitNextCommit(shared);
+        Set<String> readByOriginal =
+                Inventory.topicsOf(offsetsOf(record.original()).keySet());
+        Preconditions.checkArgument(
+                !readByOriginal.isEmpty(), "the original %s has no committed offsets", record.original());
+        Set<String> unshared = Sets.difference(read, readByOriginal);
+        Set<String> own =
+                Sets.filter(unshared, topic -> names.isCopy(topic) || OwnTopics.isRepartition(shadow.id(), topic));
+        return new Inputs(
+                Sets.intersection(read, readByOriginal),
+                own,
+                newAmong(Sets.difference(unshared, own)),
+                Sets.difference(readByOriginal, read));
+    }
+
+    /** A shadow reads an input without its original only if the original has recorded its topics, and lacks that one. */
+    private Set<String> newAmong(Set<String> inputs) {
+        if (inputs.isEmpty()) {
+            return inputs;
         }
-        Set<TopicPartition> inputs = shadow.partitionsOf(shared);
-        require(shadow.id(), stableOffsetsOf(original, inputs));
-        require(
-                original,
-                Maps.filterKeys(offsetsOf(shadow.id()), inputs::contains)); // it is behind only after a rewind
-        Set<String> counterparts = own.stream()
+        try {
+            return DeploymentTopic.of(shadow.log(), record.original(), entry -> {})
+                    .topics()
+                    .filter(RecordedTopics::isComplete)
+                    .<Set<String>>map(recorded -> Sets.difference(inputs, recorded.inputs()))
+                    .orElse(Set.of());
+        } catch (TopicAuthorizationException hidden) {
+            progress.accept("WARNING: the ACLs hide the original's topics, so the shadow's lag in " + inputs
+                    + " is not awaited");
+            return Set.of();
+        }
+    }
+
+    private void awaitInputs(Inputs inputs) {
+        require(shadow.id(), stableOffsetsOf(record.original(), shadow.partitionsOf(inputs.shared)));
+        // A new input may rightly stand still, such as a stream that waits for a table of the original.
+        Set<TopicPartition> stalled =
+                awaitOffsets(shadow.id(), topics.stableOffsets(shadow.partitionsOf(inputs.added)));
+        if (!stalled.isEmpty()) {
+            progress.accept("WARNING: the shadow has stopped before the end of " + stalled
+                    + ", which can appear as differences");
+        }
+    }
+
+    private Set<String> ownTopicsOfOriginal(Inputs inputs, Set<String> existing) {
+        Set<String> counterparts = inputs.own.stream()
                 .map(topic -> names.isCopy(topic)
                         ? names.declaredName(topic)
-                        : original + topic.substring(shadow.id().length()))
+                        : record.original() + topic.substring(shadow.id().length()))
                 .collect(Collectors.toSet());
         Sets.difference(counterparts, existing).forEach(this::warnIfHidden);
-        awaitStages(
-                original,
-                Sets.union(
-                        Sets.intersection(counterparts, existing),
-                        Sets.filter(
-                                Sets.difference(readByOriginal, read),
-                                topic -> OwnTopics.isRepartition(original, topic))));
-        awaitStages(shadow.id(), own);
+        return Sets.union(
+                Sets.intersection(counterparts, existing),
+                Sets.filter(inputs.onlyOfOriginal, topic -> OwnTopics.isRepartition(record.original(), topic)));
     }
 
     private void warnIfHidden(String topic) {
@@ -140,24 +186,41 @@ final class LagWait {
         return Maps.filterKeys(offsetsOf(group), inputs::contains);
     }
 
-    /** Each pass takes the records through at least one more of the topics that an application both writes and reads. */
-    private void awaitStages(String group, Set<String> ownTopics) {
-        Set<String> stages = Sets.filter(ownTopics, topic -> !topic.endsWith(SinkDefinition.TOPIC_SUFFIX));
-        for (int pass = 0; pass < stages.size(); pass++) {
-            require(group, topics.endOffsets(shadow.partitionsOf(stages)));
+    /**
+     * Each pass takes the records of all groups through at least one more of the topics that a group both writes and reads. The order
+     * of those topics is unknown, so only a pass in which none has grown ends the wait early.
+     */
+    private void awaitStages(Map<String, Set<String>> ownTopicsByGroup) {
+        Map<String, Set<String>> stages = Maps.transformValues(
+                ownTopicsByGroup, own -> Sets.filter(own, topic -> !topic.endsWith(SinkDefinition.TOPIC_SUFFIX)));
+        Map<String, Map<TopicPartition, Long>> reached = Map.of();
+        for (int pass = 0; ; pass++) {
+            int passed = pass;
+            Map<String, Map<TopicPartition, Long>> ends = Map.copyOf(Maps.transformValues(
+                    Maps.filterValues(stages, own -> own.size() > passed),
+                    own -> topics.endOffsets(shadow.partitionsOf(own))));
+            if (reached.entrySet().containsAll(ends.entrySet())) {
+                return;
+            }
+            ends.forEach(this::require);
+            reached = ends;
         }
     }
 
     private void require(String group, Map<TopicPartition, Long> offsets) {
-        Set<TopicPartition> stalled = awaitOffsets(
-                group,
-                Maps.transformEntries(offsets, (input, offset) -> new Span(input, offset, offset))
-                        .values(),
-                MAX_STALL_MS);
+        Set<TopicPartition> stalled = awaitOffsets(group, offsets);
         if (!stalled.isEmpty()) {
             throw new TimeoutException("application " + group + " lags in " + stalled
                     + " and makes no progress, so differences cannot be told from lag. Let it run");
         }
+    }
+
+    private Set<TopicPartition> awaitOffsets(String group, Map<TopicPartition, Long> offsets) {
+        return awaitOffsets(
+                group,
+                Maps.transformEntries(offsets, (input, offset) -> new Span(input, offset, offset))
+                        .values(),
+                MAX_STALL_MS);
     }
 
     /**
@@ -178,7 +241,7 @@ final class LagWait {
                             new Span(target.partition, offsets.getOrDefault(target.partition, 0L), target.endOffset))
                     .collect(Collectors.toSet());
             long nowMs = clock.monotonicMs();
-            if (!behind.equals(before)) {
+            if (!behind.isEmpty() && !behind.equals(before)) {
                 movedMs = nowMs;
             } else if (behind.stream().noneMatch(this::hasRecords) || nowMs - movedMs > maxStallMs) {
                 return behind.stream()
@@ -216,6 +279,14 @@ final class LagWait {
     private Map<TopicPartition, Long> offsetsOf(String group) {
         return Maps.transformValues(topics.lastCommittedOffsets(group), OffsetAndMetadata::offset);
     }
+
+    /**
+     * The topics that the two sides read.
+     *
+     * @param own those that the shadow writes for itself
+     * @param added those from outside that the shadow reads without its original
+     */
+    private record Inputs(Set<String> shared, Set<String> own, Set<String> added, Set<String> onlyOfOriginal) {}
 
     private record Span(TopicPartition partition, long startOffset, long endOffset) {}
 }

@@ -124,7 +124,7 @@ public final class ShadowComparison {
                     shadow.original());
             var application = new StoppedApplication(names.id(), log);
             var lag = new LagWait(application, shadow, progress);
-            lag.await(); // a shadow that is far behind would leave most keys undecided
+            lag.awaitShadow(); // a shadow that is far behind would leave most keys undecided
             Set<String> outputs = outputs(log.topics().names(), names);
             Set<String> both = Sets.union(outputs, Set.copyOf(Collections2.transform(outputs, names::copyOf)));
             Map<TopicPartition, Long> due = log.topics().stableOffsets(application.partitionsOf(both));

@@ -221,6 +221,26 @@ final class ShadowTest {
         assertThat(rows(copy("out"))).isEqualTo(Map.of("a", "1", "b", "2"));
     }
 
+    @Test
+    @Tag("slow")
+    void shadowLagsInANewInput_comparisonWaitsForIt() throws InterruptedException {
+        Topology moved = topology(builder -> concatenate(builder.stream("mid")));
+        harness.write("in", "a", "1");
+        harness.runToEnd(concatenating());
+        runShadow(moved);
+        harness.write("mid", "a", "1");
+
+        try (StreamsApp shadow = harness.app(moved, harness.settings(SHADOW))) {
+            var outputs = comparison().run(line -> {
+                if (line.startsWith("waiting for app-next") && shadow.state() == StreamsApp.State.CREATED) {
+                    shadow.start();
+                }
+            });
+
+            assertThat(outputs.get(0).counts()).isEqualTo(Map.of(AGREES, 1L));
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void ownOutput_isReadFromItsCopy_underItsDeclaredName(boolean byPattern) throws InterruptedException {
