@@ -4,18 +4,21 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.base.Splitter;
+import com.google.common.base.Stopwatch;
 import com.google.common.collect.Maps;
-import io.streamwright.StreamsBuilder;
-import io.streamwright.Topology;
+import com.google.common.io.Closer;
 import io.streamwright.harness.broker.GuideAcls;
+import io.streamwright.harness.broker.KafkaLauncher;
 import io.streamwright.log.Logs;
 import io.streamwright.log.kafka.SecuredBroker;
-import io.streamwright.runtime.StreamsApp.State;
 import io.streamwright.shadow.ComparedOutput;
 import io.streamwright.shadow.ComparedOutput.Finding;
 import io.streamwright.shadow.ShadowComparison;
-import io.streamwright.testing.KafkaNames;
-import io.streamwright.testing.LongRuns;
+import java.io.File;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,7 +31,9 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -38,17 +43,24 @@ import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.streams.KafkaStreams;
+import org.apache.kafka.streams.StreamsBuilder;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A shadow follows Kafka Streams under load, as a user who may write only under the shadow's prefix. */
+/** A shadow on the replacement jar follows Kafka Streams under load, as a user who may write only under the shadow's prefix. */
 @Tag("broker")
-@LongRuns.Only
-@KafkaNames.Replacement
+@EnabledIfSystemProperty(
+        named = ShadowOfKafkaStreamsTest.JAR,
+        matches = ".+",
+        disabledReason = "part of .ci/long shadow")
 final class ShadowOfKafkaStreamsTest {
+    static final String JAR = "replacement.library";
+    private static final String CLASS_PATH = System.getProperty("java.class.path");
     private static final String ID = "shadow-app";
     private static final Duration LIMIT = Duration.ofMinutes(5);
 
@@ -56,7 +68,9 @@ final class ShadowOfKafkaStreamsTest {
     @CsvSource({"exactly_once_v2, 1000000, 10", "at_least_once, 10000, 2"})
     @Timeout(1_200)
     void underLoad_noDifferenceIsFound_exceptAPlantedRow(
-            String guarantee, int usualRows, int runs, @TempDir Path directory) {
+            String guarantee, int usualRows, int runs, @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory)
+            throws IOException {
+        System.out.println("logs and data are in " + directory);
         int rows = Integer.getInteger("rows", usualRows);
         try (SecuredBroker broker = SecuredBroker.start(directory);
                 var harness = new AppHarness(
@@ -64,26 +78,14 @@ final class ShadowOfKafkaStreamsTest {
             harness.createTopic("in", 2);
             harness.createTopic("out", 3);
             broker.allowOnly(acls());
-            Properties settings =
-                    harness.settings("application.id", ID, "shadow.of", "app", "commit.interval.ms", "200");
+            Properties settings = harness.settings("application.id", ID, "shadow.of", "app");
             settings.putAll(broker.plainClientSettings());
             ScheduledExecutorService load = Executors.newSingleThreadScheduledExecutor();
             try (var producer = new KafkaProducer<>(
                             Map.<String, Object>of("bootstrap.servers", harness.address()),
                             new StringSerializer(),
                             new StringSerializer());
-                    var original = new KafkaStreams(
-                            before(),
-                            harness.settings(
-                                    "processing.guarantee",
-                                    guarantee,
-                                    "commit.interval.ms",
-                                    "500",
-                                    "dsl.store.suppliers.class",
-                                    org.apache.kafka.streams.state.BuiltInDslStoreSuppliers.InMemoryDslStoreSuppliers
-                                            .class
-                                            .getName()));
-                    var shadow = new StreamsApp(after(), settings)) {
+                    Closer processes = Closer.create()) {
                 IntConsumer send = row -> {
                     var unused = producer.send(new ProducerRecord<>("in", "k" + row % 100, "row" + row));
                 };
@@ -91,15 +93,19 @@ final class ShadowOfKafkaStreamsTest {
                 var random = new Random(1);
                 Future<?> sending = load.scheduleAtFixedRate(
                         () -> random.ints(20, 1, rows).forEach(send), 0, 20, TimeUnit.MILLISECONDS);
-                original.start();
-                shadow.start();
+                settings.put("processing.guarantee", guarantee);
+                Process original =
+                        start(CLASS_PATH, harness.settings("processing.guarantee", guarantee), directory, processes);
+                Process shadow = start(withReplacement(), settings, directory, processes);
                 await().atMost(LIMIT)
-                        .until(() -> shadow.state() == State.RUNNING && readByOriginal(harness) > rows * 1.01);
+                        .failFast(() -> !original.isAlive() || !shadow.isAlive())
+                        .until(() -> readByShadow(harness) > rows * 1.01);
                 ShadowComparison comparison = ShadowComparison.of(settings).withSettleTime(Duration.ZERO);
 
                 for (int run = 0; run < runs; run++) {
+                    Stopwatch time = Stopwatch.createStarted();
                     ComparedOutput output = comparison.run(System.out::println).get(0);
-                    System.out.println(guarantee + ": " + output.counts());
+                    System.out.println(guarantee + ": " + output.counts() + " in " + time);
                     assertThat(output.hasDifferences()).as("%s", output).isFalse();
                     assertThat(output.count(Finding.AGREES)).isGreaterThan(rows / 2);
                 }
@@ -120,9 +126,33 @@ final class ShadowOfKafkaStreamsTest {
         }
     }
 
-    private static long readByOriginal(AppHarness harness) {
+    private static String withReplacement() {
+        return Splitter.on(File.pathSeparator)
+                .splitToStream(CLASS_PATH)
+                .filter(entry -> !new File(entry).getName().startsWith("kafka-streams-"))
+                .collect(Collectors.joining(File.pathSeparator, System.getProperty(JAR) + File.pathSeparator, ""));
+    }
+
+    private static Process start(String classPath, Properties settings, Path directory, Closer closer)
+            throws IOException {
+        Path home = Files.createDirectory(directory.resolve(settings.getProperty("application.id")));
+        List<String> command = new ArrayList<>(KafkaLauncher.LOG_OPTIONS);
+        command.add(0, Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(List.of("-Xmx1g", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Djava.io.tmpdir=" + home));
+        command.addAll(List.of("-cp", classPath, Counting.class.getName()));
+        settings.forEach((name, value) ->
+                command.add(name + "=" + (value instanceof Class<?> type ? type.getName() : value)));
+        Process process = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(home.resolve("log").toFile())
+                .start();
+        closer.register(() -> process.destroyForcibly().onExit().join());
+        return process;
+    }
+
+    private static long readByShadow(AppHarness harness) {
         return Maps.filterKeys(
-                        harness.log().topics().lastCommittedOffsets("app"),
+                        harness.log().topics().lastCommittedOffsets(ID),
                         input -> input.topic().equals("in"))
                 .values()
                 .stream()
@@ -142,15 +172,23 @@ final class ShadowOfKafkaStreamsTest {
         return acls;
     }
 
-    private static org.apache.kafka.streams.Topology before() {
-        var builder = new org.apache.kafka.streams.StreamsBuilder();
-        builder.stream("in").groupBy((key, row) -> row).count().toStream().to("out");
-        return builder.build();
-    }
+    /** The program of both sides, which is compiled against Kafka Streams. It runs until its standard input ends. */
+    static final class Counting {
+        private Counting() {}
 
-    private static Topology after() {
-        var builder = new StreamsBuilder();
-        builder.stream("in").groupBy((key, row) -> row).count().toStream().to("out");
-        return builder.build();
+        /** The arguments are settings as name=value. */
+        public static void main(String[] arguments) throws IOException {
+            var settings = new Properties();
+            Stream.of(arguments)
+                    .map(setting -> setting.split("=", 2))
+                    .forEach(parts -> settings.put(parts[0], parts[1]));
+            settings.put("commit.interval.ms", "500");
+            var builder = new StreamsBuilder();
+            builder.stream("in").groupBy((key, row) -> row).count().toStream().to("out");
+            try (var application = new KafkaStreams(builder.build(), settings)) {
+                application.start();
+                System.in.transferTo(OutputStream.nullOutputStream());
+            }
+        }
     }
 }
