@@ -55,6 +55,11 @@ public interface OperatorClock {
      */
     default void mayHoldDueResults() {}
 
+    /** Returns whether another application is about to take over, which may have merged the held updates of a table differently. */
+    default boolean isSwitching() {
+        return false;
+    }
+
     /**
      * Returns the number that the operator saved under {@code key} with {@link #setNote}, possibly before a restart, or
      * {@link #NONE}. Read it in the processor's {@code init}, because a commit discards the saved numbers that have

@@ -8,7 +8,7 @@ import io.streamwright.reset.running.CommandTime;
 import io.streamwright.reset.running.DrainRun;
 import io.streamwright.reset.running.RunningInstances;
 import io.streamwright.reset.stopped.StoppedApplication;
-import io.streamwright.runtime.request.Standing;
+import io.streamwright.runtime.deployment.Standing;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -77,6 +77,7 @@ public final class ApplicationDrain {
                 var instances = new RunningInstances(application, time, settings.topicSettings())) {
             requireRunning(application);
             instances.requireOwn("drained");
+            application.requireNoSwitch();
             application.requireWholeState();
             var run = new DrainRun(application, instances, time, progress);
             boolean wasDrained = isDrained(application, instances);
@@ -130,8 +131,7 @@ public final class ApplicationDrain {
             throw new IllegalArgumentException(retirement.explain(application.id()));
         });
         if (standing.cutFor(application.id()).isPresent()) {
-            throw new IllegalArgumentException("the switch to application " + application.id()
-                    + " is unfinished. Run streamwright switch again, or with --cancel");
+            application.requireNoSwitch();
         }
         return standing.drain().isPresent();
     }

@@ -24,7 +24,7 @@ import io.streamwright.reset.stopped.Preflight;
 import io.streamwright.reset.stopped.Question;
 import io.streamwright.reset.stopped.StoppedApplication;
 import io.streamwright.runtime.deployment.DeploymentTopic;
-import io.streamwright.runtime.request.Standing;
+import io.streamwright.runtime.deployment.Standing;
 import io.streamwright.task.replay.Replay;
 import io.streamwright.task.replay.ReplayState;
 import io.streamwright.task.replay.ReplayTopic;
@@ -46,6 +46,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.slf4j.Logger;
@@ -171,6 +172,9 @@ public final class DeadLetterQueue {
             // Opening the writer decides the last transaction of any other replay, so it precedes reading its entries.
             try (TransactionalWriter writer = application.openWriter()) {
                 application.requireWholeState();
+                Standing.of(application.log(), application.id()).retirement().ifPresent(retirement -> {
+                    throw new InvalidConfigurationException(retirement.explain(application.id()));
+                });
                 return replay(application, writer, filter);
             }
         } catch (ApiException failure) {

@@ -20,8 +20,8 @@ import io.streamwright.reset.stopped.OutputEnds;
 import io.streamwright.reset.stopped.Preflight;
 import io.streamwright.reset.stopped.StoppedApplication;
 import io.streamwright.runtime.deployment.RecordedTopics;
-import io.streamwright.runtime.request.Requests;
-import io.streamwright.runtime.request.Requests.Stage;
+import io.streamwright.runtime.deployment.Requests;
+import io.streamwright.runtime.deployment.Requests.Stage;
 import io.streamwright.savepoint.SavedTopic.Role;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -168,6 +168,7 @@ final class LiveCapture {
     @SuppressWarnings("try") // a failure to end the pause must not hide an earlier one
     Saved run() {
         instances.requireOwn("saved");
+        application.requireNoSwitch();
         announce();
         Found found;
         try (Closing unused = () -> ask(Stage.ENDED)) {

@@ -10,8 +10,9 @@ import io.streamwright.loop.Clock;
 import io.streamwright.reset.stopped.History;
 import io.streamwright.reset.stopped.Preflight;
 import io.streamwright.reset.stopped.StoppedApplication;
+import io.streamwright.runtime.deployment.Requests;
+import io.streamwright.runtime.deployment.Standing;
 import io.streamwright.runtime.deployment.StoreRecord;
-import io.streamwright.runtime.request.Standing;
 import io.streamwright.runtime.shadow.ShadowRecord;
 import io.streamwright.topology.ShadowTopics;
 import java.util.HashMap;
@@ -34,6 +35,9 @@ final class ShadowRestore {
     private final ShadowTopics savedNames;
     private final boolean isShadow;
 
+    /** Whether the savepoint is this application's from after a switch, and has copies that it goes on reading. */
+    private final boolean isLiveWithCopies;
+
     ShadowRestore(Manifest manifest, Preflight check, Set<String> intermediate, StreamsConfig settings) {
         this.manifest = manifest;
         this.check = check;
@@ -42,7 +46,17 @@ final class ShadowRestore {
         LogClient log = check.application().log();
         boolean wasShadow =
                 ShadowTopics.of(settings).isPresent() || log.topics().names().contains(names.mark());
-        this.isShadow = wasShadow && !Standing.of(log, names.id()).isLive();
+        boolean wroteOutputs = names.equals(savedNames)
+                && !manifest.recorded().outputs().stream().allMatch(names::isCopy)
+                && manifest.recorded().isComplete();
+        this.isLiveWithCopies =
+                wroteOutputs && !manifest.recorded().readCopies(names).isEmpty();
+        this.isShadow =
+                wasShadow && !isLiveWithCopies && !Standing.of(log, names.id()).isLive();
+        if (isShadow && wroteOutputs) {
+            check.refuse("application " + names.id()
+                    + " was no shadow at this savepoint. Remove shadow.of, or give the shadow another application.id");
+        }
         if (names.id().equals(settings.getString(StreamsConfig.SHADOW_OF_CONFIG))) {
             check.refuse("shadow.of names the application itself. Give the shadow another application.id");
         }
@@ -94,6 +108,15 @@ final class ShadowRestore {
 
     /** Keeps a shadow from making even its first start without the setting, and notes where its comparisons begin. */
     void mark(TopicCreation creation, TransactionalWriter writer) {
+        if (isLiveWithCopies
+                && Standing.of(check.application().log(), names.id())
+                        .retirement()
+                        .isEmpty()) { // another cluster lacks its history
+            ShadowRecord.createTopic(names, creation);
+            writer.begin();
+            Requests.makeLive(writer, names.id());
+            StoppedApplication.commit(writer);
+        }
         if (!isShadow) {
             return;
         }

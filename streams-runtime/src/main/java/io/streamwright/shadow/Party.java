@@ -11,8 +11,8 @@ import io.streamwright.reset.running.RunningInstances;
 import io.streamwright.reset.stopped.StoppedApplication;
 import io.streamwright.runtime.deployment.Deployment;
 import io.streamwright.runtime.deployment.DeploymentTopic;
-import io.streamwright.runtime.request.Requests;
-import io.streamwright.runtime.request.Standing;
+import io.streamwright.runtime.deployment.Requests;
+import io.streamwright.runtime.deployment.Standing;
 import io.streamwright.task.input.Cut;
 import java.util.Map;
 import java.util.Optional;
@@ -27,6 +27,7 @@ final class Party implements AutoCloseable {
 
     final StoppedApplication application;
     final RunningInstances instances;
+    final Optional<String> deadLetterTopic;
 
     private final CommandTime time;
     private final long timeoutMs;
@@ -40,6 +41,7 @@ final class Party implements AutoCloseable {
             Consumer<String> progress) {
         this.application = application;
         this.instances = new RunningInstances(application, time, settings.topicSettings());
+        this.deadLetterTopic = Optional.ofNullable(settings.deadLetterQueueTopic());
         this.time = time;
         this.timeoutMs = timeoutMs;
         this.drain = Suppliers.memoize(() -> new DrainRun(application, instances, time, progress));

@@ -11,7 +11,7 @@ import io.streamwright.log.LogRecord;
 import io.streamwright.log.Logs;
 import io.streamwright.loop.Pause;
 import io.streamwright.reset.stopped.StoppedApplication;
-import io.streamwright.runtime.request.Standing;
+import io.streamwright.runtime.deployment.Standing;
 import io.streamwright.runtime.shadow.ShadowRecord;
 import io.streamwright.topology.ShadowTopics;
 import java.time.Duration;

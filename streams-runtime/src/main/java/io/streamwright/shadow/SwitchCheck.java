@@ -12,8 +12,8 @@ import io.streamwright.reset.stopped.Preflight;
 import io.streamwright.runtime.deployment.Deployment;
 import io.streamwright.runtime.deployment.DeploymentTopic;
 import io.streamwright.runtime.deployment.RecordedTopics;
+import io.streamwright.runtime.deployment.Standing;
 import io.streamwright.runtime.deployment.StoreRecord;
-import io.streamwright.runtime.request.Standing;
 import io.streamwright.runtime.shadow.ShadowRecord;
 import io.streamwright.task.input.CommittedTime;
 import io.streamwright.task.input.SavedTimes;
@@ -77,6 +77,8 @@ final class SwitchCheck {
             }
         }
         check.requireAcls();
+        original.application.requireWholeState();
+        shadow.application.requireWholeState();
         Set<String> written = Sets.union(tables, declared(readCopies()));
         Map<String, Integer> counts = shadow.topics()
                 .partitionCounts(Sets.union(outputs, Set.copyOf(Collections2.transform(outputs, names::copyOf))));
@@ -109,11 +111,18 @@ final class SwitchCheck {
         checkRunning(shadow);
         Deployment own = shadow.deployment();
         if (record.beginning().skipsInput()
-                && record.beginning().rewind().isEmpty()
+                && !record.beginning().hasState()
                 && own.stores().values().stream().anyMatch(StoreRecord::isStore)) {
             ask(
                     "partial-state",
                     "the shadow began without a savepoint and behind the first input records, so its state lacks them. Start it from a savepoint. If its results do not depend on them");
+        }
+        Set<String> inexact = Sets.difference(tables, record.beginning().exactOutputs());
+        if (record.beginning().skipsInput() && !inexact.isEmpty()) {
+            ask(
+                    "partial-correction",
+                    "the shadow began neither at the first input records nor with a savepoint of the running original. If it is enough to correct the keys of "
+                            + inexact + " that were written since its first start");
         }
         if (!readCopies().isEmpty()) {
             ask(
@@ -124,7 +133,6 @@ final class SwitchCheck {
         askAboutWallClock(Maps.filterKeys(
                 shadow.application.offsets(), input -> record.inputs().contains(input.topic())));
         Optional<RecordedTopics> ofOriginal = original.deployment().topics();
-        ofOriginal.ifPresent(theirs -> own.topics().ifPresent(ours -> askAboutInputs(theirs.inputs(), ours.inputs())));
         check.conclude();
         return warnings(ofOriginal);
     }
@@ -143,7 +151,7 @@ final class SwitchCheck {
                     "application " + party.id()
                             + " runs on Kafka Streams, or another command holds its group. Kafka Streams cannot be drained: move the application under its own id (docs/migration.md)");
         }
-        party.application.requireWholeState();
+
         party.deployment()
                 .topics()
                 .ifPresent(topics -> refuseSinks(party, topics.internal().keySet()));
@@ -174,6 +182,16 @@ final class SwitchCheck {
                 .map(topics -> Sets.difference(declared(topics.outputs()), outputs))
                 .filter(dropped -> !dropped.isEmpty())
                 .ifPresent(dropped -> lines.add("the shadow does not write the original's outputs " + dropped));
+        ofOriginal
+                .flatMap(theirs -> shadow.deployment()
+                        .topics()
+                        .map(ours -> Sets.symmetricDifference(declared(theirs.inputs()), declared(ours.inputs()))))
+                .filter(differing -> !differing.isEmpty())
+                .ifPresent(differing -> lines.add("only one version read " + differing + " at its start"));
+        shadow.deadLetterTopic
+                .filter(topic -> !isEmpty(topic))
+                .ifPresent(topic -> lines.add("the dead letters of " + original.id() + " in " + topic
+                        + " cannot be replayed once it is retired (docs/shadows.md)"));
         return Lists.transform(lines, line -> "WARNING: " + line);
     }
 

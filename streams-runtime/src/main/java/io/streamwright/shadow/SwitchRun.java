@@ -8,8 +8,8 @@ import io.streamwright.reset.running.CommandTime;
 import io.streamwright.reset.stopped.OwnTopics;
 import io.streamwright.runtime.deployment.Deployment;
 import io.streamwright.runtime.deployment.DeploymentTopic;
-import io.streamwright.runtime.request.Requests;
-import io.streamwright.runtime.request.Standing;
+import io.streamwright.runtime.deployment.Requests;
+import io.streamwright.runtime.deployment.Standing;
 import io.streamwright.runtime.shadow.ShadowRecord;
 import io.streamwright.task.input.Cut;
 import io.streamwright.topology.ShadowTopics;
@@ -81,17 +81,15 @@ record SwitchRun(Party original, Party shadow, ShadowRecord record, SwitchOption
                 original.instances.commit(writer ->
                         Requests.retire(writer, original.id(), new Requests.Retirement(shadow.id(), options.tables())));
                 options.progress().accept("application " + original.id() + " is retired");
-            } else {
-                shadow.stopAt(cut, own.drain().orElseThrow().endOffsets()); // it may have been reset or restored since
             }
             if (!own.isLive()) {
-                goLive(
-                        cut,
-                        Sets.union(
-                                options.tables(),
-                                earlier.map(Requests.Retirement::correctedTables)
-                                        .orElse(Set.of())));
+                goLive(Sets.union(
+                        options.tables(),
+                        earlier.filter(any -> !options.accepted().contains("uncorrected"))
+                                .map(Requests.Retirement::correctedTables)
+                                .orElse(Set.of())));
             }
+            shadow.stopAt(cut, Map.of());
             shadow.release(Optional.of(cut));
             return true;
         } catch (RuntimeException failure) {
@@ -227,7 +225,7 @@ record SwitchRun(Party original, Party shadow, ShadowRecord record, SwitchOption
         }
     }
 
-    private void goLive(Cut cut, Set<String> tables) {
+    private void goLive(Set<String> tables) {
         for (String table : tables) {
             options.progress().accept("reading " + table + " and its copy");
             new TableCorrection(shadow, record.beginning(), table).run(options.progress());
@@ -243,6 +241,5 @@ record SwitchRun(Party original, Party shadow, ShadowRecord record, SwitchOption
                             recorded.withTopics(topics.live(new ShadowTopics(shadow.id()))),
                             writer));
         });
-        shadow.stopAt(cut, Map.of());
     }
 }

@@ -9,7 +9,6 @@ import io.streamwright.task.input.SavedTimes;
 import io.streamwright.task.input.TableGate;
 import io.streamwright.task.time.EventTime;
 import io.streamwright.task.time.OperatorTime;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.function.IntSupplier;
@@ -126,7 +125,7 @@ final class TaskLimits implements OffsetKeeper {
         // A shadow's task may have gone live, which leaves no mark.
         if (!hasOpened && (saved.isPresent() || control.isShadow())) {
             refresh = control.refresh();
-            time.cutAt(Map.of()); // a task that closes meanwhile may commit
+            time.stopUntilKnown(); // a task that closes meanwhile may commit
         }
         hasOpened = true;
     }

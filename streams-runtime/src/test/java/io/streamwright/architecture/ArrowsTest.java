@@ -66,7 +66,7 @@ final class ArrowsTest {
                     "io.streamwright.savepoint",
                     "io.streamwright.replay",
                     "io.streamwright.runtime.deployment",
-                    "io.streamwright.runtime.request",
+                    "io.streamwright.shadow",
                     "io.streamwright.runtime.shadow")
             .should()
             .dependOnClassesThat()

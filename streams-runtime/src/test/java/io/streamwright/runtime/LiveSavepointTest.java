@@ -23,7 +23,7 @@ import io.streamwright.log.WriterOptions;
 import io.streamwright.log.simulated.Proxies;
 import io.streamwright.replay.DeadLetter.Status;
 import io.streamwright.replay.DeadLetterQueue;
-import io.streamwright.runtime.request.Requests;
+import io.streamwright.runtime.deployment.Requests;
 import io.streamwright.savepoint.RestoreOptions;
 import io.streamwright.savepoint.SavedStore;
 import io.streamwright.savepoint.Savepoint;

@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -117,6 +118,22 @@ final class SwitchTest {
     }
 
     @Test
+    void originalHoldsAnUpdateThatTheShadowHasEmitted_itIsNotLost() {
+        LongFunction<Topology> limited = limitMs -> topology(builder -> builder.<String, String>table("in")
+                .suppress(Suppressed.untilTimeLimit(Duration.ofMillis(limitMs), Suppressed.BufferConfig.unbounded()))
+                .toStream()
+                .to("out"));
+        write(0, "a", 1);
+        start(limited.apply(10));
+        start(limited.apply(0), SHADOW);
+        awaitValues("next-streamwright-shadow-out-copy", "a");
+
+        tool().run(AppHarness.LONG);
+
+        assertThat(values("out")).containsExactly("a");
+    }
+
+    @Test
     void gracePeriodDiffers_isGivenUpUnlessAccepted() {
         write(0, "a", 1);
         start(windows(0), SOON_IDLE);
@@ -141,6 +158,8 @@ final class SwitchTest {
                 .withProgress(line -> Preconditions.checkState(!line.endsWith("is retired")));
 
         assertThatThrownBy(() -> failing.run(AppHarness.LONG)).hasMessageContaining("unfinished");
+        assertThatThrownBy(() -> Savepoints.of(harness.settings(SHADOW)).create(directory.resolve("saved")))
+                .hasMessageContaining("unfinished");
         assertThatThrownBy(tool()::cancel).hasMessageContaining("cannot be cancelled");
         assertThatThrownBy(() -> ApplicationDrain.of(harness.settings(SHADOW)).resume())
                 .hasMessageContaining("unfinished");

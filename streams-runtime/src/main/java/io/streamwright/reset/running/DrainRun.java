@@ -7,7 +7,7 @@ import io.streamwright.reset.stopped.Inventory;
 import io.streamwright.reset.stopped.Preflight;
 import io.streamwright.reset.stopped.StoppedApplication;
 import io.streamwright.runtime.deployment.RecordedTopics;
-import io.streamwright.runtime.request.Requests;
+import io.streamwright.runtime.deployment.Requests;
 import io.streamwright.task.input.CommittedTime;
 import io.streamwright.task.input.Cut;
 import io.streamwright.task.input.DrainMark;

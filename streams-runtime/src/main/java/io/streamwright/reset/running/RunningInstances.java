@@ -5,7 +5,7 @@ import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.client.TopicCreation;
 import io.streamwright.reset.stopped.StoppedApplication;
 import io.streamwright.runtime.deployment.DeploymentTopic;
-import io.streamwright.runtime.request.Requests;
+import io.streamwright.runtime.deployment.Requests;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;

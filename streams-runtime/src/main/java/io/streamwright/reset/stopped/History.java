@@ -16,7 +16,7 @@ import io.streamwright.runtime.deployment.Deployment;
 import io.streamwright.runtime.deployment.DeploymentTopic;
 import io.streamwright.runtime.deployment.LedgerTopic;
 import io.streamwright.runtime.deployment.RecordedTopics;
-import io.streamwright.runtime.request.Requests;
+import io.streamwright.runtime.deployment.Requests;
 import io.streamwright.task.replay.ReplayTopic;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -18,6 +18,8 @@ import io.streamwright.loop.Pause;
 import io.streamwright.runtime.deployment.DeploymentTopic;
 import io.streamwright.runtime.deployment.LedgerTopic;
 import io.streamwright.runtime.deployment.RepairMark;
+import io.streamwright.runtime.deployment.Requests;
+import io.streamwright.runtime.deployment.Standing;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -44,6 +46,7 @@ import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.InvalidProducerEpochException;
 import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.errors.UnstableOffsetCommitException;
 import org.jspecify.annotations.Nullable;
@@ -136,6 +139,23 @@ public record StoppedApplication(String id, LogClient log) implements AutoClosea
         }
     }
 
+    /** Keeps a command from fencing a switch while the outputs are silent, and from changing the state that it has compared. */
+    public void requireNoSwitch() {
+        Standing standing;
+        try {
+            standing = Standing.of(log, id);
+        } catch (TopicAuthorizationException refused) {
+            return; // the command's own check names this ACL, with all others that are missing
+        }
+        standing.drain()
+                .flatMap(Requests.Drain::cut)
+                .filter(cut -> standing.retirement().isEmpty())
+                .ifPresent(cut -> {
+                    throw new InvalidConfigurationException("the switch to application " + cut.shadow()
+                            + " is unfinished. Wait for it, or run streamwright switch again, or with --cancel");
+                });
+    }
+
     public Optional<RepairMark> unfinished() {
         return RepairMark.find(log.topics(), id, DeploymentTopic.of(log, id));
     }
@@ -223,6 +243,7 @@ public record StoppedApplication(String id, LogClient log) implements AutoClosea
 
     /** Opens the writer of all tools, which fences a running replay and ends the transaction of a tool that was killed. */
     public TransactionalWriter openWriter() {
+        requireNoSwitch();
         return openWriter(LIMIT);
     }
 

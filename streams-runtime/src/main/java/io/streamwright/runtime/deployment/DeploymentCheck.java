@@ -17,7 +17,6 @@ import io.streamwright.log.OutputPartitioner;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.loop.Clock;
 import io.streamwright.runtime.deployment.AcceptedChanges.Kind;
-import io.streamwright.runtime.request.Standing;
 import io.streamwright.store.KeyWatch;
 import io.streamwright.store.RowEdits;
 import io.streamwright.task.fill.Fill;
@@ -280,7 +279,7 @@ public final class DeploymentCheck {
         Map<String, StoreRecord> before = recorded.stores();
         Set<String> existing = existingTopics(before);
         Standing standing = Standing.in(deploymentTopic.lastRead().records());
-        RecordedTopics written = new RoleCheck(config, standing).verify(existing, recorded, ownTopics);
+        RecordedTopics written = new RoleCheck(config, standing, topics).verify(existing, recorded, ownTopics);
         Map<String, StoreRecord> after = describeStores(existing);
         var report = new DeploymentReport(applicationId, Strictness.of(config.originals()), accepted);
         var compatibility = new StoreCompatibility(topics, applicationId, existing, layout);

@@ -1,21 +1,24 @@
 package io.streamwright.runtime.deployment;
 
+import com.google.common.collect.Sets;
 import io.streamwright.StreamsConfig;
 import io.streamwright.errors.IncompatibleDeploymentException;
-import io.streamwright.runtime.request.Standing;
+import io.streamwright.log.LogTopics;
 import io.streamwright.topology.ShadowTopics;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
 
 /** Refuses a start that does not fit the application's part in a switch: as a shadow, as its successor or as a retired original. */
-record RoleCheck(StreamsConfig config, Standing standing) {
+record RoleCheck(StreamsConfig config, Standing standing, LogTopics topics) {
     /** Returns the topics to record, given those that follow from the topology and the settings. */
     RecordedTopics verify(Set<String> existing, Deployment recorded, RecordedTopics own) {
         var names = new ShadowTopics(config.applicationId());
         standing.retirement().ifPresent(retirement -> {
             throw new IncompatibleDeploymentException(retirement.explain(names.id()));
         });
-        Set<String> readCopies =
-                recorded.topics().map(topics -> topics.readCopies(names)).orElse(Set.of());
+        Set<String> readCopies = standing.isLive() ? copiesStillRead(names, recorded, own) : Set.of();
         boolean needsSetting = !standing.isLive() || !readCopies.isEmpty();
         if (needsSetting
                 && existing.contains(names.mark())
@@ -34,5 +37,17 @@ record RoleCheck(StreamsConfig config, Standing standing) {
                             + " in place of its outputs. Remove shadow.of");
         }
         return standing.isLive() ? own.live(names) : own;
+    }
+
+    /** Returns the copies that were read before, and whose outputs the topology still reads. After a reset, only the offsets tell. */
+    private Set<String> copiesStillRead(ShadowTopics names, Deployment recorded, RecordedTopics own) {
+        Set<String> read = Sets.union(own.inputs(), own.globals());
+        return Stream.concat(
+                        recorded.topics().stream().flatMap(before -> before.readCopies(names).stream()),
+                        topics.lastCommittedOffsets(names.id()).keySet().stream()
+                                .map(TopicPartition::topic))
+                .filter(topic ->
+                        names.isCopy(topic) && (read.contains(topic) || read.contains(names.declaredName(topic))))
+                .collect(Collectors.toSet());
     }
 }

@@ -9,6 +9,8 @@ import io.streamwright.log.ReaderOptions;
 import io.streamwright.loop.Clock;
 import io.streamwright.loop.Signal;
 import io.streamwright.runtime.deployment.DeploymentTopic;
+import io.streamwright.runtime.deployment.Requests;
+import io.streamwright.runtime.deployment.Standing;
 import io.streamwright.runtime.status.LogProbe;
 import io.streamwright.runtime.status.StatusBoard;
 import io.streamwright.task.input.InputControl;

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.base.Splitter;
+import com.google.common.collect.Collections2;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Streams;
@@ -80,14 +81,28 @@ public record ShadowRecord(String original, Beginning beginning, Set<String> inp
         }
         return new ShadowRecord(
                 requireNonNull(fields.get("of")),
-                new Beginning(fields.getOrDefault("rewind", ""), Boolean.parseBoolean(fields.get("skips.input")), ends),
+                new Beginning(
+                        fields.getOrDefault("rewind", ""),
+                        Boolean.parseBoolean(fields.get("skips.input")),
+                        Boolean.parseBoolean(fields.get("has.state")),
+                        list.apply("exact"),
+                        ends),
                 list.apply("reads"),
                 list.apply("read.before"));
     }
 
     /** Returns the record that a restore leaves for the next start, with the ends that the original's outputs had at the savepoint. */
     public static ShadowRecord ofRestore(String savedId, Map<TopicPartition, Long> endOffsets) {
-        return new ShadowRecord(savedId, new Beginning(RESTORED, true, endOffsets), Set.of(), Set.of());
+        return new ShadowRecord(
+                savedId,
+                new Beginning(
+                        RESTORED,
+                        true,
+                        true,
+                        Set.copyOf(Collections2.transform(endOffsets.keySet(), TopicPartition::topic)),
+                        endOffsets),
+                Set.of(),
+                Set.of());
     }
 
     public boolean hasStarted() {
@@ -100,6 +115,8 @@ public record ShadowRecord(String original, Beginning beginning, Set<String> inp
                 "of=" + original,
                 "rewind=" + beginning.rewind,
                 "skips.input=" + beginning.skipsInput,
+                "has.state=" + beginning.hasState,
+                "exact=" + String.join(",", beginning.exactOutputs),
                 "ends="
                         + beginning.endOffsets.entrySet().stream()
                                 .map(end -> end.getKey().topic() + ":"
@@ -120,10 +137,18 @@ public record ShadowRecord(String original, Beginning beginning, Set<String> inp
      *
      * @param rewind identifies that reset or restore; empty if there was none
      * @param skipsInput whether it began behind the first input records, whose results only the original has
+     * @param hasState whether it began with a savepoint
+     * @param exactOutputs those whose ends are from the original's savepoint
      * @param endOffsets of the known outputs and the copies at that time; of an output, at the restored savepoint if that is known
      */
-    public record Beginning(String rewind, boolean skipsInput, Map<TopicPartition, Long> endOffsets) {
+    public record Beginning(
+            String rewind,
+            boolean skipsInput,
+            boolean hasState,
+            Set<String> exactOutputs,
+            Map<TopicPartition, Long> endOffsets) {
         public Beginning {
+            exactOutputs = Set.copyOf(exactOutputs);
             endOffsets = Map.copyOf(endOffsets);
         }
 

@@ -28,7 +28,7 @@ import io.streamwright.log.client.TopicCreation;
 import io.streamwright.runtime.deployment.Deployment;
 import io.streamwright.runtime.deployment.DeploymentTopic;
 import io.streamwright.runtime.deployment.RecordedTopics;
-import io.streamwright.runtime.request.Standing;
+import io.streamwright.runtime.deployment.Standing;
 import io.streamwright.task.input.InputLimits;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.ShadowTopics;
@@ -128,10 +128,7 @@ public final class ShadowStart {
         Map<TopicPartition, OffsetAndMetadata> offsets = topics.lastCommittedOffsets(names.id());
         Optional<ShadowRecord> before = ShadowRecord.read(log, names);
         String rewind = lastRewind();
-        if (before.isEmpty()
-                && rewind.isEmpty()
-                && offsets.values().stream()
-                        .anyMatch(offset -> !offset.metadata().isEmpty())) {
+        if (before.isEmpty() && rewind.isEmpty() && areOfTasks(offsets)) {
             throw refusal(
                     "it has run without that setting, and its outputs would miss all further results. Give the shadow a new application.id");
         }
@@ -223,9 +220,21 @@ public final class ShadowStart {
         }
         Map<TopicPartition, Long> ends = new HashMap<>(
                 topics.endOffsets(partitionsOf(Sets.union(outputs, Sets.filter(topics.names(), names::isCopy)))));
-        before.filter(left -> !left.hasStarted() && left.original().equals(original))
-                .ifPresent(restored -> ends.putAll(restored.beginning().endOffsets()));
-        return new ShadowRecord.Beginning(rewind, starts.values().stream().anyMatch(start -> start > 0), ends);
+        Optional<ShadowRecord.Beginning> restored = before.filter(
+                        left -> !left.hasStarted() && left.original().equals(original))
+                .map(ShadowRecord::beginning);
+        restored.ifPresent(saved -> ends.putAll(saved.endOffsets()));
+        return new ShadowRecord.Beginning(
+                rewind,
+                starts.values().stream().anyMatch(start -> start > 0),
+                areOfTasks(offsets),
+                restored.map(ShadowRecord.Beginning::exactOutputs).orElse(Set.of()),
+                ends);
+    }
+
+    /** A restore keeps the metadata that tasks have committed, and a reset does not. */
+    private static boolean areOfTasks(Map<TopicPartition, OffsetAndMetadata> all) {
+        return all.values().stream().anyMatch(offset -> !offset.metadata().isEmpty());
     }
 
     /** Returns the inputs that the shadow does not write itself. */

@@ -201,6 +201,11 @@ public final class EventTime implements TableGate.Upstream {
         clocks.cutAt(floors);
     }
 
+    /** Stops time until the next {@link #cutAt}. */
+    public void stopUntilKnown() {
+        clocks.stopUntilKnown();
+    }
+
     /** Returns whether results depend on more than the input and the {@link OperatorTime}s. */
     public boolean isUnrepeatable() {
         boolean stepsVary = hasWatermark || advancesWhenIdle || inputs.size() > 1;

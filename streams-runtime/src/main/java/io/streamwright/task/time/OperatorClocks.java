@@ -48,6 +48,7 @@ public final class OperatorClocks {
     private List<NodeTime> working = List.of();
     private boolean paused;
     private boolean isHeld;
+    private boolean mayBeCut;
     private long mark;
 
     /** The floors by store during a cut; null at other times. */
@@ -129,10 +130,20 @@ public final class OperatorClocks {
 
     void cutAt(@Nullable Map<String, Long> floors) {
         cut = floors;
+        mayBeCut = false;
     }
 
-    boolean isCut() {
+    void stopUntilKnown() {
+        mayBeCut = true;
+    }
+
+    boolean isSwitching() {
         return cut != null;
+    }
+
+    /** Returns whether time stands still for a cut, or because there may be one. */
+    boolean isCut() {
+        return cut != null || mayBeCut;
     }
 
     /** Returns the time that a cut demands of a store's operator. */

@@ -228,9 +228,15 @@ final class SharedClock implements OperatorClock {
         mayBeOverdue = true;
     }
 
+    @Override
+    public boolean isSwitching() {
+        return task.isSwitching();
+    }
+
     /** Returns the {@link OperatorTime#rule}: a hash of one time at which the earliest result changes, and of that change. */
     int rule() {
-        if (!holdsResults()) {
+        if (!holdsResults() || acceptsOld) { // a time limit has emitted all its updates
+
             return OperatorTime.NO_RESULTS;
         }
         long firstMs = earliestResult.applyAsLong(PROBE_MS);

@@ -11,7 +11,7 @@ import io.streamwright.log.simulated.Proxies;
 import io.streamwright.reset.running.CommandTime;
 import io.streamwright.runtime.SimulatedApp;
 import io.streamwright.runtime.SimulatedInstance;
-import io.streamwright.runtime.request.Requests;
+import io.streamwright.runtime.deployment.Requests;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;

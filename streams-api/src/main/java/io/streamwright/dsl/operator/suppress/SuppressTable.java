@@ -122,7 +122,9 @@ public final class SuppressTable<K, V> extends ContextualProcessor<K, Change<V>,
 
     private void emitByTime(TimeOrderedBuffer<K, V> waiting) {
         if (slowest == null) {
-            emitUpTo(waiting, clock().timeMs() - rule.waitMs);
+            emitUpTo(
+                    waiting,
+                    !rule.untilWindowCloses && clock().isSwitching() ? Long.MAX_VALUE : clock().timeMs() - rule.waitMs);
         }
     }
 

@@ -1,4 +1,4 @@
-package io.streamwright.runtime.request;
+package io.streamwright.runtime.deployment;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -11,7 +11,6 @@ import com.google.common.collect.Lists;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.TransactionalWriter;
-import io.streamwright.runtime.deployment.DeploymentTopic;
 import io.streamwright.task.input.Cut;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
@@ -150,12 +149,12 @@ public final class Requests {
         return DeploymentTopic.isEntry(entry, DRAIN);
     }
 
-    static boolean isAboutReplays(LogRecord entry) {
+    public static boolean isAboutReplays(LogRecord entry) {
         return fieldsOf(entry).equals(List.of(REPLAYS));
     }
 
     /** A command that has died leaves its last stage behind, so an old one counts as ended. */
-    static Stage stageIn(LogRecord entry, long nowMs) {
+    public static Stage stageIn(LogRecord entry, long nowMs) {
         List<String> fields = fieldsOf(entry);
         return nowMs - Long.parseLong(fields.get(1)) > ANNOUNCEMENT_MS ? Stage.ENDED : Stage.valueOf(fields.get(0));
     }

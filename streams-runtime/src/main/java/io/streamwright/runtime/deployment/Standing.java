@@ -1,10 +1,9 @@
-package io.streamwright.runtime.request;
+package io.streamwright.runtime.deployment;
 
 import com.google.common.collect.Streams;
 import io.streamwright.StreamsConfig;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogRecord;
-import io.streamwright.runtime.deployment.DeploymentTopic;
 import io.streamwright.task.input.Cut;
 import io.streamwright.topology.ShadowTopics;
 import java.util.ArrayList;
