@@ -80,7 +80,7 @@ final class FailoverTest {
         start(2);
 
         assertThat(movesTasksEarlyAfterACrash()).isFalse();
-        assertThat(app.cluster().heartbeats()).isEmpty();
+        assertThat(app.cluster().heartbeats(app.id())).isEmpty();
     }
 
     @Test
@@ -97,7 +97,7 @@ final class FailoverTest {
         app.start();
         work(5_000);
 
-        assertThat(app.cluster().heartbeats()).isEmpty();
+        assertThat(app.cluster().heartbeats(app.id())).isEmpty();
     }
 
     @Test
@@ -109,10 +109,10 @@ final class FailoverTest {
             work(3_000);
             instance.client().throttle(0);
         }
-        int heartbeats = app.cluster().heartbeats().size();
+        int heartbeats = app.cluster().heartbeats(app.id()).size();
 
         work(3_000);
-        assertThat(app.cluster().heartbeats()).hasSize(heartbeats);
+        assertThat(app.cluster().heartbeats(app.id())).hasSize(heartbeats);
         assertThat(generation()).isEqualTo(generation);
 
         app.runFor(60_000);
@@ -122,7 +122,7 @@ final class FailoverTest {
     @Test
     void onePartitionFallsSilent_topicIsLookedUpAgain() {
         start(2);
-        app.cluster().heartbeats().add(new Peers.Message(1, ByteBuffer.allocate(0)));
+        app.cluster().heartbeats(app.id()).add(new Peers.Message(1, ByteBuffer.allocate(0)));
         app.cluster().allowHeartbeats(false); // only a look-up notices that
 
         assertThat(Warnings.of(Failover.class, () -> app.runFor(65_000))).hasSize(2);
@@ -151,7 +151,7 @@ final class FailoverTest {
     void singleInstance_sendsNoHeartbeats() {
         start(1);
 
-        assertThat(app.cluster().heartbeats()).isEmpty();
+        assertThat(app.cluster().heartbeats(app.id())).isEmpty();
     }
 
     @Test

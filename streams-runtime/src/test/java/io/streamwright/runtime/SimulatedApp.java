@@ -18,7 +18,6 @@ import io.streamwright.log.LogClient;
 import io.streamwright.log.LogProvider;
 import io.streamwright.log.LogReader;
 import io.streamwright.log.LogRecord;
-import io.streamwright.log.LogTopics;
 import io.streamwright.log.MemberOptions;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TransactionalWriter;
@@ -38,7 +37,6 @@ import io.streamwright.runtime.disk.StateDirectory;
 import io.streamwright.runtime.topics.TopicSetup;
 import io.streamwright.savepoint.Savepoints;
 import io.streamwright.task.StandbyTask;
-import io.streamwright.task.Task;
 import io.streamwright.task.fill.Fills;
 import io.streamwright.task.replay.ReplayState;
 import io.streamwright.task.replay.ReplayTopic;
@@ -57,65 +55,65 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
-import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.Serdes;
 
-/**
- * Instances of an application with their cluster, on the test's thread and a manual clock. In each step of time, the
- * cluster, the workers and the committers take turns until none has anything left to do.
- */
+/** Instances of an application, which take {@link Turns} with their cluster on the test's thread and a manual clock. */
 public final class SimulatedApp implements AutoCloseable {
 
     private static final String COPIES = "copies";
-    private static final long STEP_MS = 50;
-    private static final long CALM_STEP_MS = 250;
-    private static final int MAX_ROUNDS = 100_000;
-    private static final long MAX_WAIT_MS = 120_000;
 
     private final SimulatedCluster cluster;
     private final Timeline timeline;
     private final Path directory;
-    private final SplittableRandom turns;
+    private final Turns turns;
+    private final String instancePrefix;
     private final List<SimulatedInstance> instances = new ArrayList<>();
-    private final List<Runnable> checks = new ArrayList<>();
     private final Map<TaskId, Set<TopicPartition>> changelogs = new HashMap<>();
     private final Map<TaskId, Set<String>> sinks = new HashMap<>();
 
     private SteppedMember.Application application;
-    private SimulatedInstance stepping;
     private UnaryOperator<LogClient> user = UnaryOperator.identity();
     private UnaryOperator<LogClient> ofTools = UnaryOperator.identity();
-    private boolean isInInstance;
     private boolean isDeploying;
     private Optional<FillEnd> fillEnd = Optional.empty();
     private LogClient logOfChecks;
     private List<TaskSpec> tasks = List.of();
 
-    /** When the last commit, rebalance or disturbance was seen. */
-    private long activeMs;
-
     /** Creates an empty cluster and one instance that is not started. The seed decides the order of turns and messages. */
     public SimulatedApp(Topology topology, Properties settings, Path directory, long seed) {
+        this(topology, settings, directory, new Turns(seed), "");
+    }
+
+    private SimulatedApp(Topology topology, Map<?, ?> settings, Path directory, Turns turns, String instancePrefix) {
         Properties all = new Properties();
         all.put(StreamsConfig.APPLICATION_ID_CONFIG, "app");
         all.put(StreamsConfig.BOOTSTRAP_SERVERS_CONFIG, "memory:simulation");
         all.put(StreamsConfig.DEFAULT_KEY_SERDE_CLASS_CONFIG, Serdes.StringSerde.class);
         all.put(StreamsConfig.DEFAULT_VALUE_SERDE_CLASS_CONFIG, Serdes.LongSerde.class);
         all.putAll(settings);
-        this.turns = new SplittableRandom(seed);
-        this.cluster = new SimulatedCluster(turns.nextLong());
+        this.turns = turns;
+        this.instancePrefix = instancePrefix;
+        this.cluster = turns.cluster();
         this.timeline = cluster.timeline();
         this.application = SteppedMember.Application.of(topology, new StreamsConfig(all), timeline);
         this.directory = directory;
-        cluster.beforeEachCommit(transaction -> activeMs = timeline.elapsedMs());
         addInstance();
+    }
+
+    /** Adds another application to the cluster, with one instance that is not started. It has these settings, apart from some. */
+    public SimulatedApp addApplication(String id, Topology topology, Map<String, ?> changed) {
+        Map<String, Object> settings = new HashMap<>(application.config().originals());
+        settings.put(StreamsConfig.APPLICATION_ID_CONFIG, id);
+        settings.putAll(changed);
+        return new SimulatedApp(topology, settings, directory.resolve(id), turns, id + "-");
     }
 
     public SimulatedCluster cluster() {
@@ -168,12 +166,19 @@ public final class SimulatedApp implements AutoCloseable {
                 .toList();
     }
 
+    /** Returns the group's offsets that have their marker. */
+    public Map<TopicPartition, OffsetAndMetadata> committedOffsets() {
+        return cluster.committedOffsets(id());
+    }
+
     // ---- instances
 
     /** Adds an instance that is not started. */
     public void addInstance() {
-        String name = String.valueOf((char) ('a' + instances.size()));
-        instances.add(new SimulatedInstance(name, () -> application, cluster, directory.resolve(name), this::runFor));
+        String name = instancePrefix + (char) ('a' + instances.size());
+        var instance = new SimulatedInstance(name, () -> application, cluster, directory.resolve(name), this::runFor);
+        instances.add(instance);
+        turns.add(instance);
     }
 
     public List<SimulatedInstance> instances() {
@@ -189,17 +194,17 @@ public final class SimulatedApp implements AutoCloseable {
 
     /** Returns whether the running code is that of a worker or committer, and not of a tool or audit. */
     public boolean isInInstance() {
-        return isInInstance;
+        return turns.isInInstance();
     }
 
     /** Returns whether the running code is that of the checks at a start. */
     public boolean isDeploying() {
-        return isDeploying && !isInInstance;
+        return isDeploying && !isInInstance();
     }
 
     /** Returns an object that stands for the process whose code is running. */
     public Object steppingProcess() {
-        return stepping.member();
+        return turns.stepping().member();
     }
 
     /**
@@ -281,7 +286,7 @@ public final class SimulatedApp implements AutoCloseable {
 
     /** Runs until the tasks have taken all replayed records. */
     public void awaitReplays() {
-        runUntil("no replayed record is queued", 5 * MAX_WAIT_MS, () -> !hasQueuedReplays());
+        turns.runUntil("no replayed record is queued", 5 * Turns.MAX_WAIT_MS, () -> !hasQueuedReplays());
     }
 
     public boolean hasQueuedReplays() {
@@ -297,7 +302,7 @@ public final class SimulatedApp implements AutoCloseable {
 
     private LogReader withBlockingPoll(LogReader reader) {
         return Proxies.mapping(LogReader.class, reader, "poll", (List<?> polled) -> {
-            runFor(polled.isEmpty() ? STEP_MS : 0);
+            runFor(polled.isEmpty() ? Turns.STEP_MS : 0);
             return polled;
         });
     }
@@ -324,19 +329,10 @@ public final class SimulatedApp implements AutoCloseable {
                 return Proxies.around(LogClient.class, log, (method, arguments, call) -> switch (method) {
                     case "join" -> joinAlone(log);
                     case "openReader" -> withBlockingPoll((LogReader) call.get());
-                    case "topics" -> withoutOtherGroups(log.topics());
                     default -> call.get();
                 });
             }
         };
-    }
-
-    private LogTopics withoutOtherGroups(LogTopics topics) {
-        return Proxies.around(
-                LogTopics.class,
-                topics,
-                (method, arguments, call) ->
-                        method.equals("lastCommittedOffsets") && !arguments[0].equals(id()) ? Map.of() : call.get());
     }
 
     private GroupMembership joinAlone(LogClient log) {
@@ -420,7 +416,8 @@ public final class SimulatedApp implements AutoCloseable {
 
     /** Returns the tasks whose offsets a transaction has. */
     public List<TaskSpec> tasksIn(Transaction transaction) {
-        Set<TopicPartition> inputs = transaction.offsets().keySet();
+        Set<TopicPartition> inputs =
+                transaction.hasOffsetsOf(id()) ? transaction.offsets().keySet() : Set.of();
         return tasks.stream()
                 .filter(task -> !Collections.disjoint(inputs, task.inputs().keySet()))
                 .toList();
@@ -459,91 +456,31 @@ public final class SimulatedApp implements AutoCloseable {
     }
 
     public void afterEachStep(Runnable check) {
-        checks.add(check);
+        turns.afterEachStep(check);
     }
 
     public void runFor(long durationMs) {
-        for (long endMs = elapsedMs() + durationMs; elapsedMs() < endMs; ) {
-            step();
-        }
+        turns.runFor(durationMs);
     }
 
     /** Runs until a condition holds, and fails if it does not within two minutes. */
     public void runUntil(String expectation, BooleanSupplier condition) {
-        runUntil(expectation, MAX_WAIT_MS, condition);
-    }
-
-    private void runUntil(String expectation, long maxWaitMs, BooleanSupplier condition) {
-        for (long endMs = elapsedMs() + maxWaitMs; !condition.getAsBoolean(); step()) {
-            if (elapsedMs() > endMs) {
-                throw new AssertionError("waited " + maxWaitMs + " ms until " + expectation + "; the cluster is idle: "
-                        + cluster.isIdle() + ", not steady: "
-                        + instances.stream()
-                                .filter(instance -> !instance.isSteady())
-                                .map(instance -> instance + " "
-                                        + instance.tasks().stream()
-                                                .filter(task -> !task.isStarted())
-                                                .map(Task::id)
-                                                .toList())
-                                .toList());
-            }
-        }
+        turns.runUntil(expectation, Turns.MAX_WAIT_MS, condition);
     }
 
     /** Runs until all actions and disturbances are over, and nothing has been committed for {@code quietMs}. */
     public void runUntilQuiet(long quietMs) {
-        runUntil("all actions have run", () -> timeline.nextActionMs() == Long.MAX_VALUE);
-        instances.forEach(instance -> instance.background().dropDelays());
-        activeMs = elapsedMs();
-        // With a transaction for each record, the responses of a foreign-key join can take minutes.
-        runUntil("the application stops committing", 5 * MAX_WAIT_MS, () -> {
-            if (timeline.nextActionMs() != Long.MAX_VALUE) {
-                activeMs = elapsedMs(); // such as a slow call, whose result or retry is still to come
-            }
-            return elapsedMs() >= activeMs + quietMs;
-        });
+        turns.runUntilQuiet(quietMs);
     }
 
     /** Runs until a condition holds, even if the instances have more to do at that moment. */
     public void interruptWhen(BooleanSupplier condition) {
-        while (!condition.getAsBoolean()) {
-            step(condition);
-        }
-    }
-
-    private void step() {
-        step(() -> false);
-    }
-
-    private void step(BooleanSupplier isInterrupted) {
-        boolean isCalm =
-                elapsedMs() - activeMs > 2 * CALM_STEP_MS && timeline.nextActionMs() > elapsedMs() + CALM_STEP_MS;
-        timeline.advance(isCalm ? CALM_STEP_MS : STEP_MS);
-        for (int round = 0; takeTurns() && !isInterrupted.getAsBoolean(); round++) {
-            if (round == MAX_ROUNDS) {
-                throw new AssertionError("the instances never wait");
-            }
-        }
-        if (!cluster.isIdle()
-                || !instances.stream()
-                        .allMatch(instance ->
-                                instance.isSteady() && instance.background().isIdle())) {
-            activeMs = elapsedMs();
-        }
-        checks.forEach(Runnable::run);
-        instances.forEach(SimulatedInstance::stepBackground);
+        turns.interruptWhen(condition);
     }
 
     /** Gives all threads one turn in which no time passes, and returns whether they may have more to do. */
     public boolean takeTurns() {
-        boolean worked = cluster.step();
-        for (SimulatedInstance instance : instances) {
-            stepping = instance;
-            isInInstance = true;
-            worked |= instance.step(turns);
-            isInInstance = false;
-        }
-        return worked;
+        return turns.takeTurns();
     }
 
     @Override
@@ -553,6 +490,7 @@ public final class SimulatedApp implements AutoCloseable {
                 instance.crash();
             }
             instance.loseDisk();
+            turns.remove(instance);
         }
         deleteCopies();
     }

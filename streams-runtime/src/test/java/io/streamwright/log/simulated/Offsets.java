@@ -1,5 +1,8 @@
 package io.streamwright.log.simulated;
 
+import com.google.common.collect.HashBasedTable;
+import com.google.common.collect.Table;
+import com.google.common.collect.Tables;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.simulated.Transaction.Outcome;
 import java.util.ArrayList;
@@ -11,36 +14,39 @@ import java.util.Map;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
-/** The offsets of the group. They are records in a partition, and pending until their marker is there (KIP-447). */
+/** The offsets of all groups. They are records in a partition, and pending until their marker is there (KIP-447). */
 final class Offsets {
     private static final LogRecord BLANK = new LogRecord(0, 0, null, null, LogRecord.NO_HEADERS);
 
     final Partition partition = new Partition(new TopicPartition("__consumer_offsets", 0));
 
     private final List<Pending> pending = new ArrayList<>();
-    private final Map<TopicPartition, OffsetAndMetadata> committed = new HashMap<>();
+    private final Table<String, TopicPartition, OffsetAndMetadata> committed =
+            Tables.newCustomTable(new HashMap<>(), HashMap::new);
 
     /** Where each committed offset is in the partition. The later record wins, in whichever order the markers come. */
-    private final Map<TopicPartition, Long> recordOffsets = new HashMap<>();
+    private final Table<String, TopicPartition, Long> recordOffsets = HashBasedTable.create();
 
-    void add(Transaction transaction, Map<TopicPartition, OffsetAndMetadata> offsets) {
+    void add(Transaction transaction, String groupId, Map<TopicPartition, OffsetAndMetadata> offsets) {
+        transaction.groupId = groupId;
         transaction.offsets.putAll(offsets);
-        pending.add(new Pending(partition.append(transaction, BLANK), offsets));
+        pending.add(new Pending(partition.append(transaction, BLANK), groupId, offsets));
     }
 
-    boolean areStable(Collection<TopicPartition> inputs) {
+    boolean areStable(String groupId, Collection<TopicPartition> inputs) {
         applyMarkers();
-        return pending.stream().allMatch(open -> Collections.disjoint(open.offsets.keySet(), inputs));
+        return pending.stream()
+                .allMatch(open -> !open.groupId.equals(groupId) || Collections.disjoint(open.offsets.keySet(), inputs));
     }
 
-    Map<TopicPartition, OffsetAndMetadata> committed() {
+    Map<TopicPartition, OffsetAndMetadata> committed(String groupId) {
         applyMarkers();
-        return Collections.unmodifiableMap(committed);
+        return Collections.unmodifiableMap(committed.row(groupId));
     }
 
     void removeTopic(String topic) {
         applyMarkers();
-        committed.keySet().removeIf(input -> input.topic().equals(topic));
+        committed.columnKeySet().removeIf(input -> input.topic().equals(topic));
     }
 
     private void applyMarkers() {
@@ -48,8 +54,8 @@ final class Offsets {
             if (marked.entry.marked == Outcome.COMMITTED) {
                 long recordOffset = marked.entry.record.offset();
                 marked.offsets.forEach((input, offset) -> {
-                    if (recordOffsets.merge(input, recordOffset, Math::max) == recordOffset) {
-                        committed.put(input, offset);
+                    if (recordOffsets.row(marked.groupId).merge(input, recordOffset, Math::max) == recordOffset) {
+                        committed.put(marked.groupId, input, offset);
                     }
                 });
             }
@@ -57,5 +63,5 @@ final class Offsets {
         pending.removeIf(marked -> marked.entry.marked != Outcome.UNDECIDED);
     }
 
-    private record Pending(Partition.Entry entry, Map<TopicPartition, OffsetAndMetadata> offsets) {}
+    private record Pending(Partition.Entry entry, String groupId, Map<TopicPartition, OffsetAndMetadata> offsets) {}
 }

@@ -330,7 +330,7 @@ public final class SimulatedClient implements LogClient, GroupCommitSupport {
 
     @Override
     public Set<String> instanceIds(String groupId) {
-        return cluster.group.instanceIds();
+        return cluster.group(groupId).instanceIds();
     }
 
     @Override

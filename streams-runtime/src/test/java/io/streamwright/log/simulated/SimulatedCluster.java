@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -30,7 +31,7 @@ public final class SimulatedCluster {
 
     final Offsets offsets = new Offsets();
     final Coordinator coordinator;
-    final Group group;
+    private final Map<String, Group> groups = new TreeMap<>();
 
     private final Timeline timeline = new Timeline();
     private final Network network;
@@ -39,7 +40,7 @@ public final class SimulatedCluster {
     private final Map<Predicate<TopicPartition>, Long> fetchesHeldUntilMs = new HashMap<>();
     private final Map<Request, Predicate<Transaction>> rejections = new EnumMap<>(Request.class);
 
-    private final List<Peers.Message> heartbeats = new ArrayList<>();
+    private final Map<String, List<Peers.Message>> heartbeats = new HashMap<>();
     private boolean allowsHeartbeats = true;
     private Throttle throttle = (isLastPartition, ageMs) -> true;
     private boolean letsClientsWriteMarkers = true;
@@ -50,7 +51,10 @@ public final class SimulatedCluster {
     public SimulatedCluster(long seed) {
         network = new Network(new SplittableRandom(seed));
         coordinator = new Coordinator(timeline, network);
-        group = new Group(timeline);
+    }
+
+    Group group(String id) {
+        return groups.computeIfAbsent(id, any -> new Group(timeline));
     }
 
     public Timeline timeline() {
@@ -80,7 +84,10 @@ public final class SimulatedCluster {
             worked |= client.step();
         }
         clients.removeIf(SimulatedClient::hasEnded);
-        return group.step() || worked;
+        for (Group group : groups.values()) {
+            worked |= group.step();
+        }
+        return worked;
     }
 
     /** Returns whether no request, transaction, rebalance or disturbance is under way. */
@@ -99,7 +106,8 @@ public final class SimulatedCluster {
 
     /** Returns whether all members run, have their assignment and want no other. */
     public boolean isGroupStable() {
-        return group.isStable() && clients.stream().allMatch(SimulatedClient::isCurrent);
+        return groups.values().stream().allMatch(Group::isStable)
+                && clients.stream().allMatch(SimulatedClient::isCurrent);
     }
 
     /** Returns whether the last transaction of an id is decided, but lacks markers. */
@@ -118,7 +126,7 @@ public final class SimulatedCluster {
         return topics.find(name);
     }
 
-    /** Returns the partition that holds the offsets of the group. */
+    /** Returns the partition that holds the offsets of all groups. */
     public Partition offsetsPartition() {
         return offsets.partition;
     }
@@ -138,9 +146,9 @@ public final class SimulatedCluster {
         });
     }
 
-    /** Returns the group's offsets that have their marker. */
-    public Map<TopicPartition, OffsetAndMetadata> committedOffsets() {
-        return offsets.committed();
+    /** Returns a group's offsets that have their marker. */
+    public Map<TopicPartition, OffsetAndMetadata> committedOffsets(String groupId) {
+        return offsets.committed(groupId);
     }
 
     /** Calls a listener at the last moment before the coordinator decides to commit a transaction. */
@@ -148,12 +156,12 @@ public final class SimulatedCluster {
         coordinator.beforeEachCommit(listener);
     }
 
-    /** Returns the records of the heartbeat topic, if clients may use it. */
-    public List<Peers.Message> heartbeats() {
+    /** Returns the records of a group's heartbeat topic, if clients may use it. */
+    public List<Peers.Message> heartbeats(String groupId) {
         if (!allowsHeartbeats) {
             throw new TopicAuthorizationException(Set.of("heartbeats"));
         }
-        return heartbeats;
+        return heartbeats.computeIfAbsent(groupId, any -> new ArrayList<>());
     }
 
     // ---- disturbances
@@ -191,8 +199,8 @@ public final class SimulatedCluster {
     }
 
     /** Ends the session of an instance, as its timeout would. */
-    public void expel(String instanceId) {
-        group.remove(instanceId);
+    public void expel(String groupId, String instanceId) {
+        group(groupId).remove(instanceId);
     }
 
     /** Serves no fetches of some partitions for a while. */

@@ -38,20 +38,21 @@ final class SimulatedMember implements GroupMembership {
         this.participant = participant;
     }
 
+    Group group() {
+        return cluster.group(groupId);
+    }
+
     boolean isRunning() {
         return client.isRunning() && !isClosed && !staysOut;
     }
 
     /** Returns whether the member has its assignment for the group's generation, and wants no other. */
     boolean isCurrent() {
-        return generation == cluster.group.generation() && !mustJoin();
+        return generation == group().generation() && !mustJoin();
     }
 
     private boolean mustJoin() {
-        return wantsRound
-                || participant.wantsRound()
-                || cluster.group.isRebalancing()
-                || !cluster.group.contains(joinedAs);
+        return wantsRound || participant.wantsRound() || group().isRebalancing() || !group().contains(joinedAs);
     }
 
     /** Does the work of the membership's thread, and returns whether it has changed anything. */
@@ -64,14 +65,14 @@ final class SimulatedMember implements GroupMembership {
             adopt(assignment);
             return true;
         }
-        cluster.group.heartbeat(joinedAs);
+        group().heartbeat(joinedAs);
         dueMs = nowMs + HEARTBEAT_MS;
-        if (!mustJoin() || (awaitsAssignment && cluster.group.contains(joinedAs))) {
+        if (!mustJoin() || (awaitsAssignment && group().contains(joinedAs))) {
             return false;
         }
         wantsRound = false;
         awaitsAssignment = true;
-        joinedAs = cluster.group.join(this, joinedAs, participant.introduce());
+        joinedAs = group().join(this, joinedAs, participant.introduce());
         return true;
     }
 
@@ -150,7 +151,7 @@ final class SimulatedMember implements GroupMembership {
 
     @Override
     public void confirm(int usedGeneration) {
-        if (!cluster.group.contains(memberId)) {
+        if (!group().contains(memberId)) {
             throw new MemberExpelledException(groupId, memberId);
         }
     }
@@ -158,7 +159,7 @@ final class SimulatedMember implements GroupMembership {
     @Override
     public void close() {
         if (isRunning()) {
-            cluster.group.leave(joinedAs);
+            group().leave(joinedAs);
         }
         isClosed = true;
     }

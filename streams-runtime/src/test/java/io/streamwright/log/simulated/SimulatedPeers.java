@@ -13,12 +13,13 @@ import java.util.concurrent.CompletableFuture;
 record SimulatedPeers(SimulatedCluster cluster, SimulatedClient client, SimulatedMember member) implements Peers {
     @Override
     public CompletableFuture<Boolean> exist() {
-        return CompletableFuture.completedFuture(!Set.of(client.instanceId()).containsAll(cluster.group.instanceIds()));
+        return CompletableFuture.completedFuture(
+                !Set.of(client.instanceId()).containsAll(member.group().instanceIds()));
     }
 
     @Override
     public Channel connect(TopicSpec topic) {
-        List<Message> log = cluster.heartbeats();
+        List<Message> log = cluster.heartbeats(member.groupId());
         return new Channel() {
             private int position = log.size();
 
@@ -48,10 +49,10 @@ record SimulatedPeers(SimulatedCluster cluster, SimulatedClient client, Simulate
 
     @Override
     public CompletableFuture<Boolean> remove(String instanceId, String memberId) {
-        boolean isListed = cluster.group.contains(memberId);
+        boolean isListed = member.group().contains(memberId);
         if (isListed) {
             cluster.timeline().note(client.instanceId() + " removes " + memberId);
-            cluster.group.remove(instanceId);
+            member.group().remove(instanceId);
         }
         return CompletableFuture.completedFuture(isListed);
     }

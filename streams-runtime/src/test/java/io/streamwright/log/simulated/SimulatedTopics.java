@@ -24,7 +24,7 @@ import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.errors.UnstableOffsetCommitException;
 
-/** The topics of the cluster, and the admin requests for them. All group ids stand for the cluster's one group. */
+/** The topics of the cluster, and the admin requests for them. */
 final class SimulatedTopics implements LogTopics {
     private final Offsets offsets;
     private final Map<String, TopicSpec> specs = new TreeMap<>();
@@ -184,12 +184,12 @@ final class SimulatedTopics implements LogTopics {
         return results;
     }
 
-    // ---- offsets of the group
+    // ---- offsets of groups
 
     @Override
     public Map<TopicPartition, OffsetAndMetadata> committedOffsets(String groupId, Collection<TopicPartition> names) {
         requireLeader(offsets.partition);
-        if (!offsets.areStable(names)) {
+        if (!offsets.areStable(groupId, names)) {
             throw new UnstableOffsetCommitException("a transaction is pending on the offsets of " + names);
         }
         return lastCommittedOffsets(groupId, Set.copyOf(names));
@@ -198,7 +198,7 @@ final class SimulatedTopics implements LogTopics {
     @Override
     public Map<TopicPartition, OffsetAndMetadata> lastCommittedOffsets(String groupId) {
         requireLeader(offsets.partition);
-        return new HashMap<>(Maps.filterKeys(offsets.committed(), partitions::containsKey));
+        return new HashMap<>(Maps.filterKeys(offsets.committed(groupId), partitions::containsKey));
     }
 
     private record Lookup(Partition partition, OffsetQuery query, CompletableFuture<Long> result) {

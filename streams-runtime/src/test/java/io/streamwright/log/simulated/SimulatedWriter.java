@@ -182,7 +182,9 @@ final class SimulatedWriter implements GroupCommitSupport.Writer {
                         .anyMatch(input -> cluster.find(input).isEmpty())) {
             return false;
         }
-        if (!cluster.group.contains(sent.memberId) || cluster.group.generation() != sent.generation) {
+        String groupId = sent.membership.groupId();
+        Group group = cluster.group(groupId);
+        if (!group.contains(sent.memberId) || group.generation() != sent.generation) {
             open.rejectedMs = Math.min(open.rejectedMs, nowMs());
             boolean hasRebalanced = sent.membership.generation() != sent.generation;
             if (hasRebalanced && sent.membership.memberId().equals(sent.memberId)) {
@@ -192,11 +194,11 @@ final class SimulatedWriter implements GroupCommitSupport.Writer {
             }
             return false;
         }
-        cluster.offsets.add(open.transaction, sent.offsets);
+        cluster.offsets.add(open.transaction, groupId, sent.offsets);
         unsentOffsets.putAll(sent.offsets);
         cluster.checkRejection(Request.OFFSETS, open.transaction);
         if (!unsentOffsets.equals(sent.offsets)) {
-            cluster.offsets.add(open.transaction, Map.copyOf(unsentOffsets));
+            cluster.offsets.add(open.transaction, groupId, Map.copyOf(unsentOffsets));
         }
         unsentOffsets.clear();
         return true;

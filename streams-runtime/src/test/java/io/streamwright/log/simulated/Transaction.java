@@ -18,6 +18,9 @@ public final class Transaction {
 
     Outcome outcome = Outcome.UNDECIDED;
 
+    /** Null without offsets. */
+    String groupId;
+
     /** What a coordinator has decided for a transaction, or a marker for a record. */
     public enum Outcome {
         UNDECIDED,
@@ -40,6 +43,10 @@ public final class Transaction {
 
     public Map<TopicPartition, OffsetAndMetadata> offsets() {
         return Map.copyOf(offsets);
+    }
+
+    public boolean hasOffsetsOf(String group) {
+        return group.equals(groupId);
     }
 
     @Override

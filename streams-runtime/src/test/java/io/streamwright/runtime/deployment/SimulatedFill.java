@@ -21,7 +21,8 @@ public final class SimulatedFill {
                 .map(LogRecord::value)
                 .flatMap(value -> RecordedFill.in(Map.of(RecordedFill.NAME, StoreRecord.fromBytes(value))))
                 .filter(fill -> !fill.isFinished(
-                        cluster.committedOffsets(), cluster.topics().names()))
+                        cluster.committedOffsets(applicationId),
+                        cluster.topics().names()))
                 .isPresent();
     }
 }

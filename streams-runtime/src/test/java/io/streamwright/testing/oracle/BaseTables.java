@@ -154,8 +154,7 @@ final class BaseTables {
     private boolean hasUnreadRecord(String topic, String key) {
         byte[] bytes = key.getBytes(UTF_8);
         var partition = new TopicPartition(topic, KeyPartitioner.partition(bytes, partitions));
-        long offset = app.cluster()
-                .committedOffsets()
+        long offset = app.committedOffsets()
                 .getOrDefault(partition, new OffsetAndMetadata(0))
                 .offset();
         return app.cluster().partition(partition).read(offset, Integer.MAX_VALUE).records().stream()

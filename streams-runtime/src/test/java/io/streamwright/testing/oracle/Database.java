@@ -87,8 +87,7 @@ final class Database {
      */
     Runnable backUp(SimulatedApp app) {
         String id = app.id();
-        Map<TopicPartition, OffsetAndMetadata> committed =
-                Map.copyOf(app.cluster().committedOffsets());
+        Map<TopicPartition, OffsetAndMetadata> committed = Map.copyOf(app.committedOffsets());
         Map<Table, List<Written>> backups = Maps.toMap(tables, table -> List.copyOf(table.history));
         return () -> backups.forEach((table, history) -> table.goBack(history.stream()
                 .filter(written -> app.id().equals(id)

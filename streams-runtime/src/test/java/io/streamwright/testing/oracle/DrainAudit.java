@@ -37,7 +37,7 @@ final class DrainAudit {
 
     /** Notes the offsets that the command reads. A database that forgets commits can move a sink's back at any later moment. */
     void read() {
-        lastRead = Map.copyOf(app.cluster().committedOffsets());
+        lastRead = Map.copyOf(app.committedOffsets());
     }
 
     void drained() {
@@ -59,9 +59,7 @@ final class DrainAudit {
         inputs().filter(input -> !isInternal(input)).forEach(input -> {
             if (!app.cluster()
                     .partition(input)
-                    .committed(
-                            offsetOf(input, drainedAt),
-                            offsetOf(input, app.cluster().committedOffsets()))
+                    .committed(offsetOf(input, drainedAt), offsetOf(input, app.committedOffsets()))
                     .isEmpty()) {
                 throw new Violation(HOLDS, "at " + app.elapsedMs() + " it has read " + input);
             }

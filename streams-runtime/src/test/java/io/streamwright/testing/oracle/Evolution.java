@@ -148,8 +148,7 @@ final class Evolution implements AutoCloseable {
         registry.disturb(exposure, 10_000);
         snapshots.schedule(app, 10_000);
         bases.schedule(0, 500);
-        app.runUntil(
-                "the first commit", () -> !app.cluster().committedOffsets().isEmpty() || app.elapsedMs() > QUIET_MS);
+        app.runUntil("the first commit", () -> !app.committedOffsets().isEmpty() || app.elapsedMs() > QUIET_MS);
         app.runFor(600);
     }
 

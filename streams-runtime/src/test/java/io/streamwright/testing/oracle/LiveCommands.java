@@ -181,9 +181,7 @@ final class LiveCommands {
 
     private void noteReadingOfDrain() {
         drains.read();
-        drains.unread(app.cluster().committedOffsets())
-                .findAny()
-                .ifPresent(any -> met.accept(Situation.DRAINED_REPARTITION));
+        drains.unread(app.committedOffsets()).findAny().ifPresent(any -> met.accept(Situation.DRAINED_REPARTITION));
         drains.pendingCalls().findAny().ifPresent(any -> met.accept(Situation.DRAINED_CALLS));
         if (SimulatedFill.isUnfinished(app.cluster(), app.id())) {
             met.accept(Situation.DRAINED_FILL);

@@ -50,7 +50,7 @@ final class Redeployment {
             app.runUntil(
                     "the first commit",
                     () -> workload.records().isEmpty()
-                            || !app.cluster().committedOffsets().isEmpty());
+                            || !app.committedOffsets().isEmpty());
             app.runFor(dice.pick(List.of(0, 100, 1_000, 20_000)));
             stop(app, dice.oneIn(2));
             try {

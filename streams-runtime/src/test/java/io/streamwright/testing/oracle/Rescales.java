@@ -84,7 +84,7 @@ final class Rescales {
 
     private List<String> rescaleTo(int count) throws IOException {
         // The tool cannot know an input that has no offsets, if the application has no deployment record.
-        Set<String> known = Inventory.topicsOf(app.cluster().committedOffsets().keySet());
+        Set<String> known = Inventory.topicsOf(app.committedOffsets().keySet());
         Predicate<String> isKnown = topic -> known.contains(topic) || topic.startsWith(id() + "-");
         growing().stream()
                 .filter(isKnown.negate())
@@ -156,7 +156,7 @@ final class Rescales {
     }
 
     private boolean hasReadAll() {
-        Map<TopicPartition, OffsetAndMetadata> committed = app.cluster().committedOffsets();
+        Map<TopicPartition, OffsetAndMetadata> committed = app.committedOffsets();
         return inputs().map(app.cluster()::partition)
                 .allMatch(input -> input.stableOffset() == input.endOffset()
                         && input.read(

@@ -148,9 +148,9 @@ final class SimulatedRun implements AutoCloseable {
         app.runUntil(
                 "the first commit",
                 () -> app.elapsedMs() > endMs + PROPAGATION_MS
-                        || !app.cluster().committedOffsets().isEmpty());
+                        || !app.committedOffsets().isEmpty());
         app.runFor(endMs * dice.between(0, 120) / 100);
-        if (!app.cluster().committedOffsets().isEmpty()) {
+        if (!app.committedOffsets().isEmpty()) {
             boolean crashes = dice.oneIn(2);
             note((crashes ? "crash" : "close") + " for a savepoint");
             app.stop(crashes);
@@ -285,7 +285,7 @@ final class SimulatedRun implements AutoCloseable {
 
     /** The last offset of a partition is a transaction marker. */
     private boolean hasCommitted(Map<TopicPartition, Long> ends) {
-        Map<TopicPartition, OffsetAndMetadata> committed = app.cluster().committedOffsets();
+        Map<TopicPartition, OffsetAndMetadata> committed = app.committedOffsets();
         return ends.entrySet().stream()
                 .allMatch(end -> end.getValue() == 0
                         || (committed.containsKey(end.getKey())

@@ -72,7 +72,7 @@ enum Situation {
                 SAVED_DURING_A_FILL, SimulatedFill.isUnfinished(app.cluster(), app.id()),
                 SAVED_QUEUED_REPLAYS, app.hasQueuedReplays(),
                 SAVED_HAND_OVER,
-                        app.cluster().committedOffsets().values().stream()
+                        app.committedOffsets().values().stream()
                                 .anyMatch(offset -> CommittedTime.decode(offset.metadata())
                                                 .saved()
                                                 .get(SavedTimes.HANDED_RECORDS, 0)

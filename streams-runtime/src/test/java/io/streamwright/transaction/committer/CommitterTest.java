@@ -237,7 +237,7 @@ class CommitterTest {
         runUntil(sealed(instance, 1).commit()::isDone, instance);
         run(instance);
 
-        assertThat(cluster.committedOffsets()).containsOnlyKeys(new TopicPartition("in", 1));
+        assertThat(cluster.committedOffsets("app")).containsOnlyKeys(new TopicPartition("in", 1));
     }
 
     @Test
@@ -265,7 +265,7 @@ class CommitterTest {
         long killedMs = time.elapsedMs();
 
         victim.client.close();
-        cluster.expel("instance0");
+        cluster.expel("app", "instance0");
         runUntil(this::isStable, survivor);
 
         assertThat(time.elapsedMs() - killedMs).isLessThan(TRANSACTION_TIMEOUT_MS / 2);
