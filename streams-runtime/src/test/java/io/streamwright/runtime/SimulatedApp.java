@@ -34,6 +34,7 @@ import io.streamwright.runtime.deployment.DeploymentCheck;
 import io.streamwright.runtime.deployment.FillEnd;
 import io.streamwright.runtime.deployment.RecordedIds;
 import io.streamwright.runtime.disk.StateDirectory;
+import io.streamwright.runtime.shadow.ShadowStart;
 import io.streamwright.runtime.topics.TopicSetup;
 import io.streamwright.savepoint.Savepoints;
 import io.streamwright.task.StandbyTask;
@@ -42,6 +43,7 @@ import io.streamwright.task.replay.ReplayState;
 import io.streamwright.task.replay.ReplayTopic;
 import io.streamwright.testing.TestRecord;
 import io.streamwright.topology.Blueprint;
+import io.streamwright.topology.ShadowTopics;
 import io.streamwright.topology.SinkNode;
 import io.streamwright.topology.TopologyNode;
 import java.nio.file.Path;
@@ -131,6 +133,13 @@ public final class SimulatedApp implements AutoCloseable {
         application = new SteppedMember.Application(blueprint(), new StreamsConfig(settings), timeline);
         instances.forEach(SimulatedInstance::loseDisk);
         cluster.deleteOffsets();
+    }
+
+    /** Takes a setting from tools and the next deployment. */
+    public void removeSetting(String name) {
+        Map<String, Object> settings = new HashMap<>(application.config().originals());
+        settings.remove(name);
+        application = new SteppedMember.Application(blueprint(), new StreamsConfig(settings), timeline);
     }
 
     // ---- topics
@@ -230,9 +239,14 @@ public final class SimulatedApp implements AutoCloseable {
         logOfChecks = log;
         try {
             var topics = new TopicSetup(log, false, 1);
+            Optional<ShadowStart> shadow = ShadowTopics.of(next.config())
+                    .map(any -> new ShadowStart(next.blueprint(), next.config(), log))
+                    .filter(start -> !start.isLive());
+            shadow.ifPresent(ShadowStart::createCopies);
             TaskLayout layout =
                     LayoutResolver.resolve(next.blueprint(), id(), topics, InternalTopicSettings.of(next.config()));
             var check = new DeploymentCheck(next.blueprint(), layout, next.config(), log, timeline);
+            shadow.ifPresent(start -> start.record(layout, timeline.nowMs()));
             check.verify();
             new RecordedIds(log, id())
                     .assignAround(() -> topics.createMissing(layout.internalTopics()), layout, next.config(), timeline);
@@ -392,6 +406,9 @@ public final class SimulatedApp implements AutoCloseable {
                 topics.add(fixed.topic().resolve(id()));
             }
         }
+        ShadowTopics.of(application.config())
+                .ifPresent(names ->
+                        topics.addAll(topics.stream().map(names::copyOf).toList()));
         return topics;
     }
 

@@ -44,6 +44,7 @@ public final class SimulatedInstance {
     private int disksLost;
     private long workerStalledUntilMs;
     private long committersStalledUntilMs;
+    private long requestsStalledUntilMs;
     private long blockingCallsStalledUntilMs;
     private boolean isClosing;
 
@@ -131,6 +132,7 @@ public final class SimulatedInstance {
         background.dropJobs();
         workerStalledUntilMs = 0;
         committersStalledUntilMs = 0;
+        requestsStalledUntilMs = 0;
         isClosing = false;
         SteppedMember stopped = member;
         member = null;
@@ -164,6 +166,11 @@ public final class SimulatedInstance {
         committersStalledUntilMs = cluster.timeline().elapsedMs() + durationMs;
     }
 
+    /** Lets the process learn late what commands ask of it. */
+    public void stallRequests(long durationMs) {
+        requestsStalledUntilMs = cluster.timeline().elapsedMs() + durationMs;
+    }
+
     /** Holds up blocking functions and the calls of sinks, as a server that hangs does. */
     public void stallBlockingCalls(long durationMs) {
         blockingCallsStalledUntilMs = cluster.timeline().elapsedMs() + durationMs;
@@ -190,7 +197,9 @@ public final class SimulatedInstance {
         }
         long nowMs = cluster.timeline().elapsedMs();
         member.stepFailover();
-        member.stepRequests();
+        if (nowMs >= requestsStalledUntilMs) {
+            member.stepRequests();
+        }
         boolean worked = nowMs >= committersStalledUntilMs && (random.nextInt(8) == 0 || member.stepCommitters());
         if (nowMs >= blockingCallsStalledUntilMs && !blockingCalls.isEmpty()) {
             blockingCalls.remove().run();
@@ -237,6 +246,7 @@ public final class SimulatedInstance {
                 && !isClosing
                 && member.hasStartedWorker()
                 && blockingCalls.isEmpty()
+                && cluster.timeline().elapsedMs() >= requestsStalledUntilMs
                 && cluster.timeline().elapsedMs() >= Math.max(workerStalledUntilMs, committersStalledUntilMs)
                 && tasks().stream().allMatch(Task::isStarted);
     }

@@ -15,11 +15,14 @@ import io.streamwright.loop.Jitter;
 import io.streamwright.metrics.AppMetrics;
 import io.streamwright.runtime.deployment.DeploymentTopic;
 import io.streamwright.runtime.deployment.LedgerTopic;
+import io.streamwright.runtime.deployment.Standing;
 import io.streamwright.runtime.group.LayoutTracker;
 import io.streamwright.runtime.group.RebalanceParticipant;
 import io.streamwright.runtime.query.LocalTasks;
 import io.streamwright.runtime.reading.Supervisor;
 import io.streamwright.runtime.request.RequestFeed;
+import io.streamwright.runtime.shadow.ShadowStart;
+import io.streamwright.runtime.shadow.ShadowTopology;
 import io.streamwright.runtime.standby.StandbySupport;
 import io.streamwright.runtime.standby.Standbys;
 import io.streamwright.runtime.status.ErrorTimeline;
@@ -34,6 +37,7 @@ import io.streamwright.task.fill.Fills;
 import io.streamwright.task.graph.SharedWork;
 import io.streamwright.task.replay.ReplayFeed;
 import io.streamwright.topology.Blueprint;
+import io.streamwright.topology.ShadowTopics;
 import io.streamwright.transaction.ErrorListener;
 import io.streamwright.transaction.ErrorRules;
 import io.streamwright.transaction.committer.SteppedLoops;
@@ -118,6 +122,15 @@ final class SteppedMember implements AutoCloseable {
         worker = Iterables.getOnlyElement(workers.takeWaiting());
         globals = engine.globalLoop();
         replays = engine.replays();
+        if (ShadowTopics.of(config).isPresent()
+                && !Standing.in(commands.readAtStart().records()).isLive()) {
+            new ShadowStart(app.blueprint(), config, log)
+                    .limits(layout::current, limits -> {
+                        services.board().control().limitShadow(limits);
+                        workers.wakeup();
+                    })
+                    .start(requestLoop, services.board().control()::isLive);
+        }
         requests = new RequestFeed(
                 commands.log(), id, engine.repartitionTopics(), services.board(), services.clock(), workers::wakeup);
         requests.start(commands.readAtStart(), requestLoop);
@@ -228,7 +241,10 @@ final class SteppedMember implements AutoCloseable {
         }
 
         static Application of(Topology topology, StreamsConfig config, Clock clock) {
-            return new Application(topology.blueprint(config), topology.settings(config), clock);
+            return new Application(
+                    ShadowTopology.of(topology.blueprint(config), topology.settings(config)),
+                    topology.settings(config),
+                    clock);
         }
 
         /** Returns services that draw no random numbers. */

@@ -108,9 +108,19 @@ final class BatchOracleTest {
     @Tag("slow")
     @LongRuns.Only
     void liveCommands_meetEverySituation(@TempDir(factory = InMemoryTempDir.class) Path directory) throws IOException {
-        Set<Situation> missing = EnumSet.allOf(Situation.class);
+        requireSituations(EnumSet.complementOf(Situation.ofSwitches()), Feature.LIVE_COMMANDS, directory);
+    }
+
+    @Test
+    @Tag("slow")
+    @LongRuns.Only
+    void switches_meetEverySituation(@TempDir(factory = InMemoryTempDir.class) Path directory) throws IOException {
+        requireSituations(Situation.ofSwitches(), Feature.SWITCH, directory);
+    }
+
+    private static void requireSituations(Set<Situation> missing, Feature scenario, Path directory) throws IOException {
         for (long seed = 0; seed < 300 && !missing.isEmpty(); seed++) {
-            var choices = new Choices(seed, Feature.parse("all,LIVE_COMMANDS"), any -> true);
+            var choices = new Choices(seed, Feature.parse("all," + scenario), any -> true);
             assertThat(Trial.run(choices, directory, UnaryOperator.identity(), missing::remove))
                     .isEmpty();
         }
@@ -127,6 +137,19 @@ final class BatchOracleTest {
     void seedThatFoundAnErrorInAHistory_passes(long seed, @TempDir(factory = InMemoryTempDir.class) Path directory)
             throws IOException {
         check(seed, ",HISTORY", directory);
+    }
+
+    static LongStream seedsOfSwitches() {
+        return QuickShare.seeds(3, 1_000);
+    }
+
+    @ParameterizedTest(name = "seed={0}")
+    @Tag("slow")
+    @MethodSource("seedsOfSwitches")
+    @KafkaNames.OddSeeds
+    void switchToAShadow_endsWithTheBatchResults(long seed, @TempDir(factory = InMemoryTempDir.class) Path directory)
+            throws IOException {
+        check(seed, ",SWITCH", directory);
     }
 
     static LongStream seedsOfEvolutions() {

@@ -51,7 +51,8 @@ final class Bystanders {
         return choices.has(Feature.OUTAGES)
                 || choices.has(Feature.FAILOVER)
                 || choices.has(Feature.SHARED_CLUSTER)
-                || choices.has(Feature.LIVE_COMMANDS);
+                || choices.has(Feature.LIVE_COMMANDS)
+                || (choices.has(Feature.SWITCH) && SwitchedRun.startsFromSavepoint(choices));
     }
 
     static void addTo(StreamsBuilder builder) {

@@ -18,7 +18,9 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
@@ -47,6 +49,8 @@ final class CommandProcess {
     private final boolean losesTombstones;
 
     private Runnable onStableOffsets = () -> {};
+    private Predicate<String> exposes = request -> true;
+    private boolean isExposed;
     private int messagesBeforeFault;
     private boolean isKilled;
 
@@ -75,6 +79,12 @@ final class CommandProcess {
     /** Calls a listener at each moment at which the brokers give the command the group's stable offsets. */
     void onStableOffsets(Runnable listener) {
         onStableOffsets = listener;
+    }
+
+    /** Puts the fault within a few messages from the moment at which a condition holds, or from the next commit after it. */
+    void spareUntil(BooleanSupplier condition, boolean awaitsCommit) {
+        exposes = request -> (request.equals("commit") || !awaitsCommit) && condition.getAsBoolean();
+        messagesBeforeFault = dice.between(0, awaitsCommit ? 6 : 20);
     }
 
     CommandTime time() {
@@ -171,6 +181,7 @@ final class CommandProcess {
         if (isKilled && !method.equals("close")) {
             throw new KilledException();
         }
+        isExposed = isExposed || exposes.test(method);
         if (LOCAL_CALLS.contains(method)) {
             return request.get();
         }
@@ -200,7 +211,7 @@ final class CommandProcess {
 
     private void meetFate() {
         boolean isPaused = app.instances().stream().anyMatch(SimulatedInstance::isPausedByCommand);
-        if ((isPaused || !waitsForAPause()) && messagesBeforeFault-- == 0) {
+        if (isExposed && (isPaused || !waitsForAPause()) && messagesBeforeFault-- == 0) {
             switch (fate) {
                 case UNHARMED -> {}
                 case LOSES_A_MESSAGE -> throw new TimeoutException("a message of the command is lost");

@@ -14,6 +14,7 @@ import io.streamwright.log.simulated.SimulatedCluster;
 import io.streamwright.runtime.SimulatedApp;
 import io.streamwright.runtime.SimulatedInstance;
 import io.streamwright.task.Task;
+import io.streamwright.topology.ShadowTopics;
 import java.util.List;
 import java.util.Locale;
 import java.util.Properties;
@@ -301,14 +302,17 @@ final class Disturbances {
 
     /** A real start repeats its lookups in the application's own topics, so this one waits for them. */
     private void start(SimulatedInstance instance) {
-        if (cluster.partitions().stream()
-                .anyMatch(
-                        partition -> partition.name().topic().contains("-streamwright-") && !partition.isWritable())) {
+        if (cluster.partitions().stream().anyMatch(partition -> isReadAtStart(partition) && !partition.isWritable())) {
             after(250, () -> start(instance));
         } else if (!instance.isUp()) {
             note(instance + " starts");
             instance.start();
         }
+    }
+
+    private boolean isReadAtStart(Partition partition) {
+        return partition.name().topic().contains("-streamwright-")
+                || (partition == cluster.offsetsPartition() && app.setting(StreamsConfig.SHADOW_OF_CONFIG) != null);
     }
 
     private void restart(SimulatedInstance instance, Dice dice) {
@@ -460,10 +464,11 @@ final class Disturbances {
     private void holdFetches(int number, long durationMs) {
         note("partitions " + number + " cannot be fetched for " + durationMs + " ms");
         exposure.ofDelay(durationMs);
-        // Reading the deployment topic blocks, so no time would pass.
+        // Reading the deployment topic or a shadow's mark blocks, so no time would pass.
         cluster.holdFetches(
                 partition -> partition.partition() == number
-                        && !partition.topic().endsWith(Subscription.DEPLOYMENT_TOPIC_SUFFIX),
+                        && !partition.topic().endsWith(Subscription.DEPLOYMENT_TOPIC_SUFFIX)
+                        && !partition.topic().equals(new ShadowTopics(SwitchedRun.SHADOW_ID).mark()),
                 durationMs);
     }
 

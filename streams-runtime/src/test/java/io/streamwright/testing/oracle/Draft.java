@@ -7,6 +7,7 @@ import io.streamwright.testing.oracle.Lineage.Trait;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
 
@@ -31,11 +32,15 @@ final class Draft {
     private boolean needsIdleTime;
 
     Draft(Choices choices, Workload workload, Service service) {
+        this(choices, workload, service, failures -> new Registry(choices, failures));
+    }
+
+    Draft(Choices choices, Workload workload, Service service, Function<FailingRecords, Registry> registry) {
         this.service = service;
         this.choices = choices;
         this.workload = workload;
         this.failures = new FailingRecords(choices);
-        this.registry = new Registry(choices, failures);
+        this.registry = registry.apply(failures);
     }
 
     /** Adds the operators of one step, unless it is omitted. */

@@ -113,6 +113,8 @@ enum Feature {
     EVOLUTION(1),
     /** Instead of all other runs, a topology or an evolution meets {@link LiveCommands}. It is not among {@code all}. */
     LIVE_COMMANDS(1),
+    /** Instead of all other runs, the topology has a {@link SwitchedRun}. It is not among {@code all}. */
+    SWITCH(1),
 
     // ---- parts of an evolution
 
@@ -148,7 +150,8 @@ enum Feature {
         for (String item : Splitter.on(',').omitEmptyStrings().split(list)) {
             switch (item) {
                 case "all" ->
-                    features.addAll(EnumSet.complementOf(EnumSet.of(RESCALE, HISTORY, EVOLUTION, LIVE_COMMANDS)));
+                    features.addAll(
+                            EnumSet.complementOf(EnumSet.of(RESCALE, HISTORY, EVOLUTION, LIVE_COMMANDS, SWITCH)));
                 default -> {
                     if (item.startsWith("-")) {
                         features.remove(valueOf(item.substring(1)));

@@ -2,6 +2,7 @@ package io.streamwright.testing.oracle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Iterables;
 import io.streamwright.drain.ApplicationDrain;
 import io.streamwright.drain.DrainException;
 import io.streamwright.drain.SimulatedDrain;
@@ -114,8 +115,9 @@ final class LiveCommands {
         }
     }
 
-    void save(Dice dice, Surroundings surroundings) {
+    Savepoint save(Dice dice, Surroundings surroundings) {
         save(dice, surroundings, bystanders::awaitResult);
+        return Savepoint.open(Iterables.getLast(savepoints.keySet()));
     }
 
     private void save(Dice dice, Surroundings surroundings, Runnable afterFailure) {

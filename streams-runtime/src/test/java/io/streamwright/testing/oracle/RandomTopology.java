@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -46,19 +47,30 @@ final class RandomTopology {
     /** Null without a history. */
     private Accounts accounts;
 
+    /** Null unless a switch corrects tables. */
+    private MendedSums sums;
+
     RandomTopology(Choices choices) {
+        this(choices, failures -> new Registry(choices, failures), false);
+    }
+
+    private RandomTopology(Choices choices, Function<FailingRecords, Registry> registry, boolean isMended) {
         this.choices = choices;
         sources = Stream.concat(Workload.STREAMS.stream(), Workload.TABLES.stream())
                 .filter(topic -> topic.equals(Workload.STREAMS.get(0)) || choices.takes(topic))
                 .toList();
         workload = Workload.draw(choices, sources);
-        draft = new Draft(choices, workload, new Service());
+        draft = new Draft(choices, workload, new Service(), registry);
         streams = new RandomStreams(draft);
         tables = new RandomTables(
                 draft,
                 streams,
                 WindowShape.draw(choices.dice("windows"), draft.registry().before(UserCode.sums())));
         generate();
+        if (choices.has(Feature.SWITCH) && choices.dice("corrects").oneIn(2)) {
+            boolean hasBug = !isMended && !SwitchedRun.startsFromSavepoint(choices);
+            draft.step("mend", () -> sums = new MendedSums(draft, streams.pickRecent(), hasBug));
+        }
         if (choices.has(Feature.HISTORY)) {
             draft.always("accounts", () -> accounts = new Accounts(draft, settings));
         }
@@ -219,6 +231,15 @@ final class RandomTopology {
 
     Accounts accounts() {
         return accounts;
+    }
+
+    /** Returns the next version, whose {@link #sums} have no bug. It has the same registry, and a service of its own. */
+    RandomTopology mended() {
+        return new RandomTopology(choices, any -> registry(), true);
+    }
+
+    Optional<MendedSums> sums() {
+        return Optional.ofNullable(sums);
     }
 
     Database database() {

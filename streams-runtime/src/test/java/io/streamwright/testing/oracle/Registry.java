@@ -134,8 +134,8 @@ final class Registry {
 
         /** A schema has the same id under each application id. */
         private static String subjectOf(String topic) {
-            return topic.startsWith(LiveCommands.OTHER_ID)
-                    ? "app" + topic.substring(LiveCommands.OTHER_ID.length())
+            return topic.startsWith(LiveCommands.OTHER_ID) || topic.startsWith(SwitchedRun.SHADOW_ID)
+                    ? "app" + topic.substring(topic.indexOf('-'))
                     : topic;
         }
 

@@ -14,7 +14,6 @@ import io.streamwright.testing.TestRecord;
 import io.streamwright.testing.oracle.Batch.Event;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,6 +24,7 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -61,9 +61,12 @@ final class SimulatedRun implements AutoCloseable {
 
     private Workload workload;
 
-    /** While the producers are stopped, the records that they will write next; otherwise null. */
-    private List<Workload.Input> heldBack;
+    private boolean areProducersStopped;
 
+    /** The number of records that wait for {@link #releaseInput}. */
+    private int reserved;
+
+    private int due;
     private int written;
     private int heartbeats;
     private int ticks;
@@ -80,7 +83,8 @@ final class SimulatedRun implements AutoCloseable {
         idleMs = dice.pick(generated.needsLiveSources() ? whileLive : List.of(0, 1_000));
         boolean hasManySteps = choices.has(Feature.FLOOD)
                 || choices.has(Feature.SERVICE_CALLS)
-                || (choices.has(Feature.LIVE_COMMANDS) && generated.needsLiveSources());
+                || ((choices.has(Feature.LIVE_COMMANDS) || choices.has(Feature.SWITCH))
+                        && generated.needsLiveSources());
         int commitMs = Math.max(hasManySteps ? 20 : 0, dice.pick(List.of(0, 20, 100, 100, 300)));
         Properties settings = Disturbances.settings(choices);
         settings.put(StreamsConfig.WATERMARK_IDLE_MS_CONFIG, String.valueOf(idleMs));
@@ -129,6 +133,46 @@ final class SimulatedRun implements AutoCloseable {
     void disturbServers(long endMs) {
         generated.registry().disturb(exposure, endMs);
         generated.database().disturb(choices, app, exposure, endMs);
+    }
+
+    Disturbances disturbances() {
+        return disturbances;
+    }
+
+    Bystanders bystanders() {
+        return bystanders;
+    }
+
+    /** Returns the faults of another application on the cluster, for which any task may have to wait. */
+    Disturbances disturbancesOf(SimulatedApp other) {
+        exposure.ofDelay(Integer.MAX_VALUE);
+        return new Disturbances(choices, other, exposure, bystanders, idleMs);
+    }
+
+    /** Repeats a start or a command for as long as it meets an unavailable partition. */
+    void repeatDuringOutages(Runnable action) {
+        while (true) {
+            app.runUntil("all partitions are available", app.cluster()::isAvailable);
+            try {
+                action.run();
+                return;
+            } catch (KafkaException failure) {
+                if (app.cluster().isAvailable()) {
+                    throw failure;
+                }
+                note(failure);
+            }
+        }
+    }
+
+    /** Keeps the last records of the workload until {@link #releaseInput}. Heartbeats go on. */
+    void reserveInput(int records) {
+        reserved = records;
+    }
+
+    void releaseInput() {
+        reserved = 0;
+        writeDueRecords();
     }
 
     LiveCommands liveCommands(Path directory, Consumer<Situation> met) {
@@ -198,15 +242,14 @@ final class SimulatedRun implements AutoCloseable {
 
     void stopProducers() {
         app.runUntil("the first record", () -> written > 0 || workload.records().isEmpty());
-        heldBack = new ArrayList<>();
+        areProducersStopped = true;
         writeToAllSources(topic -> written > 0 ? List.of() : workload.heartbeats(0, topic, 0));
     }
 
     void startProducers(int partitions) {
         workload = workload.withPartitions(partitions);
-        List<Workload.Input> next = heldBack;
-        heldBack = null;
-        next.forEach(this::write);
+        areProducersStopped = false;
+        writeDueRecords();
     }
 
     SimulatedApp app() {
@@ -228,11 +271,15 @@ final class SimulatedRun implements AutoCloseable {
     }
 
     void awaitCommit() {
+        awaitCommit(app);
+    }
+
+    void awaitCommit(SimulatedApp reader) {
         Map<TopicPartition, Long> ends = app.cluster().partitions().stream()
                 .filter(partition ->
                         generated.sources().contains(partition.name().topic()))
                 .collect(Collectors.toMap(Partition::name, Partition::endOffset));
-        app.runUntil("the input is committed", () -> hasCommitted(ends));
+        app.runUntil("the input is committed", () -> hasCommitted(reader, ends));
     }
 
     /** Writes the backlog and schedules the other records. Returns when the input ends. */
@@ -242,30 +289,34 @@ final class SimulatedRun implements AutoCloseable {
         long timeMs = 0;
         for (Workload.Input input : workload.records()) {
             Dice ofRecord = choices.dice(input.step());
-            if (written < backlog) {
-                write(input);
+            if (due < backlog) {
+                writeNext();
             } else {
                 timeMs += ofRecord.oneIn(12) ? 1_500 : ofRecord.pick(List.of(0, 0, 100, 300));
-                app.at(timeMs, () -> write(input));
+                app.at(timeMs, this::writeNext);
             }
         }
         return Math.max(timeMs + 1, generated.needsLiveSources() ? MIN_IDLE_TIMES * idleMs : 500);
     }
 
-    private void write(Workload.Input input) {
-        if (heldBack != null) {
-            heldBack.add(input);
-            return;
+    private void writeNext() {
+        due++;
+        writeDueRecords();
+    }
+
+    private void writeDueRecords() {
+        while (!areProducersStopped
+                && written < Math.min(due, workload.records().size() - reserved)) {
+            Workload.Input input = workload.records().get(written++);
+            note(input);
+            app.write(List.of(input.toRecord()));
         }
-        note(input);
-        app.write(List.of(input.toRecord()));
-        written++;
     }
 
     private void writeHeartbeats() {
         if (ticks == 0) {
             heartbeats++;
-            if (heldBack == null) {
+            if (!areProducersStopped) {
                 writeToAllSources(topic -> workload.heartbeats(heartbeats, topic, written));
             }
             app.at(app.elapsedMs() + idleMs * 3 / 8, this::writeHeartbeats);
@@ -284,7 +335,7 @@ final class SimulatedRun implements AutoCloseable {
     }
 
     /** The last offset of a partition is a transaction marker. */
-    private boolean hasCommitted(Map<TopicPartition, Long> ends) {
+    private static boolean hasCommitted(SimulatedApp app, Map<TopicPartition, Long> ends) {
         Map<TopicPartition, OffsetAndMetadata> committed = app.committedOffsets();
         return ends.entrySet().stream()
                 .allMatch(end -> end.getValue() == 0
@@ -302,13 +353,17 @@ final class SimulatedRun implements AutoCloseable {
 
     /** Writes ticks to one partition of each topic, or to all, and settles. */
     void closeWindows(boolean inOnePartition) {
+        writeTicks(inOnePartition);
+        settle();
+    }
+
+    void writeTicks(boolean inOnePartition) {
         int partition = choices.dice("ticks").between(0, workload.partitions() - 1);
         note(inOnePartition ? "ticks in partition " + partition : "ticks");
         for (int count = generated.ticksToClose(); count > 0; count--) {
             List<Event> all = workload.ticks(++ticks);
             writeToAllSources(topic -> inOnePartition ? List.of(all.get(partition)) : all);
         }
-        settle();
     }
 
     /** Makes the checks that need a run to have settled. */
@@ -350,6 +405,10 @@ final class SimulatedRun implements AutoCloseable {
 
     /** Returns the operators that have dropped a record as late. */
     List<String> lateDrops() {
+        return lateDrops(app);
+    }
+
+    static List<String> lateDrops(SimulatedApp app) {
         return app.instances().stream()
                 .flatMap(instance -> instance.metrics().keySet().stream())
                 .filter(name -> name.name().equals("operator-drops-total")

@@ -14,7 +14,7 @@ import java.util.EnumSet;
 import java.util.Map;
 import java.util.Set;
 
-/** Something that {@link LiveCommands} must meet in some seeds, or their checks would say nothing about it. */
+/** Something that {@link LiveCommands} or {@link SwitchAttempts} must meet in some seeds, or their checks would say nothing about it. */
 enum Situation {
     SAVED,
     SAVED_IN_A_PAUSE,
@@ -41,7 +41,21 @@ enum Situation {
     DRAINED_CALLS,
     DRAINED_FILL,
     /** A record waited for the order of the inputs, so the drain gave them ends. */
-    DRAINED_UP_TO_ENDS;
+    DRAINED_UP_TO_ENDS,
+    SWITCH_LEFT_UNCUT,
+    SWITCH_LEFT_ORIGINAL_CUT,
+    SWITCH_LEFT_BOTH_CUT,
+    SWITCH_LEFT_RETIRED,
+    SWITCH_LEFT_LIVE,
+    SWITCH_LEFT_FINISHED,
+    SWITCH_CANCELLED,
+    SWITCH_CANCELLED_TOO_LATE,
+    SWITCH_RAISED_THE_ORIGINAL,
+    SWITCH_RAISED_THE_SHADOW;
+
+    static EnumSet<Situation> ofSwitches() {
+        return EnumSet.range(SWITCH_LEFT_UNCUT, SWITCH_RAISED_THE_SHADOW);
+    }
 
     static Set<Situation> in(Savepoint savepoint) {
         Set<Situation> found = EnumSet.of(SAVED);

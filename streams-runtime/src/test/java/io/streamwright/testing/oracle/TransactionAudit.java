@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -29,14 +30,26 @@ final class TransactionAudit {
     static final String WATERMARKS = "committed watermarks never go back";
 
     private final SimulatedApp app;
+    private final Predicate<Transaction> isOfTasks;
     private final Map<TopicPartition, Long> offsets = new HashMap<>();
     private final Map<String, Long> watermarks = new HashMap<>();
     private boolean hasEnded;
 
     TransactionAudit(SimulatedApp app) {
+        this(app, transaction -> !isOfReplay(transaction));
+    }
+
+    private TransactionAudit(SimulatedApp app, Predicate<Transaction> isOfTasks) {
+        this.isOfTasks = isOfTasks;
+        app.committedOffsets().forEach((input, offset) -> offsets.put(input, offset.offset()));
         this.app = app;
         app.cluster().beforeEachCommit(this::check);
         app.afterEachStep(this::checkMarkers);
+    }
+
+    /** Begins to check one of several applications on a cluster. */
+    static TransactionAudit ofGroup(SimulatedApp app) {
+        return new TransactionAudit(app, transaction -> transaction.hasOffsetsOf(app.id()));
     }
 
     /** A replay belongs to no task. It appends to the history, and then queues its records. */
@@ -48,7 +61,7 @@ final class TransactionAudit {
     }
 
     private void check(Transaction transaction) {
-        if (hasEnded || isOfReplay(transaction)) {
+        if (hasEnded || !isOfTasks.test(transaction)) {
             return;
         }
         List<TaskSpec> tasks = app.tasksIn(transaction);

@@ -119,6 +119,10 @@ final class Trial {
             checkLiveCommands();
             return;
         }
+        if (choices.has(Feature.SWITCH)) {
+            checkSwitch();
+            return;
+        }
         if (choices.has(Feature.EVOLUTION)) {
             checkEvolution();
             return;
@@ -242,7 +246,7 @@ final class Trial {
         }
     }
 
-    /** A restore needs all inputs, so none is deleted. Most seeds save time by having few operators of each kind. */
+    /** A restore needs all inputs, so none is deleted. */
     private void checkLiveCommands() throws IOException {
         property = "savepoints and drains change no result";
         Choices others = choices.without(Set.of(Feature.DELETED_TOPIC, Feature.FLOOD));
@@ -254,15 +258,7 @@ final class Trial {
                     evolution.checkCommands(savepoints, met);
                 }
             } else {
-                if (!choices.dice("operators").oneIn(20)) {
-                    Set<Feature> costly = Set.of(Feature.SKEW, Feature.WRONG_CLOCK, Feature.SNAPSHOTS);
-                    others = others.without(Sets.filter(
-                                    costly,
-                                    feature -> !choices.dice("keep " + feature).oneIn(3)))
-                            .withoutSteps(step -> step.matches("(s|a|p|fa|timer)[1-9]|t[3-9]")
-                                    || (step.matches("join|nested|finals|global|shift|early|expire|gated|s0")
-                                            && choices.dice("omit " + step).oneIn(2)));
-                }
+                others = mostlySmall(others);
                 generated = new RandomTopology(others);
                 try (var run = new SimulatedRun(others, generated, directory.resolve("runtime"), history)) {
                     run.app().wrapTools(defect);
@@ -270,6 +266,38 @@ final class Trial {
                             .check(choices.dice("commanded"));
                 }
             }
+        } finally {
+            MoreFiles.deleteRecursively(savepoints, RecursiveDeleteOption.ALLOW_INSECURE);
+        }
+    }
+
+    /** Most seeds save time by having few operators of each kind. */
+    private Choices mostlySmall(Choices all) {
+        if (choices.dice("operators").oneIn(20)) {
+            return all;
+        }
+        Set<Feature> costly = Set.of(Feature.SKEW, Feature.WRONG_CLOCK, Feature.SNAPSHOTS);
+        return all.without(Sets.filter(
+                        costly, feature -> !choices.dice("keep " + feature).oneIn(3)))
+                .withoutSteps(step -> step.matches("(s|a|p|fa|timer)[1-9]|t[3-9]")
+                        || (step.matches("join|nested|finals|global|shift|early|expire|gated|s0")
+                                && choices.dice("omit " + step).oneIn(2)));
+    }
+
+    /** A switch refuses database sinks. Two applications cost twice, so most seeds also lack some inputs and long faults. */
+    private void checkSwitch() throws IOException {
+        property = SwitchedRun.RESULTS;
+        Choices others = mostlySmall(choices.without(Set.of(Feature.DELETED_TOPIC, Feature.FLOOD, Feature.SINKS)));
+        if (!choices.dice("operators").oneIn(20)) {
+            others = others.withoutSteps(step -> step.matches(
+                            "stream1|table[01]|t[12]|called|.*@|outage1|SHARED_CLUSTER|OUTAGES|FAILOVER|ZOMBIES|gated-total")
+                    && !choices.dice("keep " + step).oneIn(3));
+        }
+        generated = new RandomTopology(others);
+        Path savepoints = Files.createDirectories(directory.resolve("savepoints"));
+        try (var run = new SimulatedRun(others, generated, directory.resolve("runtime"), history);
+                var switched = new SwitchedRun(others, generated, run, met)) {
+            switched.check(savepoints);
         } finally {
             MoreFiles.deleteRecursively(savepoints, RecursiveDeleteOption.ALLOW_INSECURE);
         }

@@ -1,0 +1,179 @@
+package io.streamwright.testing.oracle;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.base.Throwables;
+import io.streamwright.log.simulated.Partition;
+import io.streamwright.runtime.SimulatedApp;
+import io.streamwright.runtime.SimulatedInstance;
+import io.streamwright.runtime.Violation;
+import io.streamwright.runtime.deployment.DeploymentTopic;
+import io.streamwright.runtime.deployment.Standing;
+import io.streamwright.shadow.ShadowSwitch;
+import io.streamwright.shadow.SimulatedSwitch;
+import io.streamwright.shadow.SwitchException;
+import io.streamwright.testing.oracle.CommandProcess.Fate;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.ApiException;
+
+/** Runs the command of a switch until it has succeeded. The first attempts are killed or lose a message, and some are then cancelled. */
+final class SwitchAttempts {
+    static final String SUCCEEDS = "a switch fails only for a fault, and succeeds once faults stop";
+
+    /** Outlasts all disturbances. */
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+    private static final int MAX_UNHARMED_ATTEMPTS = 3;
+
+    private final SimulatedApp original;
+    private final SimulatedApp shadow;
+    private final SwitchAudit audit;
+    private final Set<String> tables;
+    private final Consumer<Situation> met;
+
+    /** How far the histories of both applications say that the switch has come. */
+    enum Stage {
+        UNCUT,
+        ORIGINAL_CUT,
+        BOTH_CUT,
+        RETIRED,
+        LIVE,
+        FINISHED
+    }
+
+    SwitchAttempts(
+            SimulatedApp original,
+            SimulatedApp shadow,
+            SwitchAudit audit,
+            Set<String> tables,
+            Consumer<Situation> met) {
+        this.original = original;
+        this.shadow = shadow;
+        this.audit = audit;
+        this.tables = tables;
+        this.met = met;
+    }
+
+    boolean hasReached(Stage wanted) {
+        return stage().compareTo(wanted) >= 0;
+    }
+
+    private Stage stage() {
+        Standing ofOriginal = standingOf(original);
+        Standing own = standingOf(shadow);
+        if (own.isLive()) {
+            return own.drain().isPresent() ? Stage.LIVE : Stage.FINISHED;
+        }
+        if (ofOriginal.retirement().isPresent()) {
+            return Stage.RETIRED;
+        }
+        return own.drain().isPresent()
+                ? Stage.BOTH_CUT
+                : ofOriginal.drain().isPresent() ? Stage.ORIGINAL_CUT : Stage.UNCUT;
+    }
+
+    private static Standing standingOf(SimulatedApp app) {
+        if (app.cluster().topics().describe(DeploymentTopic.nameFor(app.id())).isEmpty()) {
+            return Standing.in(List.of());
+        }
+        Partition history = app.cluster().partition(DeploymentTopic.partitionOf(app.id()));
+        return Standing.in(history.committed(0, history.endOffset()));
+    }
+
+    /** Makes an attempt that meets its fault in a random stage, or around the commit that ends it. */
+    void interrupt(Dice dice) {
+        Fate fate = dice.oneIn(4) ? Fate.LOSES_A_MESSAGE : Fate.KILLED;
+        Stage struck = dice.pick(List.of(Stage.values()).subList(0, Stage.FINISHED.ordinal()));
+        var process = new CommandProcess(shadow, dice, fate, any -> {});
+        process.spareUntil(() -> hasReached(struck), dice.oneIn(2));
+        note("the switch begins, " + fate + " from " + struck);
+        if (!attempt(process)) {
+            met.accept(Situation.valueOf("SWITCH_LEFT_" + stage()));
+        }
+    }
+
+    /** Tries to cancel, which the command must refuse if and only if the original is retired. */
+    void cancel(Dice dice) {
+        var process = new CommandProcess(shadow, dice, Fate.UNHARMED, any -> {});
+        note("the switch is cancelled");
+        try {
+            SimulatedSwitch.cancel(command(process), process.time());
+            assertThat(stage()).isEqualTo(Stage.UNCUT);
+            audit.cancelled();
+            met.accept(Situation.SWITCH_CANCELLED);
+        } catch (KafkaException failure) {
+            if (hasReached(Stage.RETIRED) && failure.getMessage().contains("cannot be cancelled")) {
+                met.accept(Situation.SWITCH_CANCELLED_TOO_LATE);
+            } else {
+                requireFault(failure);
+            }
+        }
+    }
+
+    void finish(Dice dice) {
+        for (int attempt = 0; attempt < MAX_UNHARMED_ATTEMPTS; attempt++) {
+            note("the switch begins");
+            if (attempt(new CommandProcess(shadow, dice, Fate.UNHARMED, any -> {}))) {
+                return;
+            }
+            shadow.cluster().network().dropFaults();
+            shadow.runFor(15_000);
+        }
+        throw new Violation(SUCCEEDS, "it is still " + stage());
+    }
+
+    private boolean attempt(CommandProcess process) {
+        audit.switching();
+        try {
+            SimulatedSwitch.run(command(process), TIMEOUT, process.time());
+            note("the switch has ended");
+            assertThat(stage()).isEqualTo(Stage.FINISHED);
+            return true;
+        } catch (CommandProcess.KilledException | KafkaException failure) {
+            requireFault(failure);
+            return false;
+        }
+    }
+
+    /** A refusal, or a wait that has timed out, has no other cause than a {@link SwitchException}. */
+    private void requireFault(RuntimeException failure) {
+        Throwable cause = Throwables.getRootCause(failure);
+        note("the command fails at " + stage() + ": " + cause);
+        if (!(cause instanceof CommandProcess.KilledException || cause instanceof ApiException)) {
+            throw new Violation(SUCCEEDS, failure.toString(), failure);
+        }
+    }
+
+    /** The command asks about punctuations and time limits, whose results the checks do not tie to a moment. */
+    private ShadowSwitch command(CommandProcess process) {
+        return ShadowSwitch.of(shadow.settingsOfTools(), process.log(SimulatedInstance::withFrequentLookups))
+                .correcting(tables)
+                .accepting(Set.of("wall-clock"))
+                .withProgress(this::note);
+    }
+
+    /** Reports the clocks that the command has had to raise. */
+    void noteRaisedClocks() {
+        if (hasFloors(original)) {
+            met.accept(Situation.SWITCH_RAISED_THE_ORIGINAL);
+        }
+        if (hasFloors(shadow)) {
+            met.accept(Situation.SWITCH_RAISED_THE_SHADOW);
+        }
+    }
+
+    private boolean hasFloors(SimulatedApp app) {
+        return standingOf(app)
+                .cutFor(shadow.id())
+                .filter(cut -> !cut.floors().isEmpty())
+                .isPresent();
+    }
+
+    private void note(String event) {
+        shadow.cluster().timeline().note(event);
+    }
+}
