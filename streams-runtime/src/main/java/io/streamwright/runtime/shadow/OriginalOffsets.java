@@ -1,6 +1,7 @@
 package io.streamwright.runtime.shadow;
 
 import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import io.streamwright.assign.TaskLayout;
 import io.streamwright.assign.TaskSpec;
 import io.streamwright.log.LogTopics;
@@ -19,9 +20,12 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,6 +46,7 @@ public final class OriginalOffsets implements SteppedLoop {
 
     private final LogTopics topics;
     private final String original;
+    private final String shadow;
     private final Predicate<String> isLimited;
     private final Supplier<TaskLayout> layout;
     private final Consumer<InputLimits> onChange;
@@ -49,17 +54,23 @@ public final class OriginalOffsets implements SteppedLoop {
     private volatile BooleanSupplier isLive = () -> false;
     private Map<TopicPartition, Long> committed = Map.of();
     private Map<TopicPartition, Long> published = Map.of();
+
+    /** Looked up once each time that the original rests. */
+    private @Nullable Set<TopicPartition> uncommitted;
+
     private long movedMs = Long.MAX_VALUE;
     private long warnAtMs = AT_ONCE;
 
     OriginalOffsets(
             LogTopics topics,
             String original,
+            String shadow,
             Predicate<String> isLimited,
             Supplier<TaskLayout> layout,
             Consumer<InputLimits> onChange) {
         this.topics = topics;
         this.original = original;
+        this.shadow = shadow;
         this.isLimited = isLimited;
         this.layout = layout;
         this.onChange = onChange;
@@ -113,6 +124,7 @@ public final class OriginalOffsets implements SteppedLoop {
             ends.putAll(joinable);
         } else {
             committed = latest;
+            uncommitted = null;
             movedMs = nowMs;
         }
         inputsOf(any -> true)
@@ -127,19 +139,49 @@ public final class OriginalOffsets implements SteppedLoop {
     /** Returns nothing if the original has records underway. */
     private Map<TopicPartition, Long> endsOfJoinedStreams() {
         List<TopicPartition> joined = inputsOf(
-                        task -> task.subTopology().tableJoins().waitsForUpstream())
+                        task -> task.subTopology().tableJoins().waitsForUpstream()
+                                || task.inputs().keySet().stream().anyMatch(input -> isLimited.test(input.topic())))
                 .filter(input -> !isLimited.test(input.topic()))
                 .toList();
-        Map<TopicPartition, Long> ofRepartitions = Maps.filterKeys(
-                committed,
-                input ->
-                        input.topic().endsWith("-repartition") && !input.topic().endsWith(SinkDefinition.TOPIC_SUFFIX));
+
         // The last transaction marker may stay uncommitted.
         return !joined.isEmpty()
-                        && topics.endOffsets(ofRepartitions.keySet()).entrySet().stream()
+                        && topics.endOffsets(repartitionsOfOriginal()).entrySet().stream()
                                 .allMatch(end -> end.getValue() <= committed.getOrDefault(end.getKey(), 0L) + 1)
                 ? topics.endOffsets(joined)
                 : Map.of();
+    }
+
+    /** Includes the counterparts of the shadow's own, since their readers may not have committed yet. */
+    private Set<TopicPartition> repartitionsOfOriginal() {
+        return Stream.concat(
+                        committed.keySet().stream().filter(OriginalOffsets::isRepartition),
+                        uncommittedCounterparts().stream())
+                .collect(Collectors.toSet());
+    }
+
+    private Set<TopicPartition> uncommittedCounterparts() {
+        if (uncommitted == null) {
+            Set<String> names = inputsOf(any -> true)
+                    .filter(input -> isRepartition(input) && input.topic().startsWith(shadow + "-"))
+                    .map(input ->
+                            new TopicPartition(original + input.topic().substring(shadow.length()), input.partition()))
+                    .filter(input -> !committed.containsKey(input))
+                    .map(TopicPartition::topic)
+                    .collect(Collectors.toSet());
+            // The list of names has only the topics that the shadow's user may describe.
+            Map<String, Integer> counts =
+                    names.isEmpty() ? Map.of() : topics.partitionCounts(Sets.intersection(names, topics.names()));
+            uncommitted = counts.entrySet().stream()
+                    .flatMap(topic -> IntStream.range(0, topic.getValue())
+                            .mapToObj(number -> new TopicPartition(topic.getKey(), number)))
+                    .collect(Collectors.toSet());
+        }
+        return uncommitted;
+    }
+
+    private static boolean isRepartition(TopicPartition input) {
+        return input.topic().endsWith("-repartition") && !input.topic().endsWith(SinkDefinition.TOPIC_SUFFIX);
     }
 
     private Stream<TopicPartition> inputsOf(Predicate<TaskSpec> selected) {

@@ -315,7 +315,7 @@ public final class ShadowStart {
                     unread,
                     original);
         }
-        return new OriginalOffsets(topics, original, topic -> !unlimited.contains(topic), layout, onChange);
+        return new OriginalOffsets(topics, original, names.id(), topic -> !unlimited.contains(topic), layout, onChange);
     }
 
     private IncompatibleDeploymentException refusal(String reason) {

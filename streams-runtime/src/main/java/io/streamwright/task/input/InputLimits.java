@@ -45,10 +45,21 @@ public record InputLimits(
                 : NO_END;
     }
 
-    /** Returns limits that keep both these and some outer ones. */
+    /**
+     * Returns whether a readable record may overtake those beyond the {@linkplain #endOf ends} of other inputs. A shadow can get a
+     * repartitioned record before its original does, which may yet read further rows first.
+     */
+    boolean isBelowEnds(TopicPartition partition, long offset) {
+        return isDrain() || offset < endOffsets.getOrDefault(partition, 0L);
+    }
+
+    /** Returns limits that keep both these and those of a shadow. A cut has the original's last offsets, which the latter may still lack. */
     InputLimits within(InputLimits outer) {
         if (equals(NONE)) {
             return outer;
+        }
+        if (cut.isPresent()) {
+            return this;
         }
         return new InputLimits(
                 isLimited.or(outer.isLimited),

@@ -155,7 +155,8 @@ public final class InputQueues {
         }
         boolean expectsRecords = false;
         for (InputQueue queue : queues) {
-            if (queue.size() == 0 && queue.fetchedOffset() < queue.limits().endOf(queue.partition())) {
+            if (queue.size() == 0
+                    && (queue.fetchedOffset() < queue.limits().endOf(queue.partition()) || !areAllBelowEnds())) {
                 if (queue.hidden() > 0 || lag.apply(queue.partition()).orElse(1) > 0) {
                     return false;
                 }
@@ -169,5 +170,14 @@ public final class InputQueues {
             waitingSinceMs = nowMs;
         }
         return nowMs - waitingSinceMs >= maxIdleMs;
+    }
+
+    private boolean areAllBelowEnds() {
+        for (InputQueue queue : queues) {
+            if (queue.size() > 0 && !queue.limits().isBelowEnds(queue.partition(), queue.consumedOffset())) {
+                return false;
+            }
+        }
+        return true;
     }
 }

@@ -242,10 +242,11 @@ public final class TableGate implements TransactionalState {
                     && !upstream.mayLackRows(stream.queue, table.queue, Long.MAX_VALUE)) {
                 endOffset = OptionalLong.of(table.queue.consumedOffset());
             }
-            return table.queue.consumedOffset()
-                            < Math.min(
-                                    endOffset.orElse(Long.MAX_VALUE),
-                                    table.queue.limits().endOf(table.queue.partition()))
+            InputLimits limits = table.queue.limits();
+            long limit = limits.isBelowEnds(stream.queue.partition(), stream.queue.consumedOffset())
+                    ? limits.endOf(table.queue.partition())
+                    : InputLimits.NO_END;
+            return table.queue.consumedOffset() < Math.min(endOffset.orElse(Long.MAX_VALUE), limit)
                     || !loaded.poll(true, () -> true, upstream.workBefore(stream.queue, table.queue));
         }
     }
