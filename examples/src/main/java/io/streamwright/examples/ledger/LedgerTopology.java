@@ -16,18 +16,21 @@ import org.jspecify.annotations.Nullable;
  * The payee's task then applies the credit exactly once. Between the two steps, the money is in transit on the credits
  * topic.
  */
-final class LedgerTopology {
+public final class LedgerTopology {
     static final String APPLICATION_ID = "ledger";
     /** Payment requests, keyed by payer. */
-    static final String PAYMENTS = "payments";
+    public static final String PAYMENTS = "payments";
     /** Accepted payments, keyed by payer. */
     static final String ACCEPTED = "accepted";
     /** Payments rejected for insufficient funds, keyed by payer. */
     static final String REJECTED = "rejected";
     /** Accepted payments, keyed by payee. */
-    static final String CREDITS = "credits";
+    public static final String CREDITS = "credits";
 
-    static final List<String> TOPICS = List.of(PAYMENTS, ACCEPTED, REJECTED, CREDITS);
+    /** The name of the node that reads {@link #CREDITS}. */
+    public static final String CREDITS_SOURCE = "credited";
+
+    public static final List<String> TOPICS = List.of(PAYMENTS, ACCEPTED, REJECTED, CREDITS);
 
     /** The store of balances in cents, keyed and partitioned by account number. */
     static final String BALANCES = "balances";
@@ -36,7 +39,7 @@ final class LedgerTopology {
 
     private LedgerTopology() {}
 
-    static Topology topology(@Nullable LedgerDatabase database, int failingPercent) {
+    public static Topology topology(@Nullable LedgerDatabase database, int failingPercent) {
         return addTo(new StreamsBuilder(), database, failingPercent);
     }
 
@@ -49,8 +52,8 @@ final class LedgerTopology {
         return builder.build()
                 .addSource("requested", account, new PaymentDeserializer(), PAYMENTS)
                 .addProcessor("debit", () -> new Debit(failingPercent), "requested")
-                .addSource("credited", account, new PaymentDeserializer(), CREDITS)
-                .addProcessor("credit", Credit::new, "credited")
+                .addSource(CREDITS_SOURCE, account, new PaymentDeserializer(), CREDITS)
+                .addProcessor("credit", Credit::new, CREDITS_SOURCE)
                 .addStateStore(
                         Stores.keyValueStoreBuilder(
                                 Stores.persistentKeyValueStore(BALANCES), Serdes.Integer(), Serdes.Long()),

@@ -17,7 +17,7 @@ import org.apache.kafka.common.serialization.IntegerSerializer;
  *
  * <p>Confined to the job's thread.
  */
-final class PaymentWriter implements AutoCloseable {
+public final class PaymentWriter implements AutoCloseable {
     static final String WRITER_ID = "ledger-payments";
     private static final long MAX_BATCH = 10_000;
     private static final long MAX_BATCHES_PER_SECOND = 20;
@@ -43,7 +43,7 @@ final class PaymentWriter implements AutoCloseable {
      * @param perSecond payments per second, or {@link Pace#UNLIMITED}
      * @throws UsageException if earlier payments used a different seed or number of accounts
      */
-    static PaymentWriter open(LogClient log, Payments payments, long perSecond) {
+    public static PaymentWriter open(LogClient log, Payments payments, long perSecond) {
         TopicWriter<Integer, Payment> writer = TopicWriter.open(
                 log, LedgerTopology.PAYMENTS, new IntegerSerializer(), new PaymentSerializer(), WRITER_ID);
         int partitions =
@@ -80,7 +80,7 @@ final class PaymentWriter implements AutoCloseable {
     }
 
     /** Returns how many payments are written, by this writer and those before it. */
-    long written() {
+    public long written() {
         return written;
     }
 
@@ -89,7 +89,7 @@ final class PaymentWriter implements AutoCloseable {
      *
      * @param shouldContinue called after each commit with the number written so far; returns whether to continue
      */
-    void writeUpTo(long total, LongPredicate shouldContinue) throws InterruptedException {
+    public void writeUpTo(long total, LongPredicate shouldContinue) throws InterruptedException {
         Pace pace = new Pace(perSecond);
         long minBatch = perSecond == Pace.UNLIMITED ? MAX_BATCH : Math.max(1, perSecond / batchesPerSecond);
         while (written < total) {

@@ -11,7 +11,7 @@ import java.util.SplittableRandom;
  *
  * @param accounts the number of accounts other than the issuer, numbered from 1
  */
-record Payments(long seed, int accounts) {
+public record Payments(long seed, int accounts) {
     /** The account that issues all money, and the only one that may be overdrawn. */
     static final int ISSUER = 0;
 
@@ -23,7 +23,7 @@ record Payments(long seed, int accounts) {
 
     private static final long SEED_SPREAD = 0xD1342543DE82EF95L;
 
-    Payments {
+    public Payments {
         if (accounts < MIN_ACCOUNTS) {
             throw new IllegalArgumentException("payments need at least " + MIN_ACCOUNTS + " accounts, not " + accounts);
         }

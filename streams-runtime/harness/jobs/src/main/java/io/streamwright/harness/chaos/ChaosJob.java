@@ -74,6 +74,21 @@ public final class ChaosJob extends Job {
             "--broker-version",
             "--broker-set",
             "--verbose");
+    private static final int SWITCH_KILLS = 2;
+    private static final long SWITCH_RATE = 500;
+    private static final Set<String> SWITCH_OPTIONS = Set.of(
+            "--switch",
+            "--kafka",
+            "--rows",
+            "--kills",
+            "--seed",
+            "--rate",
+            "--set",
+            "--data",
+            "--brokers",
+            "--broker-version",
+            "--broker-set",
+            "--verbose");
     private static final Set<String> TWIN_OPTIONS = Set.of(
             "--twin",
             "--seed",
@@ -104,6 +119,17 @@ public final class ChaosJob extends Job {
                             + " incidents on three brokers. Fails if Streamwright is not exact, stops alone, or leaves a partition"
                             + " silent for more than 5 s longer. --set applies only to Streamwright.")
     boolean twin;
+
+    @Option(
+            names = "--switch",
+            description =
+                    "Switch a ledger to its shadow, with two instances each. The kills hit the two sides in turn, at"
+                            + " steps of the switch (default: 2 kills, 500 payments per second). Needs --kafka.")
+    boolean switches;
+
+    @Option(names = "--rows", paramLabel = "N", description = "The rows of state for --switch (default: 100000).")
+    @Between(min = SwitchChaos.ACCOUNTS, max = 1_000_000_000)
+    Optional<Integer> rows = Optional.empty();
 
     @Option(names = "--seeds", paramLabel = "N", description = "Run --twin with N seeds, from --seed on (default: 1).")
     @Between(max = 10_000)
@@ -251,17 +277,27 @@ public final class ChaosJob extends Job {
     protected boolean run() throws IOException, InterruptedException {
         if (twin) {
             allowOnly(TWIN_OPTIONS, "--twin");
+        } else if (switches) {
+            checkSwitchOptions();
         } else if (shop) {
             checkShopOptions();
         } else {
             checkOptions();
         }
         DataDirectory data = emptyDirectory();
-        boolean passed = twin ? runTwin(data) : shop ? runShop(data) : runLedger(data);
+        boolean passed = twin ? runTwin(data) : shop ? runShop(data) : switches ? runSwitch(data) : runLedger(data);
         if (passed && keptDirectory.isEmpty()) {
             MoreFiles.deleteRecursively(data.path(), RecursiveDeleteOption.ALLOW_INSECURE);
         }
         return passed;
+    }
+
+    private void checkSwitchOptions() {
+        if (!kafka || rows.orElse(0) % SwitchChaos.ACCOUNTS != 0) {
+            throw new UsageException(
+                    "--switch needs --kafka, and --rows must be a multiple of " + SwitchChaos.ACCOUNTS);
+        }
+        allowOnly(SWITCH_OPTIONS, "--switch");
     }
 
     private void checkShopOptions() {
@@ -315,6 +351,27 @@ public final class ChaosJob extends Job {
             console.printLine(
                     "%s after %d kills and %d crash(es) of the database",
                     passed ? "all checks passed" : "A CHECK FAILED", kills, crashes);
+            return passed;
+        }
+    }
+
+    private boolean runSwitch(DataDirectory data) throws IOException, InterruptedException {
+        int count = requireNonNull(command).commandLine().getParseResult().matchedOptionValue("--kills", SWITCH_KILLS);
+        console.printLine("switching the ledger with %d kills, seed %d, in %s", count, seed, data.path());
+        try (LedgerLog log = open(data);
+                var chaos = new SwitchChaos(
+                        console,
+                        new SwitchChaos.Options(
+                                log.bootstrapServers().orElseThrow(),
+                                data.path(),
+                                rows.orElse(SwitchChaos.ACCOUNTS),
+                                rate.orElse(SWITCH_RATE),
+                                count,
+                                seed,
+                                settings))) {
+            boolean passed = chaos.run();
+            console.printLine(
+                    "%s after a switch with %d kills", passed ? "all checks passed" : "A CHECK FAILED", count);
             return passed;
         }
     }
@@ -382,6 +439,9 @@ public final class ChaosJob extends Job {
     private void checkOptions() {
         if (seeds.isPresent() || !incidents.isEmpty()) {
             throw new UsageException("--seeds and --incidents need --twin");
+        }
+        if (rows.isPresent()) {
+            throw new UsageException("--rows needs --switch");
         }
         if (kafka && server.isPresent()) {
             throw new UsageException("specify only one of --kafka and --bootstrap-server");

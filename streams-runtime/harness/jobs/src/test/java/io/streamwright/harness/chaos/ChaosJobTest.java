@@ -67,6 +67,8 @@ final class ChaosJobTest {
     @CsvSource({
         "--seeds=2, need --twin",
         "--twin --kills=1, --kills does not apply to --twin",
+        "--rows=100000, needs --switch",
+        "--switch --kafka --rows=150000, must be a multiple",
         "--brokers=3, need --kafka",
         "--database-faults=1, needs --database postgres",
         "--broker-pauses=1, need --kafka",
