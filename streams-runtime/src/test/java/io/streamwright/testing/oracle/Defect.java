@@ -16,8 +16,13 @@ import io.streamwright.log.ReaderOptions;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.simulated.Proxies;
 import io.streamwright.log.simulated.SimulatedClient;
+import io.streamwright.runtime.deployment.Requests;
+import io.streamwright.task.input.CommittedTime;
+import io.streamwright.task.input.DrainMark;
+import io.streamwright.task.input.SavedTimes;
 import io.streamwright.task.replay.ReplayState;
 import io.streamwright.task.replay.ReplayTopic;
+import io.streamwright.task.time.OperatorTime;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -25,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -53,6 +59,10 @@ enum Defect {
     WATERMARK_GOES_BACK,
     /** A savepoint of a running application takes no second reading. */
     NO_SECOND_READING,
+    /** A switch takes the operators of both applications to have the same event time. */
+    CLOCKS_NOT_ALIGNED,
+    /** A switch resumes the shadow as it makes it live, and waits for no task. */
+    RESUMED_BEFORE_ALL_ARE_LIVE,
     /** A replay appends a payment to its input. */
     REPLAY_INTO_THE_INPUT,
     /** A replay overlooks the later records of a row's key. */
@@ -81,6 +91,9 @@ enum Defect {
                 withWriters(log, writer -> Proxies.mapping(Writer.class, writer, "isReusable", any -> true));
             case WATERMARK_GOES_BACK -> Proxies.mapping(LogClient.class, log, "topics", Defect::forgettingTimes);
             case NO_SECOND_READING -> repeatingFirstReadings(log);
+            case CLOCKS_NOT_ALIGNED -> Proxies.mapping(LogClient.class, log, "topics", Defect::hidingOperatorTimes);
+            case RESUMED_BEFORE_ALL_ARE_LIVE ->
+                Proxies.mapping(LogClient.class, log, "openWriter", Defect::resumingWhenLive);
             case REPLAY_INTO_THE_INPUT -> appendingReplays(log, Accounts.INPUT::equals);
             case REPLAY_OVER_A_NEWER_ROW ->
                 Proxies.around(
@@ -99,15 +112,49 @@ enum Defect {
         Map<List<Object>, Object> responses = new HashMap<>();
         LogTopics topics = Proxies.around(LogTopics.class, log.topics(), (method, arguments, call) -> {
             List<Object> request = Lists.asList(method, arguments == null ? new Object[0] : arguments);
-            boolean isSecond = StackWalker.getInstance()
-                    .walk(frames ->
-                            frames.anyMatch(frame -> frame.getMethodName().equals("isUnchanged")));
-            if (!isSecond) {
+            if (!isWithin("isUnchanged")) {
                 responses.put(request, call.get());
             }
             return responses.get(request);
         });
         return Proxies.mapping(LogClient.class, log, "topics", any -> topics);
+    }
+
+    private static LogTopics hidingOperatorTimes(LogTopics topics) {
+        return Proxies.mapping(
+                LogTopics.class,
+                topics,
+                "committedOffsets",
+                (Map<TopicPartition, OffsetAndMetadata> offsets) ->
+                        new HashMap<>(Maps.transformValues(offsets, Defect::withOnlyItsMark)));
+    }
+
+    private static OffsetAndMetadata withOnlyItsMark(OffsetAndMetadata offset) {
+        var saved = new SavedTimes();
+        saved.put(OperatorTime.COUNT, 0);
+        DrainMark.in(CommittedTime.decode(offset.metadata()).saved()).ifPresent(mark -> mark.saveIn(saved));
+        return new OffsetAndMetadata(offset.offset(), new CommittedTime(0, Map.of(), saved).encode());
+    }
+
+    /** Ends the cut in the transaction that makes the shadow live, and the command before its next one. */
+    private static TransactionalWriter resumingWhenLive(TransactionalWriter writer) {
+        var hasResumed = new AtomicBoolean();
+        return Proxies.around(TransactionalWriter.class, writer, (method, arguments, call) -> {
+            if (method.equals("begin") && hasResumed.get()) {
+                throw new CommandProcess.KilledException();
+            }
+            Object result = call.get();
+            if (method.equals("append") && isWithin("makeLive")) {
+                Requests.write(writer, SwitchedRun.SHADOW_ID, Optional.empty());
+                hasResumed.set(true);
+            }
+            return result;
+        });
+    }
+
+    private static boolean isWithin(String method) {
+        return StackWalker.getInstance()
+                .walk(frames -> frames.anyMatch(frame -> frame.getMethodName().equals(method)));
     }
 
     /** Writes the replayed records of some topics to those topics, instead of queueing them. */

@@ -170,8 +170,8 @@ final class SimulatedRun implements AutoCloseable {
         reserved = records;
     }
 
-    void releaseInput() {
-        reserved = 0;
+    void releaseInput(int records) {
+        reserved = Math.max(0, reserved - records);
         writeDueRecords();
     }
 

@@ -14,6 +14,7 @@ import io.streamwright.shadow.SimulatedSwitch;
 import io.streamwright.shadow.SwitchException;
 import io.streamwright.testing.oracle.CommandProcess.Fate;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -34,6 +35,9 @@ final class SwitchAttempts {
     private final SwitchAudit audit;
     private final Set<String> tables;
     private final Consumer<Situation> met;
+
+    /** Null if a command has committed since it was read. */
+    private Stage stage;
 
     /** How far the histories of both applications say that the switch has come. */
     enum Stage {
@@ -56,6 +60,16 @@ final class SwitchAttempts {
         this.audit = audit;
         this.tables = tables;
         this.met = met;
+        beforeEachStep(() -> stage = null);
+    }
+
+    /** Calls a listener just before each transaction of a command takes effect. */
+    void beforeEachStep(Runnable listener) {
+        shadow.cluster().beforeEachCommit(transaction -> {
+            if (transaction.offsets().isEmpty()) {
+                listener.run();
+            }
+        });
     }
 
     boolean hasReached(Stage wanted) {
@@ -63,6 +77,13 @@ final class SwitchAttempts {
     }
 
     private Stage stage() {
+        if (stage == null) {
+            stage = readStage();
+        }
+        return stage;
+    }
+
+    private Stage readStage() {
         Standing ofOriginal = standingOf(original);
         Standing own = standingOf(shadow);
         if (own.isLive()) {
@@ -87,7 +108,7 @@ final class SwitchAttempts {
     /** Makes an attempt that meets its fault in a random stage, or around the commit that ends it. */
     void interrupt(Dice dice) {
         Fate fate = dice.oneIn(4) ? Fate.LOSES_A_MESSAGE : Fate.KILLED;
-        Stage struck = dice.pick(List.of(Stage.values()).subList(0, Stage.FINISHED.ordinal()));
+        Stage struck = dice.pick(List.copyOf(EnumSet.range(Stage.UNCUT, Stage.LIVE)));
         var process = new CommandProcess(shadow, dice, fate, any -> {});
         process.spareUntil(() -> hasReached(struck), dice.oneIn(2));
         note("the switch begins, " + fate + " from " + struck);

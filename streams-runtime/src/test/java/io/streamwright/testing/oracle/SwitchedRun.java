@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.streamwright.StreamsConfig;
 import io.streamwright.errors.IncompatibleDeploymentException;
+import io.streamwright.log.LogClient;
 import io.streamwright.runtime.SimulatedApp;
 import io.streamwright.runtime.SimulatedInstance;
 import io.streamwright.savepoint.RestoreOptions;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /** Runs a generated topology beside its shadow, switches to the shadow, and checks the real outputs. */
 final class SwitchedRun implements AutoCloseable {
@@ -56,12 +58,17 @@ final class SwitchedRun implements AutoCloseable {
         return choices.dice("from-savepoint").oneIn(3) && choices.takes("from-savepoint");
     }
 
+    /** Puts a wrapper between the command and the cluster. */
+    void plant(UnaryOperator<LogClient> defect) {
+        shadow.wrapTools(defect);
+    }
+
     void check(Path savepoints) {
         var audit = new SwitchAudit(original, shadow);
         Dice dice = choices.dice("switch");
         boolean closesWindowsFirst = !first.needsLiveSources() && dice.oneIn(4) && choices.takes("ticks-first");
         if (!closesWindowsFirst && choices.takes("reserve")) {
-            run.reserveInput(first.workload().records().size() * dice.between(5, 50) / 100);
+            run.reserveInput(first.workload().records().size() * dice.between(20, 80) / 100);
         }
         TransactionAudit transactions = TransactionAudit.ofGroup(original);
         long endMs = run.scheduleInput(first.workload());
@@ -74,14 +81,14 @@ final class SwitchedRun implements AutoCloseable {
             original.runFor(endMs - original.elapsedMs());
             run.awaitCommit();
             run.writeTicks(true);
-            original.runFor(dice.between(0, 2_000));
         }
+        holdWatermarks(choices.dice("slow-clock"));
         switchOver(new SwitchAttempts(
                 original, shadow, audit, next.sums().map(MendedSums::outputs).orElse(Set.of()), met));
         original.runFor(dice.between(0, 1_000));
         restartOriginal(dice);
         restartSuccessor(choices.dice("restart-successor"));
-        run.releaseInput();
+        run.releaseInput(Integer.MAX_VALUE);
         original.runFor(endMs - original.elapsedMs());
         run.awaitCommit(shadow);
         run.closeWindows(false);
@@ -103,6 +110,16 @@ final class SwitchedRun implements AutoCloseable {
         run.repeatDuringOutages(() -> shadow.deploy(next.topology()));
     }
 
+    /** Keeps one side from seeing its upstream tasks advance and its partitions fall silent, so that its clocks are behind at the cut. */
+    private void holdWatermarks(Dice dice) {
+        if (dice.oneIn(2) && choices.takes("slow-clock")) {
+            SimulatedApp side = dice.pick(List.of(original, shadow));
+            int durationMs = dice.between(2_000, 8_000);
+            note("background requests of " + side.id() + " fail for " + durationMs + " ms");
+            side.instances().forEach(instance -> instance.background().fail(durationMs));
+        }
+    }
+
     private void switchOver(SwitchAttempts attempts) {
         scheduleFaults(attempts);
         for (String step : List.of("interrupt0", "interrupt1")) {
@@ -122,13 +139,13 @@ final class SwitchedRun implements AutoCloseable {
         attempts.finish(choices.dice("finish"));
     }
 
-    /** Ties faults to the stages of the switch, which are too short for a random moment. */
+    /** Ties faults and further input to the stages of the switch, which are too short for a random moment. */
     private void scheduleFaults(SwitchAttempts attempts) {
         Dice dice = choices.dice("stages");
         List<Stage> stages = List.of(Stage.values());
         at(attempts, dice.pick(stages), "reopen", run.disturbances()::reopenTasks);
         at(attempts, dice.pick(stages), "faults-of-shadow", any -> ofShadow.scheduleSome("shadow", FAULTS_MS));
-        at(attempts, dice.pick(stages), "release", any -> run.releaseInput());
+        attempts.beforeEachStep(() -> original.at(original.elapsedMs(), () -> run.releaseInput(dice.between(0, 4))));
         at(attempts, dice.pick(stages), "late-original", own -> delayRequests(original, own));
         at(
                 attempts,

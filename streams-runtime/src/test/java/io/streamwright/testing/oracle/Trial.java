@@ -60,7 +60,7 @@ final class Trial {
         return run(choices, directory, defect, any -> {});
     }
 
-    /** Also reports the situations that {@link LiveCommands} meet. */
+    /** Also reports the situations that commands meet. */
     static Optional<Failure> run(
             Choices choices, Path directory, UnaryOperator<LogClient> defect, Consumer<Situation> met)
             throws IOException {
@@ -297,6 +297,7 @@ final class Trial {
         Path savepoints = Files.createDirectories(directory.resolve("savepoints"));
         try (var run = new SimulatedRun(others, generated, directory.resolve("runtime"), history);
                 var switched = new SwitchedRun(others, generated, run, met)) {
+            switched.plant(defect);
             switched.check(savepoints);
         } finally {
             MoreFiles.deleteRecursively(savepoints, RecursiveDeleteOption.ALLOW_INSECURE);
