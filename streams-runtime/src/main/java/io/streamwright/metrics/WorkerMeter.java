@@ -100,27 +100,30 @@ public final class WorkerMeter {
         commitNanos += now() - start;
     }
 
-    /** Records the part of a task's turn that was spent on input records. */
-    public void processed(long count, long nanos) {
-        records += count;
-        processNanos += nanos;
-        processRecords.record((double) count);
-        processMs.record(nanos / NANOS_PER_MS / count);
-    }
-
-    /** Records punctuations. Their duration is 0 if none of them was timed. */
-    public void punctuated(long count, long nanos) {
-        punctuations += count;
-        punctuateNanos += nanos;
-        if (nanos > 0) {
-            punctuateMs.record(nanos / NANOS_PER_MS / count);
+    /** Records a task's turn, and returns the part of its duration that was spent processing records. */
+    public long ran(long nanos, TaskWork work) {
+        long inPunctuations = Math.min(nanos, work.punctuateNanos());
+        long rest = nanos - inPunctuations;
+        records += work.records();
+        punctuations += work.punctuations();
+        punctuateNanos += inPunctuations;
+        restoredRecords += work.restoredRecords();
+        restoredBatches += work.restoredBatches();
+        if (work.punctuateNanos() > 0 && work.punctuations() > 0) {
+            punctuateMs.record(inPunctuations / NANOS_PER_MS / work.punctuations());
         }
-    }
-
-    public void restored(long count, long batches, long nanos) {
-        restoredRecords += count;
-        restoredBatches += batches;
-        restoreNanos += nanos;
+        if (work.records() > 0) {
+            processNanos += rest;
+            processRecords.record((double) work.records());
+            processMs.record(rest / NANOS_PER_MS / work.records());
+            return rest;
+        }
+        if (work.restoredBatches() > 0) {
+            restoreNanos += rest;
+        } else {
+            commitNanos += rest;
+        }
+        return 0;
     }
 
     public long processNanos() {

@@ -5,9 +5,9 @@ import io.streamwright.errors.ErrorCategory;
 import io.streamwright.metrics.DropSite;
 import io.streamwright.metrics.MetricGroup;
 import io.streamwright.metrics.Samples;
+import io.streamwright.metrics.TaskWork;
 import io.streamwright.metrics.WorkerMeter;
 import io.streamwright.processor.TaskId;
-import io.streamwright.task.TaskReporter;
 import io.streamwright.task.TaskStatus;
 import io.streamwright.transaction.OpeningState;
 import io.streamwright.transaction.TransactionCounters;
@@ -25,7 +25,7 @@ final class TaskMeter implements AutoCloseable {
     private final Samples commitMs = new Samples();
     private final Map<DropSite, AtomicLong> drops = new HashMap<>();
 
-    private long records;
+    private TaskWork work = TaskWork.NONE;
     private long allProcessNanos;
     // Volatile: gauges are read by any thread.
     private volatile TaskStatus status = TaskStatus.NONE;
@@ -111,20 +111,15 @@ final class TaskMeter implements AutoCloseable {
      * Records a turn that has just ended.
      *
      * @param start from {@link WorkerMeter#now}
+     * @param total the task's work including this turn
      */
-    void ran(long start, TaskReporter reporter) {
-        long nanos = worker.now() - start;
-        long inPunctuations = reporter.reportPunctuations(worker, nanos);
-        nanos -= inPunctuations;
-        long count = reporter.records() - records;
-        if (count > 0) {
-            records += count;
+    void ran(long start, TaskWork total) {
+        long nanos = worker.ran(worker.now() - start, total.minus(work));
+        if (nanos > 0) {
             allProcessNanos += nanos;
-            processNanos.record((double) nanos / count);
-            worker.processed(count, nanos);
-        } else if (!reporter.reportRestore(worker, nanos)) {
-            worker.committing(start + inPunctuations);
+            processNanos.record((double) nanos / (total.records() - work.records()));
         }
+        work = total;
     }
 
     /**

@@ -387,7 +387,7 @@ final class Worker {
         boolean worked =
                 standIn.call(scheduled.task().id(), () -> scheduled.task().step(nowMs));
         if (worked) {
-            scheduled.meter().ran(start, scheduled.task().reporter());
+            scheduled.meter().ran(start, scheduled.task().reporter().work());
         }
         return worked;
     }

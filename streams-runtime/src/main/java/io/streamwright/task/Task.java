@@ -149,7 +149,6 @@ public final class Task {
 
     /** Handles the result of an asynchronous call that the task's transaction made, such as a commit or an abort. */
     public void on(TransactionEvent event, long nowMs) {
-
         owner.check();
         watch.turnStarted(nowMs);
         try {

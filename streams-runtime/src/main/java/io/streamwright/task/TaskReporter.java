@@ -4,7 +4,7 @@ import com.google.common.collect.Maps;
 import io.streamwright.metrics.DropSite;
 import io.streamwright.metrics.MetricGroup;
 import io.streamwright.metrics.SampledTimer;
-import io.streamwright.metrics.WorkerMeter;
+import io.streamwright.metrics.TaskWork;
 import io.streamwright.store.TaskStores;
 import io.streamwright.store.view.Catchup;
 import io.streamwright.task.TaskStatus.Stage;
@@ -42,12 +42,6 @@ public final class TaskReporter {
     private Optional<OperatorWait> operatorWait = Optional.empty();
     private TransactionCounters countersAtTime = TransactionCounters.NONE;
     private long timeDueMs = Long.MIN_VALUE;
-
-    // The totals that the worker's meter knows of.
-    private long reportedPunctuations;
-    private long reportedPunctuateNanos;
-    private long reportedRestoredRecords;
-    private long reportedRestoredBatches;
 
     TaskReporter(Task task, RecordPipeline pipeline, TaskTransaction transaction, UnaryOperator<String> labels) {
         this.task = task;
@@ -140,37 +134,16 @@ public final class TaskReporter {
         };
     }
 
-    /** Returns how many records the task has processed, aborted ones included. */
-    public long records() {
-        return pipeline.records;
-    }
-
-    /** Reports the punctuations since the last call, and returns how much of a turn's duration they took. */
-    public long reportPunctuations(WorkerMeter worker, long turnNanos) {
-        SampledTimer timer = pipeline.punctuations.timer;
-        if (timer.count() == reportedPunctuations) {
-            return 0;
-        }
-        long nanos = Math.min(turnNanos, timer.estimatedNanos() - reportedPunctuateNanos);
-        worker.punctuated(timer.count() - reportedPunctuations, nanos);
-        reportedPunctuations = timer.count();
-        reportedPunctuateNanos = timer.estimatedNanos();
-        return nanos;
-    }
-
-    /** Reports what was restored since the last call, and returns false if that is nothing. */
-    public boolean reportRestore(WorkerMeter worker, long turnNanos) {
+    /** Returns the work that the task has done since it was created. */
+    public TaskWork work() {
         TaskStores stores = context.stores();
-        if (stores.restoredBatches() == reportedRestoredBatches) {
-            return false;
-        }
-        worker.restored(
-                stores.restoredRecords() - reportedRestoredRecords,
-                stores.restoredBatches() - reportedRestoredBatches,
-                turnNanos);
-        reportedRestoredRecords = stores.restoredRecords();
-        reportedRestoredBatches = stores.restoredBatches();
-        return true;
+        SampledTimer punctuations = pipeline.punctuations.timer;
+        return new TaskWork(
+                pipeline.records,
+                punctuations.count(),
+                punctuations.estimatedNanos(),
+                stores.restoredRecords(),
+                stores.restoredBatches());
     }
 
     /** Returns how many iterators of processors and queries are open on the stores. */

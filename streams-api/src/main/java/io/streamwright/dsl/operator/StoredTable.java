@@ -141,17 +141,13 @@ public final class StoredTable<K, V> {
      * has a time to live, expired rows are deleted first.
      */
     StoredRow<K, V> row(K key, long timestamp) {
-        if (ttl != null) {
-            expireBeforeUse(key, ttl, timestamp);
-        }
+        expireBeforeUse(key, timestamp);
         return rows.row(key);
     }
 
     /** Sets or deletes the row of a record's key at the record's time, and forwards the update. */
     public void update(Record<K, ?> cause, @Nullable V value) {
-        if (ttl != null) {
-            expireBeforeUse(cause.key(), ttl, cause.timestamp());
-        }
+        expireBeforeUse(cause.key(), cause.timestamp());
         update(cause, value, cause.timestamp(), updates.usesOldValue() ? rows.row(cause.key()) : null);
     }
 
@@ -179,10 +175,12 @@ public final class StoredTable<K, V> {
         }
     }
 
-    private void expireBeforeUse(K key, RowExpiry<K> expiry, long timestamp) {
-        long timeMs = expiry.timeOfUpdate(timestamp);
-        if (!deleteExpiredRows() || timeMs > context.currentStreamTimeMs()) {
-            expire(key, expiry, timeMs);
+    private void expireBeforeUse(K key, long timestamp) {
+        if (ttl != null) {
+            long timeMs = ttl.timeOfUpdate(timestamp);
+            if (!deleteExpiredRows() || timeMs > context.currentStreamTimeMs()) {
+                expire(key, ttl, timeMs);
+            }
         }
     }
 

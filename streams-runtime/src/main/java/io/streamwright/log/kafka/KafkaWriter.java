@@ -197,7 +197,7 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
                     value,
                     headers.length == 0 ? null : Arrays.asList(headers));
             destination.countSent();
-            Callback callback = headers.length > 0 && DeadLetterHeaders.areIn(headers)
+            Callback callback = DeadLetterHeaders.areIn(headers)
                     ? learningLimit(open, partition.topic(), bytes, destination)
                     : destination;
             var sent = destination.check().fingerprints

@@ -63,7 +63,6 @@ public final class NodeContext extends TaskWideContext
                 OperatorNotes {
 
     private final GraphNode node;
-    private final boolean isBuiltIn;
     private final RecordFaults faults;
     private final Set<String> stores;
     private final Map<String, GraphNode> nodes;
@@ -91,7 +90,6 @@ public final class NodeContext extends TaskWideContext
             TaskContext task, GraphNode node, RecordFaults faults, Set<String> stores, Map<String, GraphNode> nodes) {
         super(task);
         this.node = node;
-        this.isBuiltIn = node.time().isBuiltIn();
         this.faults = faults;
         this.stores = stores;
         this.nodes = nodes;
@@ -273,7 +271,7 @@ public final class NodeContext extends TaskWideContext
 
     /** Returns whether the task continues if this processor catches a failure of its descendants. */
     private boolean mayCatch(RecordFault fault) {
-        if (!isBuiltIn) {
+        if (!node.time().isBuiltIn()) {
             return task.environment().strictness() == Strictness.LENIENT && faults.release(fault);
         }
         if (!stores.isEmpty()) {
@@ -334,7 +332,7 @@ public final class NodeContext extends TaskWideContext
 
     @Override
     public Optional<RecordMetadata> recordMetadata() {
-        if (isBuiltIn) {
+        if (node.time().isBuiltIn()) {
             RawInput input = keepsInputs ? host.input() : null;
             return input == null
                     ? task.cursor().recordMetadata()
@@ -358,7 +356,7 @@ public final class NodeContext extends TaskWideContext
 
     /** A user's processor may ask for a default serde in order to find out whether there is one. */
     private Serde<?> configured(Serde<?> serde) {
-        if (serde instanceof MissingSerde missing && !isBuiltIn) {
+        if (serde instanceof MissingSerde missing && !node.time().isBuiltIn()) {
             throw missing.failure();
         }
         return serde;
@@ -614,7 +612,7 @@ public final class NodeContext extends TaskWideContext
     @Override
     public long currentStreamTimeMs() {
         requireTask("stream time");
-        if (isBuiltIn) {
+        if (node.time().isBuiltIn()) {
             return node.time().streamTimeMs(task.time().streamTime());
         }
         // User code may rely on stream time being at least the current record's timestamp, as in Kafka Streams.

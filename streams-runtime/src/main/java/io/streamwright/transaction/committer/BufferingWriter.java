@@ -9,7 +9,7 @@ import io.streamwright.transaction.TaskWriter;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.UnaryOperator;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
@@ -25,8 +25,7 @@ class BufferingWriter<B extends RecordBuffer> implements TaskWriter {
     private final int memberSince;
     private final String transactionalId;
     private final CommitRoute route;
-    private final CommitQueue queue;
-    private final UnaryOperator<B> nextBuffer;
+    private final Supplier<B> buffers;
 
     /** The records of the open transaction. */
     B records;
@@ -42,20 +41,13 @@ class BufferingWriter<B extends RecordBuffer> implements TaskWriter {
     /** Whether a commit has failed since the last one that succeeded, so that the next should fail no bundle. */
     private boolean suspect;
 
-    BufferingWriter(
-            TaskId task,
-            int memberSince,
-            String transactionalId,
-            CommitRoute route,
-            B first,
-            UnaryOperator<B> nextBuffer) {
+    BufferingWriter(TaskId task, int memberSince, String transactionalId, CommitRoute route, Supplier<B> buffers) {
         this.task = task;
         this.memberSince = memberSince;
         this.transactionalId = transactionalId;
         this.route = route;
-        this.queue = route.queue();
-        this.nextBuffer = nextBuffer;
-        this.records = first;
+        this.buffers = buffers;
+        this.records = buffers.get();
     }
 
     @Override
@@ -108,7 +100,7 @@ class BufferingWriter<B extends RecordBuffer> implements TaskWriter {
             records.seal();
             pending = new TaskCommit(task, records, offsets, memberSince);
             isQueued = false;
-            records = nextBuffer.apply(records);
+            records = buffers.get();
         }
     }
 
@@ -131,7 +123,7 @@ class BufferingWriter<B extends RecordBuffer> implements TaskWriter {
         }
         isQueued = true;
         CompletableFuture<CommitResult> reply = commit.nextReply();
-        queue.add(commit, suspect || commit.records.isLarge());
+        route.add(commit, suspect || commit.records.isLarge());
         return reply;
     }
 
@@ -175,7 +167,7 @@ class BufferingWriter<B extends RecordBuffer> implements TaskWriter {
     /** Drops the open transaction and withdraws the committing one. */
     private CompletableFuture<Boolean> discard() {
         records.release();
-        records = nextBuffer.apply(records);
+        records = buffers.get();
         if (pending == null) {
             return CompletableFuture.completedFuture(true);
         }

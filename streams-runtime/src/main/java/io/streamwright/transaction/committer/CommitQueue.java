@@ -107,16 +107,9 @@ final class CommitQueue {
         if (!alone) {
             gathering.commitArrived(clockMs.getAsLong());
         }
-        if (committers.size() == 1) {
-            committers.get(0).raise(); // a task's own committer is not idle without a producer, and opens one on demand
-        }
     }
 
     private void enqueue(Lane lane, List<TaskCommit> commits) {
-        if (unavailable.isEmpty() && stalled.isEmpty()) {
-            append(lane, commits);
-            return;
-        }
         List<TaskCommit> free = new ArrayList<>();
         List<TaskCommit> apart = new ArrayList<>();
         for (TaskCommit commit : commits) {

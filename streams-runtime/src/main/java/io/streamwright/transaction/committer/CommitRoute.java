@@ -11,8 +11,12 @@ interface CommitRoute {
     /** Returns a future for the committed offsets of the inputs, once no earlier transaction of the task can commit. */
     CompletableFuture<Map<TopicPartition, OffsetAndMetadata>> open(Set<TopicPartition> inputs);
 
-    /** Returns the queue that takes the task's commits. */
-    CommitQueue queue();
+    /**
+     * Queues a commit.
+     *
+     * @param alone whether it is likely to delay or fail a bundle
+     */
+    void add(TaskCommit commit, boolean alone);
 
     /** Gives up a producer that only this task uses. The next {@link #open} replaces it. */
     default void abandon() {}

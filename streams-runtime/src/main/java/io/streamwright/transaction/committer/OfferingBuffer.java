@@ -25,11 +25,6 @@ final class OfferingBuffer extends RecordBuffer {
         this.topics = topics;
     }
 
-    OfferingBuffer(OfferingBuffer previous) {
-        super(previous);
-        this.topics = previous.topics;
-    }
-
     /** With hand-over, all tasks of an instance have such buffers. */
     static OfferingBuffer of(TaskCommit commit) {
         return (OfferingBuffer) commit.records;

@@ -8,6 +8,7 @@ import io.streamwright.transaction.Offer;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -27,9 +28,9 @@ final class OfferingWriter extends BufferingWriter<OfferingBuffer> implements Of
             int memberSince,
             String transactionalId,
             CommitRoute route,
-            OfferingBuffer first,
+            Supplier<OfferingBuffer> buffers,
             OfferedTopics topics) {
-        super(task, memberSince, transactionalId, route, first, OfferingBuffer::new);
+        super(task, memberSince, transactionalId, route, buffers);
         this.topics = topics;
     }
 

@@ -80,8 +80,9 @@ final class OwnCommitter implements CommitRoute, SteppedLoop {
     }
 
     @Override
-    public CommitQueue queue() {
-        return queue;
+    public void add(TaskCommit commit, boolean alone) {
+        queue.add(commit, alone);
+        signal.raise(); // the queue wakes only a committer that has a producer
     }
 
     @Override

@@ -36,8 +36,7 @@ public final class OwnCommitters implements Committers {
                 resources.membership().memberSince(),
                 id,
                 new OwnCommitter(task, load, resources, loops),
-                new RecordBuffer(budget, checks),
-                RecordBuffer::new);
+                () -> new RecordBuffer(budget, checks));
     }
 
     @Override

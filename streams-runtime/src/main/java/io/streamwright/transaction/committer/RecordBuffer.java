@@ -65,12 +65,6 @@ class RecordBuffer {
         this.checks = checks;
     }
 
-    /** Creates the empty buffer of the task's next transaction. */
-    RecordBuffer(RecordBuffer previous) {
-        this.budget = previous.budget;
-        this.checks = previous.checks;
-    }
-
     /** Copies a record, or throws the reason why the log would reject it. Returns the position of its timestamp in its chunk. */
     int append(
             TopicPartition partition,

@@ -95,11 +95,11 @@ public final class SharedCommitters implements Committers {
         int memberSince = resources.membership().memberSince();
         if (offeredTopics.isEmpty()) {
             return new BufferingWriter<>(
-                    task, memberSince, pattern, new Route(task), new RecordBuffer(budget, checks), RecordBuffer::new);
+                    task, memberSince, pattern, new Route(task), () -> new RecordBuffer(budget, checks));
         }
         OfferedTopics topics = offeredTopics.get();
         return new OfferingWriter(
-                task, memberSince, pattern, new Route(task), new OfferingBuffer(budget, checks, topics), topics);
+                task, memberSince, pattern, new Route(task), () -> new OfferingBuffer(budget, checks, topics), topics);
     }
 
     @Override
@@ -150,8 +150,8 @@ public final class SharedCommitters implements Committers {
         }
 
         @Override
-        public CommitQueue queue() {
-            return queue;
+        public void add(TaskCommit commit, boolean alone) {
+            queue.add(commit, alone);
         }
     }
 }

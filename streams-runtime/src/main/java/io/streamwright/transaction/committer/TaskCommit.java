@@ -55,7 +55,7 @@ final class TaskCommit {
     }
 
     boolean writesTo(Set<TopicPartition> partitions) {
-        return records.partitions.stream().anyMatch(partitions::contains);
+        return !partitions.isEmpty() && records.partitions.stream().anyMatch(partitions::contains);
     }
 
     // ---- for the task
