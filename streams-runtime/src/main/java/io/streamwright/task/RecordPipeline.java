@@ -233,9 +233,7 @@ final class RecordPipeline implements TransactionParticipant {
             processBeforeInput(deadlineMs);
             return;
         }
-        if (context.usesPunctuations()) {
-            punctuations.byWallClock();
-        }
+        punctuations.byWallClock();
         boolean takesInput = replays == null || processReplays(replays, nowMs, deadlineMs);
         int clockStride = 1;
         while (takesInput
@@ -416,7 +414,7 @@ final class RecordPipeline implements TransactionParticipant {
         isInRecord = true;
         delivery.deliver(queue, raw, next);
         context.clearInterrupt();
-        if (context.usesPunctuations() && !context.clocks().isPaused()) {
+        if (!context.clocks().isPaused()) {
             punctuations.byStreamTime();
         }
         isInRecord = false;

@@ -99,11 +99,6 @@ final class TaskLimits implements OffsetKeeper {
                         : waits ? DrainMark.State.WAITING : DrainMark.State.IDLE));
     }
 
-    @Override
-    public boolean hasState() {
-        return saved.isPresent() || isDraining() || reportsUnrepeatable();
-    }
-
     private boolean reportsUnrepeatable() {
         return (applied.cut().isPresent() || control.isShadow()) && time.isUnrepeatable();
     }

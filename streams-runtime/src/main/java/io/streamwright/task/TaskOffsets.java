@@ -32,7 +32,6 @@ import org.slf4j.LoggerFactory;
  */
 final class TaskOffsets {
     private static final Logger LOG = LoggerFactory.getLogger(TaskOffsets.class);
-    private static final SavedTimes NO_DUE_TIMES = new SavedTimes();
 
     private final TaskContext context;
     private final TaskInputs inputs;
@@ -62,7 +61,7 @@ final class TaskOffsets {
     }
 
     boolean anyKeeper(Predicate<OffsetKeeper> condition) {
-        return !keepers.isEmpty() && keepers.stream().anyMatch(condition);
+        return keepers.stream().anyMatch(condition);
     }
 
     /** Returns the offset of an input up to which the task's work is done. */
@@ -88,11 +87,8 @@ final class TaskOffsets {
      * @param hasRecords whether the transaction has processed any
      */
     Map<TopicPartition, OffsetAndMetadata> toCommit(boolean hasRecords) {
-        SavedTimes dueTimes = NO_DUE_TIMES;
-        if (context.usesPunctuations()) {
-            dueTimes = new SavedTimes();
-            context.punctuations().save(dueTimes, !hasRecords && !context.hasWrites());
-        }
+        var dueTimes = new SavedTimes();
+        context.punctuations().save(dueTimes, !hasRecords && !context.hasWrites());
         Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
         for (InputQueue queue : inputs.queues().all()) {
             offsets.put(queue.partition(), new OffsetAndMetadata(of(queue), metadata(queue, dueTimes)));
@@ -103,13 +99,6 @@ final class TaskOffsets {
 
     private String metadata(InputQueue queue, SavedTimes dueTimes) {
         Map<String, Long> closings = context.time().closings();
-        if (!context.usesPunctuations()
-                && !anyKeeper(OffsetKeeper::hasState)
-                && closings.isEmpty()
-                && !time.hasTimesToSave(queue)) {
-            assert save(queue, false).equals(new SavedTimes()) : "hasTimesToSave lacks a time that save has";
-            return CommittedTime.encode(queue.partitionTime());
-        }
         SavedTimes saved = save(queue, false);
         saved.merge(dueTimes);
         String metadata = new CommittedTime(queue.partitionTime(), closings, saved).encode();

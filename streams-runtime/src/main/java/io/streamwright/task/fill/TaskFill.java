@@ -165,13 +165,8 @@ public final class TaskFill implements BeforeInput, OffsetKeeper {
     }
 
     @Override
-    public boolean hasState() {
-        return scan != null || sentId != SavedTimes.NONE;
-    }
-
-    @Override
     public void save(TopicPartition input, SavedTimes saved) {
-        if (hasState()) {
+        if (scan != null || sentId != SavedTimes.NONE) {
             saved.put(FillPlan.OUTPUTS, outputsHash);
         }
         if (scan != null) {

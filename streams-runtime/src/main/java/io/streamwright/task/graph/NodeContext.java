@@ -554,8 +554,7 @@ public final class NodeContext extends TaskWideContext
             case STREAM_TIME -> 0;
             case WALL_CLOCK_TIME -> task.environment().clock().nowMs() + intervalMs;
         };
-        return asEffect(
-                task.usePunctuations().schedule(node, type, first, OptionalLong.empty(), intervalMs, punctuator));
+        return asEffect(task.punctuations().schedule(node, type, first, OptionalLong.empty(), intervalMs, punctuator));
     }
 
     @Override
@@ -575,7 +574,7 @@ public final class NodeContext extends TaskWideContext
         if (first <= now) {
             first += ((now - first) / intervalMs + 1) * intervalMs;
         }
-        return asEffect(task.usePunctuations()
+        return asEffect(task.punctuations()
                 .schedule(node, type, first, OptionalLong.of(startTime.toEpochMilli()), intervalMs, punctuator));
     }
 

@@ -63,12 +63,11 @@ public final class TaskContext implements TransactionalState {
     private final SubTopology subTopology;
     private final Set<String> internalInputs;
     private final TaskTime time = rollback.register(new TaskTime());
-    private final Punctuations punctuations = new Punctuations();
+    private final Punctuations punctuations = rollback.register(new Punctuations());
     private final BiFunction<String, StateStoreContext, Optional<StateStore>> globals;
     private final Map<String, Optional<StateStore>> readGlobals = new HashMap<>();
     private @Nullable Supplier<TaskSink> sink;
     private @Nullable Setbacks setbacks;
-    private boolean usesPunctuations;
     private long finishedRecords;
     private boolean isReplaying;
     private boolean commitRequested;
@@ -203,20 +202,6 @@ public final class TaskContext implements TransactionalState {
 
     public Punctuations punctuations() {
         return punctuations;
-    }
-
-    /** Returns the punctuations to a processor that schedules one. */
-    Punctuations usePunctuations() {
-        if (!usesPunctuations) {
-            usesPunctuations = true;
-            rollback.register(punctuations);
-        }
-        return punctuations;
-    }
-
-    /** Returns whether a processor has ever scheduled a punctuation. */
-    public boolean usesPunctuations() {
-        return usesPunctuations;
     }
 
     public TaskStores stores() {

@@ -9,11 +9,6 @@ public interface OffsetKeeper {
     /** Adds its state to the metadata of an input's offset. */
     void save(TopicPartition input, SavedTimes saved);
 
-    /** Returns false if {@link #save} would add nothing. */
-    default boolean hasState() {
-        return true;
-    }
-
     /** Returns to the last commit, to which the queues have been reset. */
     void restore(SavedTimes committed);
 

@@ -411,16 +411,6 @@ public final class EventTime implements TableGate.Upstream {
         return outputs.stream().mapToLong(output -> output.last().number()).reduce(0, Math::max);
     }
 
-    /** Returns false if {@link #save} has nothing to add to the partition time of an input. */
-    public boolean hasTimesToSave(InputQueue queue) {
-        return passes
-                || !outputs.isEmpty()
-                || !clocks.clocks().isEmpty()
-                || owesResults()
-                || queue.handedRecords() > 0
-                || taskTime.streamTime() != partitionTimeMs();
-    }
-
     /**
      * Returns the times to save in the offset metadata of the partition that {@code queue} buffers.
      *
