@@ -478,8 +478,8 @@ final class Worker {
             checkOwnership();
         });
         TaskReporter reporter = task.reporter();
-        engine.purge().noteConsumed(reporter.purgeableOffsets());
-        engine.purge().noteExpired(reporter.expiredOffsets());
+        engine.purge().noteConsumed(task.purgeableOffsets());
+        engine.purge().noteExpired(task.expiredOffsets());
         engine.offsetHistory().note(task::committedOffsets, task.isClosed());
         TaskStatus status = task.status();
         services.board().publish(task.id(), status);

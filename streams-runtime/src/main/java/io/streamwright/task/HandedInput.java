@@ -3,7 +3,6 @@ package io.streamwright.task;
 import com.google.common.collect.Iterables;
 import io.streamwright.log.LogRecord;
 import io.streamwright.task.input.InputQueue;
-import io.streamwright.task.input.OffsetKeeper;
 import io.streamwright.task.input.TaskInputs;
 import io.streamwright.task.rollback.TransactionalState;
 import io.streamwright.transaction.Offer;
@@ -49,23 +48,19 @@ public final class HandedInput implements TransactionalState {
     private HandedInput(Task task) {
         this.task = task;
         this.inputs = task.inputs();
-        this.writer = (Offer.Reader) task.writer;
+        this.writer = (Offer.Reader) task.writer();
     }
 
     /** Lets a new task take offers. Its writer must be an {@link Offer.Reader}. */
     public static HandedInput attachTo(Task task) {
-        HandedInput handed = task.pipeline.context.rollback().register(new HandedInput(task));
-        task.pipeline.faults.postponeWhile(handed::isUncommitted);
+        var handed = new HandedInput(task);
+        task.addUncommittedInput(handed, handed::isUncommitted);
         return handed;
     }
 
     /** Offers the task the records of other tasks' commits, and returns whether it will work on some. */
     public boolean offer(Function<TopicPartition, List<? extends Offer>> offers) {
-        RecordPipeline pipeline = task.pipeline;
-        if (task.takesInput()
-                && !task.hasWorkBeforeInput()
-                && pipeline.budget.mayRiskRewind()
-                && !pipeline.offsets.anyKeeper(OffsetKeeper::deliversInput)) {
+        if (task.takesUncommittedInput()) {
             accept(offers);
             if (task.isCommitting()) {
                 stop(); // its transaction was full, so that the writers must slow down

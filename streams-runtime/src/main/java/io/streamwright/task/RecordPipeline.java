@@ -4,9 +4,13 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import com.google.common.primitives.Longs;
 import io.streamwright.log.LogRecord;
+import io.streamwright.metrics.MetricGroup;
+import io.streamwright.metrics.SampledTimer;
 import io.streamwright.metrics.Sampler;
 import io.streamwright.metrics.Samples;
+import io.streamwright.metrics.TaskWork;
 import io.streamwright.processor.api.Record;
+import io.streamwright.store.TaskStores;
 import io.streamwright.store.committed.KeyBytes;
 import io.streamwright.task.fault.RecordFaults;
 import io.streamwright.task.fault.Setbacks;
@@ -25,7 +29,6 @@ import io.streamwright.task.input.TaskInputs;
 import io.streamwright.task.replay.TaskReplays;
 import io.streamwright.task.time.EventTime;
 import io.streamwright.topology.Prefetch;
-import io.streamwright.transaction.TaskWriter;
 import io.streamwright.transaction.TransactionParticipant;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,26 +62,27 @@ final class RecordPipeline implements TransactionParticipant {
      */
     private static final int FAST_CLOCK_STRIDE = 8;
 
-    final TaskContext context;
-    final RecordFaults faults;
-    final ProcessorGraph graph;
-    final TaskInputs inputs;
-    final EventTime time;
-    final TaskOffsets offsets;
-    final TransactionBudget budget;
-    final DuePunctuations punctuations;
-    final TaskLimits limits;
+    private final TaskContext context;
+    private final RecordFaults faults;
+    private final ProcessorGraph graph;
+    private final TaskInputs inputs;
+    private final EventTime time;
+    private final TaskOffsets offsets;
+    private final TransactionBudget budget;
+    private final DuePunctuations punctuations;
+    private final TaskLimits limits;
 
     /** Null if timestamp order alone decides. */
-    final @Nullable TableGate tables;
+    private final @Nullable TableGate tables;
 
-    final Sampler taken = new Sampler();
-    final Samples latenessMs = new Samples();
+    private final Sampler taken = new Sampler();
+    private final Samples latenessMs = new Samples();
 
     private final InputQueues queues;
     private final WorkUnits units;
     private final StoreFeeds feeds;
     private final List<BeforeInput> beforeInput = new ArrayList<>();
+
     private Delivery delivery = this::deliver;
 
     /** Null unless an input can have the rows of a fill. */
@@ -91,16 +95,16 @@ final class RecordPipeline implements TransactionParticipant {
     private @Nullable TaskReplays replays;
 
     /** The number of records processed, aborted ones included. */
-    long records;
+    private long records;
 
     /** The number of those that were processed while another input had none. */
-    long enforcedRecords;
+    private long enforcedRecords;
 
     /** The number of successful commits, including those with nothing to write. */
-    long commits;
+    private long commits;
 
     /** Whether processors wrote to stores in {@code init}, and no transaction was opened since. */
-    boolean hasInitWrites;
+    private boolean hasInitWrites;
 
     /** Whether {@link #pendingBeforeInput} is present. */
     private boolean isBeforeInput;
@@ -110,36 +114,25 @@ final class RecordPipeline implements TransactionParticipant {
     private boolean isInRecord;
 
     RecordPipeline(
-            TaskDefinition definition,
-            TaskSettings settings,
             TaskContext context,
             ProcessorGraph graph,
             RecordFaults faults,
-            TaskInputs inputs,
-            InstanceServices instance,
-            TaskWriter writer) {
+            TaskIntake intake,
+            TransactionBudget budget,
+            StoreFeeds feeds) {
         this.context = context;
         this.graph = graph;
         this.faults = faults;
-        this.inputs = inputs;
+        this.inputs = intake.inputs();
         this.queues = inputs.queues();
         this.units = new WorkUnits(context, faults);
-        this.budget = new TransactionBudget(context, settings, faults, writer);
-        this.feeds = new StoreFeeds(definition, settings, context);
-        this.time = new EventTime(
-                context.environment().taskId(),
-                definition.inputs(),
-                queues.all(),
-                context.time(),
-                context.clocks(),
-                instance.upstream());
-        this.offsets = new TaskOffsets(context, inputs, time, instance.metadataLimit());
-        var gate = new TableGate(definition.subTopology(), definition.inputs(), inputs, time);
-        this.tables = gate.isOpen() ? null : context.rollback().register(gate);
-        this.limits = offsets.add(
-                new TaskLimits(instance.control(), instance.upstream()::inputPartitions, queues, time, tables));
+        this.budget = budget;
+        this.feeds = feeds;
+        this.time = intake.time();
+        this.offsets = intake.offsets();
+        this.tables = intake.tables();
+        this.limits = intake.limits();
         this.punctuations = new DuePunctuations(context, faults, limits::isDraining);
-        context.drops().warnOfUnmatchedWhile(gate::hasUnreadRows);
         context.clocks().limitEmissions(budget::takeResult);
         context.work().onAdd(this::useSteps);
     }
@@ -215,13 +208,13 @@ final class RecordPipeline implements TransactionParticipant {
                 time.needsReadings() ? EventTime.POLL_INTERVAL_MS : Long.MAX_VALUE);
     }
 
-    /** Returns how many input records and results of calls were processed, aborted ones included. */
-    long recordsAndResults() {
-        return steps == null ? records : records + steps.work.results();
-    }
-
-    /** Runs due wall-clock punctuations, then processes records until the deadline. A transaction must be open. */
-    void process(long nowMs, long deadlineMs) {
+    /**
+     * Runs due wall-clock punctuations, then processes records until the deadline. A transaction must be open.
+     *
+     * @return whether it has processed an input record
+     */
+    boolean process(long nowMs, long deadlineMs) {
+        long recordsBefore = records;
         hasInitWrites = false;
         time.transactionOpened(nowMs);
         budget.startEmission();
@@ -231,7 +224,7 @@ final class RecordPipeline implements TransactionParticipant {
         }
         if (isBeforeInput) {
             processBeforeInput(deadlineMs);
-            return;
+            return false;
         }
         punctuations.byWallClock();
         boolean takesInput = replays == null || processReplays(replays, nowMs, deadlineMs);
@@ -245,6 +238,7 @@ final class RecordPipeline implements TransactionParticipant {
         if (context.clocks().isPaused()) {
             context.requestCommit(); // the commit continues the emission
         }
+        return records > recordsBefore;
     }
 
     private boolean mayReplay(TaskReplays queued, long nowMs) {
@@ -438,6 +432,11 @@ final class RecordPipeline implements TransactionParticipant {
 
     // ---- commit
 
+    /** Returns whether something has changed outside a transaction, which the task must commit before it closes. */
+    boolean needsLastCommit() {
+        return hasInitWrites || time.hasMovedOffsets();
+    }
+
     @Override
     public void emitPending() {
         flush(() -> time.advance(graph::advanceTime, graph::emitPending, punctuations::inPass));
@@ -546,6 +545,43 @@ final class RecordPipeline implements TransactionParticipant {
         commitsStart |= offsets.rewind(committed, graph::init);
         hasInitWrites = context.hasWrites();
         holdWhileBeforeInput();
+    }
+
+    // ---- status
+
+    /** Returns whether no queued record, write of {@code init} or advance of time waits for a transaction. */
+    boolean isSettled() {
+        return queues.nonEmptyCount() == 0 && !hasInitWrites && time.isSettled();
+    }
+
+    long commits() {
+        return commits;
+    }
+
+    /** Returns how many input records and results of calls were processed, aborted ones included. */
+    long recordsAndResults() {
+        return steps == null ? records : records + steps.work.results();
+    }
+
+    /** Returns the work that the task has done since it was created. */
+    TaskWork work() {
+        TaskStores stores = context.stores();
+        SampledTimer timer = punctuations.timer;
+        return new TaskWork(
+                records, timer.count(), timer.estimatedNanos(), stores.restoredRecords(), stores.restoredBatches());
+    }
+
+    /** Adds the metrics of punctuations, records and nodes. */
+    void publishMetrics(MetricGroup group) {
+        SampledTimer timer = punctuations.timer;
+        group.sampleWith(timer);
+        group.totalAndRate("punctuate", "punctuations", timer::count);
+        group.avgAndMax("punctuate-latency", "duration of a punctuation in ns", timer.nanos());
+        group.sampleWith(taken);
+        group.avgAndMax("record-lateness", "time in ms by which a record is behind stream time", latenessMs);
+        group.totalAndRate(
+                "enforced-processing", "records processed while another input had none", () -> enforcedRecords);
+        graph.publishMetrics(group, queues.all());
     }
 
     /** Passes an input record through the processors. */

@@ -3,6 +3,7 @@ package io.streamwright.task;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.base.Throwables;
+import com.google.common.collect.Maps;
 import io.streamwright.errors.StreamsException;
 import io.streamwright.loop.Causes;
 import io.streamwright.loop.LastSteps;
@@ -12,10 +13,13 @@ import io.streamwright.processor.TaskId;
 import io.streamwright.store.view.TaskView;
 import io.streamwright.task.TaskPhase.Event;
 import io.streamwright.task.fault.RecordFault;
+import io.streamwright.task.fault.RecordFaults;
 import io.streamwright.task.fault.RecordSkippedException;
 import io.streamwright.task.graph.TaskContext;
 import io.streamwright.task.graph.TaskWatch;
+import io.streamwright.task.input.OffsetKeeper;
 import io.streamwright.task.input.TaskInputs;
+import io.streamwright.task.rollback.TransactionalState;
 import io.streamwright.transaction.LogCallFailedException;
 import io.streamwright.transaction.RestartRequests;
 import io.streamwright.transaction.RewindException;
@@ -28,6 +32,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.TopicPartition;
@@ -63,25 +68,21 @@ public final class Task {
 
     private static final long NEVER = Long.MAX_VALUE;
 
-    final RecordPipeline pipeline;
-    final TaskWriter writer;
-
     private final TaskId id;
     private final long transactionTimeoutMs;
     private final TaskContext context;
+    private final RecordPipeline pipeline;
+    private final TaskIntake intake;
+    private final RecordFaults faults;
+    private final TransactionBudget budget;
+    private final TaskWriter writer;
     private final TaskTransaction transaction;
     private final Owner owner;
     private final TaskWatch watch;
     private final TaskReporter reporter;
 
-    TaskPhase phase = TaskPhase.RUNNING;
-    long lastStepMs;
-
-    /** When a turn last processed a record, and how long all such turns have taken. */
-    long lastRecordMs = Long.MIN_VALUE;
-
-    long processingMs;
-
+    private TaskPhase phase = TaskPhase.RUNNING;
+    private long lastStepMs;
     private boolean started;
     private boolean closeRequested;
     private boolean paused;
@@ -110,20 +111,27 @@ public final class Task {
     /** Called by {@link TaskAssembly}. {@code labels} gives the display name of a node. */
     Task(
             TaskSettings settings,
+            TaskContext context,
             RecordPipeline pipeline,
+            TaskIntake intake,
+            RecordFaults faults,
+            TransactionBudget budget,
             TransactionResources resources,
             Consumer<TransactionEvent> events,
             UnaryOperator<String> labels) {
         this.pipeline = pipeline;
+        this.intake = intake;
+        this.faults = faults;
+        this.budget = budget;
         this.writer = resources.writer();
         this.id = resources.task();
         this.transactionTimeoutMs = settings.transactionTimeoutMs();
         this.commitIntervalMs = settings.commitIntervalMs();
-        this.context = pipeline.context;
+        this.context = context;
         this.owner = new Owner("task " + id);
         this.watch = new TaskWatch(context.cursor(), labels);
         this.transaction = new TaskTransaction(resources, context.stores(), pipeline, events);
-        this.reporter = new TaskReporter(this, pipeline, transaction, labels);
+        this.reporter = new TaskReporter(context, pipeline, intake, faults, transaction, labels);
     }
 
     /** Does a bounded amount of work, and returns whether there was any. */
@@ -183,37 +191,34 @@ public final class Task {
         if (!mayProcess() || nowMs < transaction.notBeforeMs()) {
             return false;
         }
-        pipeline.inputs.skipGaps();
+        intake.inputs().skipGaps();
         if (!pipeline.hasWork(nowMs) || paused) {
-            if (transaction.isOpen() && pipeline.limits.isAwaited(nowMs)) {
+            if (transaction.isOpen() && intake.limits().isAwaited(nowMs)) {
                 context.requestCommit();
                 return commitIfFull(nowMs);
             }
             return context.stores().flushIfDue();
         }
         transaction.open(nowMs);
-        long recordsBefore = pipeline.records;
-        pipeline.process(nowMs, nowMs + Math.min(TURN_MS, commitIntervalMs));
+        boolean hadRecords = pipeline.process(nowMs, nowMs + Math.min(TURN_MS, commitIntervalMs));
         if (commitIntervalMs == 0) {
             context.requestCommit();
         }
         long endMs = context.clock().monotonicMs();
-        if (pipeline.records > recordsBefore) {
-            lastRecordMs = endMs;
-            processingMs += endMs - nowMs;
+        if (hadRecords) {
+            reporter.processed(nowMs, endMs);
         }
         commitIfFull(endMs);
         return true;
     }
 
     private boolean mayProcess() {
-        return transaction.isReady()
-                || (transaction.isCommitting() && !pipeline.budget.isFull() && pipeline.budget.mayRiskRewind());
+        return transaction.isReady() || (transaction.isCommitting() && !budget.isFull() && budget.mayRiskRewind());
     }
 
     /** Commits the open transaction if it has reached a size limit or a commit was requested. Returns whether it did. */
     private boolean commitIfFull(long nowMs) {
-        boolean isFull = transaction.isOpen() && pipeline.budget.isFull();
+        boolean isFull = transaction.isOpen() && budget.isFull();
         if (isFull) {
             transaction.commit(nowMs);
         }
@@ -237,16 +242,29 @@ public final class Task {
         on(this::commitIfFull, nowMs);
     }
 
-    /** Returns whether the task would process input now, or after its commit in flight. */
-    boolean takesInput() {
+    /**
+     * Adds a source of records whose writers have not committed yet.
+     *
+     * @param isInUse whether the task's uncommitted work rests on such records, so that a failing one must not reach a handler yet
+     */
+    void addUncommittedInput(TransactionalState source, BooleanSupplier isInUse) {
+        context.rollback().register(source);
+        faults.postponeWhile(isInUse);
+    }
+
+    /** Returns whether the task would process records of such a source now, or after its commit in flight. */
+    boolean takesUncommittedInput() {
         return isRunning()
                 && !paused
                 && (transaction.isReady() || transaction.isCommitting())
-                && lastStepMs >= backoffEndMs();
+                && lastStepMs >= backoffEndMs()
+                && !hasWorkBeforeInput()
+                && budget.mayRiskRewind()
+                && !intake.offsets().anyKeeper(OffsetKeeper::deliversInput);
     }
 
     /** Returns when the task may continue after an error; in the past if it does not wait. */
-    long backoffEndMs() {
+    private long backoffEndMs() {
         return Math.max(resumeAtMs, transaction.notBeforeMs());
     }
 
@@ -271,7 +289,7 @@ public final class Task {
     public void commitEvery(long intervalMs) {
         owner.check();
         commitIntervalMs = intervalMs;
-        pipeline.budget.commitEvery(intervalMs);
+        budget.commitEvery(intervalMs);
     }
 
     /** Returns the estimated heap size of the uncommitted store writes. */
@@ -385,8 +403,7 @@ public final class Task {
         if (!transaction.isReady() || nowMs < transaction.notBeforeMs()) {
             return transaction.step(nowMs);
         }
-        transaction.commitOutputOnly(
-                () -> pipeline.faults.write(pending.failure().deadLetters()), nowMs);
+        transaction.commitOutputOnly(() -> faults.write(pending.failure().deadLetters()), nowMs);
         return true;
     }
 
@@ -433,9 +450,7 @@ public final class Task {
         if (transaction.isEndingBy(latestRetryMs(nowMs))) {
             return transaction.step(nowMs);
         }
-        if (phase == TaskPhase.CLOSING
-                && transaction.isIdle()
-                && (pipeline.hasInitWrites || pipeline.time.hasMovedOffsets())) {
+        if (phase == TaskPhase.CLOSING && transaction.isIdle() && pipeline.needsLastCommit()) {
             transaction.open(nowMs);
         }
         if (phase == TaskPhase.CLOSING && transaction.isOpen()) {
@@ -495,7 +510,11 @@ public final class Task {
     }
 
     public TaskInputs inputs() {
-        return pipeline.inputs;
+        return intake.inputs();
+    }
+
+    TaskWriter writer() {
+        return writer;
     }
 
     /** Returns whether the stores were restored at least once. */
@@ -528,6 +547,10 @@ public final class Task {
         return phase == TaskPhase.FAILED || transaction.isIdle();
     }
 
+    boolean isWritingDeadLetters() {
+        return phase == TaskPhase.WRITING_DEAD_LETTERS;
+    }
+
     public boolean isClosed() {
         return phase == TaskPhase.CLOSED;
     }
@@ -550,7 +573,7 @@ public final class Task {
 
     /** Returns an immutable snapshot of the task, which other threads may read. */
     public TaskStatus status() {
-        return reporter.status();
+        return reporter.status(new TaskReporter.RunState(phase, started, isRunning(), lastStepMs, backoffEndMs()));
     }
 
     public TaskReporter reporter() {
@@ -568,6 +591,16 @@ public final class Task {
         Map<TopicPartition, Long> offsets = new HashMap<>();
         transaction.committed().forEach((partition, offset) -> offsets.put(partition, offset.offset()));
         return offsets;
+    }
+
+    /** Returns the offset of each input partition below which the task needs no record again. */
+    public Map<TopicPartition, Long> purgeableOffsets() {
+        return Maps.transformEntries(committedOffsets(), intake.offsets()::purgeableBelow);
+    }
+
+    /** Returns the offsets before which changelogs hold only expired windows; none until the stores are restored. */
+    public Map<TopicPartition, Long> expiredOffsets() {
+        return isRunning() ? context.stores().expiredOffsets() : Map.of();
     }
 
     /** Returns the end of the backoff or timeout that the task waits for; a time in the past if there is none. */

@@ -1,18 +1,18 @@
 package io.streamwright.task;
 
-import com.google.common.collect.Maps;
 import io.streamwright.metrics.DropSite;
 import io.streamwright.metrics.MetricGroup;
-import io.streamwright.metrics.SampledTimer;
 import io.streamwright.metrics.TaskWork;
 import io.streamwright.store.TaskStores;
 import io.streamwright.store.view.Catchup;
 import io.streamwright.task.TaskStatus.Stage;
+import io.streamwright.task.fault.RecordFaults;
 import io.streamwright.task.graph.OperatorWait;
 import io.streamwright.task.graph.TaskContext;
 import io.streamwright.task.input.InputQueue;
 import io.streamwright.task.input.InputQueues;
 import io.streamwright.task.input.OffsetKeeper;
+import io.streamwright.task.input.TableGate;
 import io.streamwright.task.input.TableWait;
 import io.streamwright.task.input.TaskInputs;
 import io.streamwright.task.time.TimeStatus;
@@ -26,16 +26,21 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.TopicPartition;
 
-/** Describes a task for its status, its metrics and the purging of its topics. Confined to the task's thread. */
+/** Describes a task for its status and its metrics. Confined to the task's thread. */
 public final class TaskReporter {
     private static final long TIME_STATUS_INTERVAL_MS = 100;
 
-    private final Task task;
     private final RecordPipeline pipeline;
+    private final TaskIntake intake;
+    private final RecordFaults faults;
     private final TaskContext context;
     private final TaskTransaction transaction;
     private final UnaryOperator<String> labels;
     private final RecordPace pace = new RecordPace();
+
+    // When a turn last processed a record, and how long all such turns have taken.
+    private long lastRecordMs = Long.MIN_VALUE;
+    private long processingMs;
 
     // Cached, because computing them after every turn would be too slow.
     private TimeStatus time = TimeStatus.NONE;
@@ -43,55 +48,69 @@ public final class TaskReporter {
     private TransactionCounters countersAtTime = TransactionCounters.NONE;
     private long timeDueMs = Long.MIN_VALUE;
 
-    TaskReporter(Task task, RecordPipeline pipeline, TaskTransaction transaction, UnaryOperator<String> labels) {
-        this.task = task;
+    TaskReporter(
+            TaskContext context,
+            RecordPipeline pipeline,
+            TaskIntake intake,
+            RecordFaults faults,
+            TaskTransaction transaction,
+            UnaryOperator<String> labels) {
         this.pipeline = pipeline;
-        this.context = pipeline.context;
+        this.intake = intake;
+        this.faults = faults;
+        this.context = context;
         this.transaction = transaction;
         this.labels = labels;
     }
 
+    /** Notes a turn that has processed records. */
+    void processed(long startMs, long endMs) {
+        lastRecordMs = endMs;
+        processingMs += endMs - startMs;
+    }
+
     /** Returns an immutable snapshot of the task's state, counters and input offsets, which other threads may read. */
-    TaskStatus status() {
-        InputQueues queues = pipeline.inputs.queues();
-        boolean processing = task.isRunning() && (transaction.isReady() || transaction.isCommitting());
+    TaskStatus status(RunState run) {
+        InputQueues queues = intake.inputs().queues();
+        boolean processing = run.isRunning() && (transaction.isReady() || transaction.isCommitting());
         if (processing) {
-            refreshTime();
+            refreshTime(run.lastStepMs());
         }
-        pace.update(task.processingMs, pipeline.records);
+        long records = pipeline.work().records();
+        pace.update(processingMs, records);
         Map<TopicPartition, Long> positions = new HashMap<>();
-        queues.all().forEach(queue -> positions.put(queue.partition(), pipeline.offsets.of(queue)));
+        queues.all()
+                .forEach(queue ->
+                        positions.put(queue.partition(), intake.offsets().of(queue)));
         List<TopicPartition> awaited = queues.awaited();
-        Optional<TableWait> tableWait = pipeline.tables == null ? Optional.empty() : pipeline.tables.waiting();
+        Optional<TableWait> tableWait = Optional.ofNullable(intake.tables()).flatMap(TableGate::waiting);
         return new TaskStatus(
-                task.phase == TaskPhase.RUNNING ? transaction.stateName() : task.phase.name(),
-                pipeline.records,
-                context.dropped() + pipeline.faults.counts().allDropped(),
+                run.phase() == TaskPhase.RUNNING
+                        ? transaction.stateName()
+                        : run.phase().name(),
+                records,
+                context.dropped() + faults.counts().allDropped(),
                 transaction.counters(),
                 positions,
                 processing ? context.stores().waiting(queues::slowest) : Optional.empty(),
-                task.isRunning()
-                        && transaction.isIdle()
-                        && queues.nonEmptyCount() == 0
-                        && !pipeline.hasInitWrites
-                        && pipeline.time.isSettled(),
-                pipeline.time.progressVersion(),
+                run.isRunning() && transaction.isIdle() && pipeline.isSettled(),
+                intake.time().progressVersion(),
                 time,
-                stage(),
-                task.isStarted(),
+                stage(run.phase()),
+                run.isStarted(),
                 transaction.calledAtMs(),
-                task.backoffEndMs(),
+                run.backoffEndMs(),
                 queues.size(),
                 awaited,
                 tableWait,
                 processing ? operatorWait : Optional.empty(),
-                task.lastRecordMs,
+                lastRecordMs,
                 pace.slowRecordMs(),
                 workload(queues, !awaited.isEmpty() || tableWait.isPresent()));
     }
 
     private Workload workload(InputQueues queues, boolean holdsBack) {
-        boolean waitsForOthers = pipeline.offsets.anyKeeper(OffsetKeeper::waitsForOtherTasks);
+        boolean waitsForOthers = intake.offsets().anyKeeper(OffsetKeeper::waitsForOtherTasks);
         List<TopicPartition> wanted = new ArrayList<>();
         for (InputQueue queue : queues.all()) {
             if (queue.size() == 0 && !waitsForOthers && !queue.isAtLimit()) {
@@ -99,28 +118,28 @@ public final class TaskReporter {
             }
         }
         return new Workload(
-                pipeline.commits,
-                !waitsForOthers && pipeline.offsets.anyKeeper(OffsetKeeper::wasStalled),
+                pipeline.commits(),
+                !waitsForOthers && intake.offsets().anyKeeper(OffsetKeeper::wasStalled),
                 !transaction.isIdle(),
                 queues.size() > 0 && !holdsBack && !waitsForOthers,
                 wanted);
     }
 
     @SuppressWarnings("ReferenceEquality") // the counters are replaced whenever they change
-    private void refreshTime() {
+    private void refreshTime(long nowMs) {
         TransactionCounters counters = transaction.counters();
-        if (task.lastStepMs >= timeDueMs || counters != countersAtTime) {
-            time = pipeline.time.status(labels);
+        if (nowMs >= timeDueMs || counters != countersAtTime) {
+            time = intake.time().status(labels);
             operatorWait = context.clocks().isHeld()
                     ? pipeline.pendingBeforeInput().map(work -> work.describe(labels))
                     : context.work().waiting(labels);
             countersAtTime = counters;
-            timeDueMs = task.lastStepMs + TIME_STATUS_INTERVAL_MS;
+            timeDueMs = nowMs + TIME_STATUS_INTERVAL_MS;
         }
     }
 
-    private Stage stage() {
-        return switch (task.phase) {
+    private Stage stage(TaskPhase phase) {
+        return switch (phase) {
             case FAILED, CLOSING_AFTER_FAILURE -> Stage.FAILED;
             case CLOSED -> Stage.CLOSED;
             case CLOSING -> Stage.CLOSING;
@@ -136,14 +155,7 @@ public final class TaskReporter {
 
     /** Returns the work that the task has done since it was created. */
     public TaskWork work() {
-        TaskStores stores = context.stores();
-        SampledTimer punctuations = pipeline.punctuations.timer;
-        return new TaskWork(
-                pipeline.records,
-                punctuations.count(),
-                punctuations.estimatedNanos(),
-                stores.restoredRecords(),
-                stores.restoredBatches());
+        return pipeline.work();
     }
 
     /** Returns how many iterators of processors and queries are open on the stores. */
@@ -154,38 +166,18 @@ public final class TaskReporter {
     /** Returns how many records each operator has dropped, by reason. */
     public Map<DropSite, Long> drops() {
         Map<DropSite, Long> drops = context.drops().bySite();
-        drops.putAll(pipeline.faults.dropsBySite());
+        drops.putAll(faults.dropsBySite());
         return drops;
-    }
-
-    /** Returns the offset of each input partition below which the task needs no record again. */
-    public Map<TopicPartition, Long> purgeableOffsets() {
-        return Maps.transformEntries(task.committedOffsets(), pipeline.offsets::purgeableBelow);
-    }
-
-    /** Returns the offsets before which changelogs hold only expired windows; none until the stores are restored. */
-    public Map<TopicPartition, Long> expiredOffsets() {
-        return task.isRunning() ? context.stores().expiredOffsets() : Map.of();
     }
 
     /** Adds the metrics of the task's input, nodes and stores. */
     public void publishMetrics(MetricGroup group) {
-        SampledTimer punctuations = pipeline.punctuations.timer;
-        TaskInputs inputs = pipeline.inputs;
-        group.sampleWith(punctuations);
-        group.totalAndRate("punctuate", "punctuations", punctuations::count);
-        group.avgAndMax("punctuate-latency", "duration of a punctuation in ns", punctuations.nanos());
-        group.sampleWith(pipeline.taken);
-        group.avgAndMax("record-lateness", "time in ms by which a record is behind stream time", pipeline.latenessMs);
-        group.totalAndRate(
-                "enforced-processing",
-                "records processed while another input had none",
-                () -> pipeline.enforcedRecords);
+        pipeline.publishMetrics(group);
+        TaskInputs inputs = intake.inputs();
         group.value(
                 "active-buffer-count", "The number of records fetched and not yet processed", inputs.queues()::size);
         group.total("lost-offsets", "input offsets that were deleted before they were read", inputs::lostOffsets);
         group.total("handed-over-records", "committed input records that came from memory", inputs::handedRecords);
-        pipeline.graph.publishMetrics(group, inputs.queues().all());
         TaskStores stores = context.stores();
         group.value(
                 "cache-size-bytes-total", "The estimated heap size of uncommitted writes", stores::uncommittedBytes);
@@ -198,4 +190,7 @@ public final class TaskReporter {
                         .sum());
         stores.publishMetrics(group);
     }
+
+    /** The part of a status that only the {@link Task} knows. Times are milliseconds of a monotonic clock. */
+    record RunState(TaskPhase phase, boolean isStarted, boolean isRunning, long lastStepMs, long backoffEndMs) {}
 }

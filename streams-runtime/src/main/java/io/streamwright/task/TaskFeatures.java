@@ -1,0 +1,145 @@
+package io.streamwright.task;
+
+import com.google.common.base.Suppliers;
+import io.streamwright.log.LogRecord;
+import io.streamwright.processor.api.Record;
+import io.streamwright.store.RowEdits;
+import io.streamwright.store.TaskStore;
+import io.streamwright.task.fault.RecordFaults;
+import io.streamwright.task.fill.FillPlan;
+import io.streamwright.task.fill.FillRouter;
+import io.streamwright.task.fill.TaskFill;
+import io.streamwright.task.graph.ForwardedEdits;
+import io.streamwright.task.graph.ProcessorGraph;
+import io.streamwright.task.graph.SkipRecorder;
+import io.streamwright.task.graph.TaskContext;
+import io.streamwright.task.graph.TaskEnvironment;
+import io.streamwright.task.graph.TaskTrace;
+import io.streamwright.task.input.CatchUp;
+import io.streamwright.task.input.InputQueue;
+import io.streamwright.task.output.Output;
+import io.streamwright.task.replay.TaskReplays;
+import io.streamwright.task.sink.TaskSink;
+import io.streamwright.task.time.NodeTime;
+import java.util.Set;
+import java.util.function.LongPredicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Connects optional features to the parts of one task. Confined to the task's thread. */
+final class TaskFeatures {
+    private final TaskDefinition definition;
+    private final InstanceServices instance;
+    private final TaskContext context;
+    private final ProcessorGraph graph;
+    private final TaskIntake intake;
+    private final RecordPipeline pipeline;
+
+    TaskFeatures(
+            TaskDefinition definition,
+            InstanceServices instance,
+            TaskContext context,
+            ProcessorGraph graph,
+            TaskIntake intake,
+            RecordPipeline pipeline) {
+        this.definition = definition;
+        this.instance = instance;
+        this.context = context;
+        this.graph = graph;
+        this.intake = intake;
+        this.pipeline = pipeline;
+    }
+
+    void traceRecords(TaskTrace trace) {
+        pipeline.wrapDelivery(plain ->
+                (InputQueue queue, LogRecord raw, Record<@Nullable Object, @Nullable Object> record) -> trace.process(
+                        queue.partition(),
+                        raw,
+                        record.key(),
+                        () -> plain.deliver(queue, raw, trace.withContext(record))));
+    }
+
+    /** The topic of a sink must not be purged before its processor starts. A mirror asks for the sink when it does. */
+    void connectSink() {
+        TaskEnvironment environment = context.environment();
+        Supplier<TaskSink> sink = Suppliers.memoize(() -> intake.offsets()
+                .add(context.rollback()
+                        .register(new TaskSink(
+                                intake.inputs(),
+                                context::requestCommit,
+                                environment.configs(),
+                                environment.clock()::nowMs,
+                                instance.replays()::lookUp))));
+        context.connectSink(sink);
+        if (pipeline.inputs().stream().anyMatch(TaskSink::isSinkTopic)) {
+            var unused = sink.get();
+        }
+    }
+
+    void connectFill(FillPlan plan) {
+        var router = new FillRouter(plan, definition.subTopology(), context, graph.calls());
+        pipeline.runBeforeInput(intake.offsets()
+                .add(new TaskFill(
+                        plan, context, intake.inputs().queues().all(), router, graph.calls(), pipeline::flushCaches)));
+        if (router.hasInputs()) {
+            pipeline.routeInput(router);
+            pipeline.wrapDelivery(
+                    plain -> (InputQueue queue, LogRecord raw, Record<@Nullable Object, @Nullable Object> record) ->
+                            router.takeInput(queue.partition(), raw, record, () -> plain.deliver(queue, raw, record)));
+        }
+    }
+
+    void connectEdits() {
+        Set<String> edited = definition.stores().stream()
+                .map(TaskStore::name)
+                .filter(name -> !definition.subTopology().stores().contains(name))
+                .flatMap(name -> RowEdits.editedBy(name).stream())
+                .collect(Collectors.toSet());
+        if (!edited.isEmpty()) {
+            pipeline.runBeforeInput(
+                    context.rollback().register(new ForwardedEdits(edited, definition.subTopology(), context, graph)));
+        }
+    }
+
+    void connectReplays(Output output) {
+        var replays = new TaskReplays(
+                instance.replays(),
+                definition.inputs(),
+                intake.inputs().queues().all(),
+                context,
+                graph.calls(),
+                output);
+        pipeline.takeReplays(context.rollback().register(replays));
+        pipeline.wrapDelivery(
+                plain -> (InputQueue queue, LogRecord raw, Record<@Nullable Object, @Nullable Object> record) -> {
+                    replays.noteInput(queue.partition(), raw);
+                    plain.deliver(queue, raw, record);
+                });
+    }
+
+    void recordSkips(String store, String keeper, RecordFaults faults) {
+        for (InputQueue queue : intake.inputs().queues().all()) {
+            if (context.stores().isRestoredFrom(store, queue.partition())) {
+                queue.replaceSource(intake.offsets().add(new SkipRecorder(store, keeper, queue, context, faults)));
+            }
+        }
+    }
+
+    /** Returns a check of whether the records that existed at a wall-clock time, here or upstream, have reached a node. */
+    LongPredicate catchUpOf(NodeTime node) {
+        TaskEnvironment environment = context.environment();
+        var catchUp = new CatchUp<>(Long.MIN_VALUE);
+        return wallClockMs -> {
+            if (intake.limits().isDraining()) {
+                return false;
+            }
+            if (catchUp.reached() < wallClockMs) {
+                long nowMs = environment.clock().nowMs();
+                long arrivedMs = intake.time().completeAtMs(environment.clock().monotonicMs());
+                catchUp.poll(Math.min(nowMs, arrivedMs), intake.inputs().noteEndOffsets(), node.workBefore());
+            }
+            return catchUp.reached() >= wallClockMs;
+        };
+    }
+}
