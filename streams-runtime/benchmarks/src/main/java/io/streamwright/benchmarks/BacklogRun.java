@@ -1,7 +1,5 @@
 package io.streamwright.benchmarks;
 
-import com.google.common.collect.Streams;
-import com.google.common.io.Files;
 import io.streamwright.benchmarks.data.Input;
 import io.streamwright.benchmarks.trial.Engine;
 import io.streamwright.benchmarks.trial.Footprint;
@@ -11,7 +9,6 @@ import io.streamwright.benchmarks.trial.TrialProgress;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.Logs;
-import java.io.File;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
@@ -44,19 +41,12 @@ final class BacklogRun {
             long startNanos = System.nanoTime();
             try (TrialProcess process = testbed.launch(trial)) {
                 long lastResultNanos = awaitEnd(log.topics(), trial, process);
-                long pid = process.pid();
-                cost = new BacklogCost(
+                cost = BacklogCost.read(
+                        trial,
+                        process.pid(),
                         trial.input().records(),
                         (lastResultNanos - startNanos) / 1e9,
-                        Throughput.cpuOf(trial.brokerPid()) - brokerBefore,
-                        Throughput.cpuOf(pid),
-                        JvmThreads.COMPILERS.cpuSeconds(pid),
-                        JvmThreads.COLLECTORS.cpuSeconds(pid),
-                        JvmThreads.ROCKSDB.cpuSeconds(pid),
-                        (double) sizeOf(trial.directory().resolve("state").toFile()),
-                        JvmThreads.writtenBytesOfAll(pid),
-                        JvmThreads.ROCKSDB.readBytes(pid),
-                        Throughput.peakRssOf(pid));
+                        Throughput.cpuOf(trial.brokerPid()) - brokerBefore);
                 process.requestResult();
                 process.awaitResult(Footprint.class);
             }
@@ -84,12 +74,5 @@ final class BacklogRun {
             }
         }
         return lastResultNanos;
-    }
-
-    /** A file that RocksDB deletes meanwhile counts as empty. */
-    private static long sizeOf(File directory) {
-        return Streams.stream(Files.fileTraverser().breadthFirst(directory))
-                .mapToLong(File::length)
-                .sum();
     }
 }

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,12 +34,13 @@ import picocli.CommandLine.Parameters;
                 """)
 public final class BenchJob extends Job {
     private static final List<Integer> LEDGER_PARTITIONS = List.of(8, 128, 512);
+    private static final List<Integer> STATE_MEGABYTES = List.of(1_000, 10_000);
     private static final int NEXMARK_SECONDS = 60;
 
     /** The warm-up is twice as long, and must outlast the broker's first compaction of the changelogs. */
     private static final int LEDGER_SECONDS = 25;
 
-    @Parameters(paramLabel = "WORKLOAD", description = "${COMPLETION-CANDIDATES} (default: all).")
+    @Parameters(paramLabel = "WORKLOAD", description = "${COMPLETION-CANDIDATES} (default: all but scattered).")
     List<Workload> workloadArguments = new ArrayList<>();
 
     @Option(names = "--workloads", paramLabel = "WORKLOAD", arity = "1..*", description = "The same as WORKLOAD.")
@@ -63,7 +65,7 @@ public final class BenchJob extends Job {
             names = "--runs",
             paramLabel = "N",
             description =
-                    "Runs of each engine on each workload (default: 3; 1 for Nexmark, a backlog or partitions alone).")
+                    "Runs of each engine on each workload (default: 3; 1 for Nexmark, a backlog, cdc, scattered or partitions alone).")
     @Between(max = 100)
     Optional<Integer> runCount = Optional.empty();
 
@@ -84,7 +86,7 @@ public final class BenchJob extends Job {
 
     @Option(
             names = "--idle",
-            description = "Also counts the requests of the workload partitions after its input has ended.")
+            description = "Also measures the requests and CPU of the workload partitions after its input has ended.")
     boolean idle;
 
     @Option(
@@ -102,6 +104,14 @@ public final class BenchJob extends Job {
                     "Records per second of the workload partitions (default: 2000, 200 and 50 for 8, 128 and 512).")
     @Between(min = 10, max = 100_000)
     Optional<Integer> rate = Optional.empty();
+
+    @Option(
+            names = "--state-mb",
+            paramLabel = "N",
+            arity = "1..*",
+            description = "The state sizes of the workload scattered (default: 1000 10000).")
+    @Between(max = 100_000)
+    List<Integer> stateMegabytes = new ArrayList<>();
 
     @Option(names = "--scale", paramLabel = "PERCENT", description = "The size of the inputs (default: 100).")
     @Between(max = 2000)
@@ -143,7 +153,8 @@ public final class BenchJob extends Job {
         Map<Workload, List<Engine>> plan = plan();
         boolean ledgerOnly = plan.keySet().equals(Set.of(Workload.PARTITIONS));
         boolean nexmarkOnly = Workload.NEXMARK.containsAll(plan.keySet());
-        int runs = runCount.orElse(quick || backlog || ledgerOnly || nexmarkOnly ? 1 : 3);
+        boolean longOnly = Set.of(Workload.CDC, Workload.SCATTERED).containsAll(plan.keySet());
+        int runs = runCount.orElse(longOnly || quick || backlog || ledgerOnly || nexmarkOnly ? 1 : 3);
         int seconds = measuredSeconds.orElse(nexmarkOnly ? NEXMARK_SECONDS : ledgerOnly ? LEDGER_SECONDS : 5);
         List<Input> ledgerInputs = ledgerInputs(seconds);
         Path parent = data.orElse(console.home().resolve("data")).toAbsolutePath();
@@ -163,7 +174,14 @@ public final class BenchJob extends Job {
                 RecordPaths.print(testbed, console);
                 return true;
             }
-            Suite suite = new Suite(testbed, console, runs, scale, ledgerInputs, idle);
+            Suite suite = new Suite(
+                    testbed,
+                    console,
+                    runs,
+                    scale,
+                    ledgerInputs,
+                    idle,
+                    stateMegabytes.isEmpty() ? STATE_MEGABYTES : stateMegabytes);
             if (plan.entrySet().stream()
                             .filter(part -> part.getKey() != Workload.RESTORE) // it has its own brokers
                             .flatMap(part -> part.getValue().stream())
@@ -194,7 +212,9 @@ public final class BenchJob extends Job {
                 ? List.of(Engine.values())
                 : engineNames.stream().distinct().map(BenchJob::engine).toList();
         if (workloads.isEmpty()) {
-            workloads = backlog ? Workload.BACKLOG : quick ? Workload.QUICK : List.of(Workload.values());
+            workloads = backlog
+                    ? Workload.BACKLOG
+                    : quick ? Workload.QUICK : List.copyOf(EnumSet.complementOf(EnumSet.of(Workload.SCATTERED)));
         }
         if (chosen.isEmpty() && quick) {
             chosen = List.of(Engine.KS_TUNED, Engine.STREAMWRIGHT_KAFKA, Engine.STREAMWRIGHT_EMBEDDED);
@@ -205,8 +225,7 @@ public final class BenchJob extends Job {
             plan.put(
                     workload,
                     engines.stream()
-                            .filter(workload::supports)
-                            .filter(engine -> !isBacklog(workload) || BacklogRun.supports(engine))
+                            .filter(isBacklog(workload) ? workload::supportsBacklog : workload::supports)
                             .toList());
         }
         plan.values().removeIf(List::isEmpty);

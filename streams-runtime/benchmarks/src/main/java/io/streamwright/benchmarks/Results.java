@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.DoubleStream;
@@ -19,6 +20,12 @@ record Results<R>(Map<Engine, List<R>> runs) {
     /** Returns the modifiable list of an engine's results. */
     List<R> of(Engine engine) {
         return runs.computeIfAbsent(engine, key -> new ArrayList<>());
+    }
+
+    <P> Results<P> map(Function<R, P> part) {
+        Results<P> parts = new Results<>();
+        runs.forEach((engine, all) -> all.stream().map(part).forEach(parts.of(engine)::add));
+        return parts;
     }
 
     double median(Engine engine, ToDoubleFunction<R> figure) {

@@ -55,18 +55,27 @@ final class Suite {
     private final int scalePercent;
     private final List<Input> ledgerInputs;
     private final boolean ledgerIdles;
+    private final List<Integer> stateMegabytes;
     private Results<Throughput> sumAtFourPartitions = new Results<>();
     private final List<Results<SteadyState>> queries = new ArrayList<>();
     private final List<Results<BacklogCost>> backlogs = new ArrayList<>();
     private boolean allPassed = true;
 
-    Suite(Testbed testbed, Console console, int runs, int scalePercent, List<Input> ledgerInputs, boolean ledgerIdles) {
+    Suite(
+            Testbed testbed,
+            Console console,
+            int runs,
+            int scalePercent,
+            List<Input> ledgerInputs,
+            boolean ledgerIdles,
+            List<Integer> stateMegabytes) {
         this.testbed = testbed;
         this.console = console;
         this.runs = runs;
         this.scalePercent = scalePercent;
         this.ledgerInputs = ledgerInputs;
         this.ledgerIdles = ledgerIdles;
+        this.stateMegabytes = stateMegabytes;
     }
 
     boolean allPassed() {
@@ -79,7 +88,8 @@ final class Suite {
             case PASS_THROUGH, WORD_COUNT, SUM, JOIN, JSON, CALLS_200, CALLS_5, BEYOND_MEMORY, PARTITIONS_64 ->
                 throughput(workload, engines, input);
             case Q5, Q7, Q8, Q11, Q17, Q19, UNIQUE_KEYS -> nexmark(workload, engines, input);
-            case LARGE_JOIN, LARGE_SESSIONS -> backlog(workload, engines);
+            case LARGE_JOIN, LARGE_SESSIONS, CDC -> backlog(workload, engines);
+            case SCATTERED -> scattered(engines);
             case KEYED_CALLS_200, KEYED_CALLS_5 -> throughput(workload, engines, input);
             case CALL_LATENCY -> {
                 latency(workload, engines, "without a key", Map.of(EngineSettings.KEYED_CALLS, "false"));
@@ -160,12 +170,42 @@ final class Suite {
         if (Workload.NEXMARK.contains(query)) {
             backlogs.add(results);
         }
-        new Table<>(String.format(Locale.ROOT, "%s, a backlog of %,d records", query, input.records()), results)
+        costTable(String.format(Locale.ROOT, "%s, a backlog of %,d records", query, input.records()), results)
+                .print(console);
+    }
+
+    private void scattered(List<Engine> engines) throws IOException, InterruptedException {
+        List<Results<BacklogCost>> sizes = new ArrayList<>();
+        ToDoubleFunction<BacklogCost> cpu = BacklogCost::cpuSecondsPerMillion;
+        for (int megabytes : stateMegabytes) {
+            Results<ScatteredRun.Cost> results = repeat(
+                    engines,
+                    Trial.Mode.DRIVEN,
+                    engine -> ScatteredRun.input(megabytes, scalePercent),
+                    ScatteredRun.SETTINGS,
+                    trial -> ScatteredRun.measure(testbed, trial, console));
+            Results<BacklogCost> updates = results.map(ScatteredRun.Cost::updates);
+            sizes.add(updates);
+            costTable("scattered, " + megabytes + " MB of rows", updates)
+                    .column(
+                            "CPU vs " + stateMegabytes.get(0) + " MB",
+                            "%.2fx",
+                            engine -> updates.median(engine, cpu) / sizes.get(0).median(engine, cpu))
+                    .column("load s", "%.0f", engine -> results.median(engine, ScatteredRun.Cost::loadSeconds))
+                    .column("kill -9, s", "%.1f", engine -> results.median(engine, ScatteredRun.Cost::resumeSeconds))
+                    .print(console);
+        }
+    }
+
+    private static Table<BacklogCost> costTable(String title, Results<BacklogCost> results) {
+        return new Table<>(title, results)
                 .median("seconds", "%.1f", BacklogCost::seconds)
                 .spread(BacklogCost::seconds)
+                .median("records/s", "%,.0f", BacklogCost::recordsPerSecond)
                 .ratio("speed vs ks", Engine::isKafkaStreams, BacklogCost::recordsPerSecond)
                 .median("CPU s/M", "%.1f", BacklogCost::cpuSecondsPerMillion)
                 .ratio("CPU vs ks", Engine::isKafkaStreams, BacklogCost::cpuSecondsPerMillion)
+                .ratio("CPU vs plain", Engine.PLAIN_CLIENTS::equals, BacklogCost::cpuSecondsPerMillion)
                 .median("broker s", "%.1f", BacklogCost::brokerCpuSeconds)
                 .median("JIT s", "%.1f", BacklogCost::jitSeconds)
                 .median("GC s", "%.1f", BacklogCost::gcSeconds)
@@ -174,8 +214,7 @@ final class Suite {
                 .median("written MB", "%.0f", run -> run.writtenBytes() / 1e6)
                 .median("compacted MB", "%.0f", run -> run.compactedBytes() / 1e6)
                 .median("peak RSS MB", "%.0f", BacklogCost::peakRssMegabytes)
-                .ratio("RSS vs ks", Engine::isKafkaStreams, BacklogCost::peakRssMegabytes)
-                .print(console);
+                .ratio("RSS vs ks", Engine::isKafkaStreams, BacklogCost::peakRssMegabytes);
     }
 
     void printNexmarkMeans() {
@@ -358,6 +397,10 @@ final class Suite {
                 .median("app cores", "%.2f", run -> run.load().appCores())
                 .median("broker cores", "%.2f", run -> run.load().brokerCores())
                 .median("of both in JIT", "%.2f", run -> run.load().jitCores())
+                .median(
+                        "idle app cores",
+                        "%.3f",
+                        run -> run.idle().map(LedgerCost.Load::appCores).orElse(Double.NaN))
                 .median("late %", "%.1f", LedgerCost::droppedPercent)
                 .ratio("start vs ks", Engine::isKafkaStreams, LedgerCost::startSeconds)
                 .ratio("heap vs ks", Engine::isKafkaStreams, heap)

@@ -102,13 +102,19 @@ final class Testbed implements AutoCloseable {
             if (mode == Trial.Mode.REHEARSED) {
                 create.accept(trial.rehearsal().outputTopic());
             }
+            if (engine == Engine.PLAIN_CLIENTS) {
+                create.accept(trial.plainRepartitionTopic());
+            }
             if (!loadedTopics.containsValue(topic)) {
                 create.accept(topic);
                 if (mode.hasBacklog()) {
                     create.accept(trial.secondInputTopic());
+                    create.accept(trial.thirdInputTopic());
                     try (TopicWriter<byte[], byte[]> first = openWriter(log, topic);
-                            TopicWriter<byte[], byte[]> second = openWriter(log, trial.secondInputTopic())) {
+                            TopicWriter<byte[], byte[]> second = openWriter(log, trial.secondInputTopic());
+                            TopicWriter<byte[], byte[]> third = openWriter(log, trial.thirdInputTopic())) {
                         input.dataset().generate(first::write, second::write);
+                        input.dataset().generateThird(third::write);
                     }
                 }
             }

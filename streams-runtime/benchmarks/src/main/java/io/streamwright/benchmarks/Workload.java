@@ -22,6 +22,10 @@ enum Workload {
     /** Backlogs whose state is ten times its budget. */
     LARGE_JOIN,
     LARGE_SESSIONS,
+    /** A backlog of change data capture. */
+    CDC,
+    /** Updates of random rows in a state of a given size, and a restart after SIGKILL. */
+    SCATTERED,
     PASS_THROUGH,
     WORD_COUNT,
     SUM,
@@ -77,18 +81,20 @@ enum Workload {
             case Q5, Q7, Q11, Q17, Q19, UNIQUE_KEYS ->
                 new Input(Pipeline.valueOf(name()), (embedded ? 20 : 90) * MILLION, Nexmark.PARTITIONS, 0);
             case Q8 -> new Input(Pipeline.Q8, (embedded ? 10 : 30) * MILLION, Nexmark.PARTITIONS, 0);
-            case LARGE_JOIN, LARGE_SESSIONS -> backlog();
+            case LARGE_JOIN, LARGE_SESSIONS, CDC -> backlog();
             case WATERMARKS -> new Input(Pipeline.JSON, MILLION / 2, 4, 0);
             case BEYOND_MEMORY -> new Input(Pipeline.WIDE_SUM, 4 * MILLION, 4, MILLION);
-            case PARTITIONS -> throw new IllegalStateException("the input of the ledger depends on the options");
+            case PARTITIONS, SCATTERED ->
+                throw new IllegalStateException("the input of " + this + " depends on the options");
         };
     }
 
-    /** Returns the backlog for a query of Nexmark. */
+    /** Returns the backlog for a query of Nexmark or for change data capture. */
     Input backlog() {
         int millions = switch (this) {
             case Q7, Q17, Q19 -> 20;
             case Q8 -> 12; // 1.5 GB of rows
+            case CDC -> 2;
             default -> 5;
         };
         return new Input(Pipeline.valueOf(name()), millions * MILLION, Nexmark.PARTITIONS, 0);
@@ -105,7 +111,9 @@ enum Workload {
                     case SUM -> EnumSet.allOf(Engine.class);
                     case JOIN -> Set.of(Engine.KS_DEFAULT, Engine.KS_TUNED, Engine.FLINK_HEAP, Engine.FLINK_ROCKSDB);
                     case JSON -> Set.of(Engine.KS_TUNED, Engine.FLINK_HEAP);
-                    case Q5, Q7, Q8, Q11, Q17, Q19, LARGE_JOIN, LARGE_SESSIONS -> Set.of(Engine.KS_TUNED);
+                    case Q7, Q17 -> Set.of(Engine.KS_TUNED, Engine.PLAIN_CLIENTS);
+                    case Q5, Q8, Q11, Q19, LARGE_JOIN, LARGE_SESSIONS, CDC -> Set.of(Engine.KS_TUNED);
+                    case SCATTERED -> Set.of(Engine.KS_SAME_MEMORY);
                     case UNIQUE_KEYS -> Set.of(Engine.STREAMWRIGHT_COMBINING);
                     case CALLS_200, CALLS_5 -> Set.of(Engine.FLINK_HEAP);
                     case BEYOND_MEMORY -> Set.of(Engine.KS_SAME_MEMORY, Engine.FLINK_ROCKSDB);
@@ -144,9 +152,15 @@ enum Workload {
             case LATENCY, LATENCY_64, UNIQUE_KEYS -> engine != Engine.PLAIN_CLIENTS && !engine.isFlink();
             case WATERMARKS, INSPECTOR, SKIPS, DATABASE, KEYED_CALLS_200, KEYED_CALLS_5, CALL_LATENCY ->
                 engine == Engine.STREAMWRIGHT_KAFKA || engine.isEmbedded();
-            case PARTITIONS, RECOVERY, RESTORE, LARGE_JOIN, LARGE_SESSIONS ->
+            case PARTITIONS, RECOVERY, RESTORE, LARGE_JOIN, LARGE_SESSIONS, CDC, SCATTERED ->
                 engine.isKafkaStreams() || engine == Engine.STREAMWRIGHT_KAFKA;
         };
+    }
+
+    boolean supportsBacklog(Engine engine) {
+        return engine == Engine.PLAIN_CLIENTS
+                ? this == Q7 || this == Q17
+                : supports(engine) && BacklogRun.supports(engine);
     }
 
     @Override

@@ -5,16 +5,22 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.primitives.Longs;
 import io.streamwright.log.KeyPartitioner;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 /**
- * Positive amounts to be summed by key. The first records visit each key once, out of order; the rest draw keys uniformly.
+ * Positive amounts to be summed by key. The first records visit each key once; the rest draw keys uniformly.
  *
- * @param wideKeys whether keys are strings of 96 hex digits instead of longs
+ * <p>The keys of {@link Pipeline#WIDE_SUM} are strings of 96 hex digits instead of longs. Only {@link Pipeline#SCATTERED} has
+ * its first visits in key order, which loads its state with little compaction.
  */
-public record Amounts(int records, int partitions, int keys, boolean wideKeys) implements Dataset {
+public record Amounts(int records, int partitions, int keys, Pipeline pipeline) implements Dataset {
+    public static final int ROW_BYTES = 1_000;
+
     private static final long PRIME = 2_654_435_761L;
     private static final int WIDE_KEY_BYTES = 96;
 
@@ -22,6 +28,17 @@ public record Amounts(int records, int partitions, int keys, boolean wideKeys) i
     public static long add(long sum, long amount) {
         Probe.step();
         return sum + amount;
+    }
+
+    /** Adds to the sum at the start of a row. An empty row is first filled with random bytes, which no engine can compress. */
+    public static byte[] addToRow(long key, long amount, byte[] row) {
+        byte[] next = Arrays.copyOf(row, ROW_BYTES);
+        long sum = Longs.fromByteArray(next) + amount;
+        if (row.length == 0) {
+            new SplittableRandom(key).nextBytes(next);
+        }
+        ByteBuffer.wrap(next).putLong(sum);
+        return next;
     }
 
     @Override
@@ -37,7 +54,8 @@ public record Amounts(int records, int partitions, int keys, boolean wideKeys) i
     }
 
     private int key(long index) {
-        return index < keys ? (int) (index * PRIME % keys) : Draws.below(keys, index);
+        long stride = pipeline == Pipeline.SCATTERED ? 1 : PRIME;
+        return index < keys ? (int) (index * stride % keys) : Draws.below(keys, index);
     }
 
     public static long amount(long index) {
@@ -45,7 +63,7 @@ public record Amounts(int records, int partitions, int keys, boolean wideKeys) i
     }
 
     private byte[] encode(int key) {
-        if (!wideKeys) {
+        if (pipeline != Pipeline.WIDE_SUM) {
             return Longs.toByteArray(key);
         }
         StringBuilder text =
@@ -59,7 +77,9 @@ public record Amounts(int records, int partitions, int keys, boolean wideKeys) i
     /** Returns the number of a serialized key. */
     public int decode(byte[] key) {
         return Math.toIntExact(
-                wideKeys ? HexFormat.fromHexDigitsToLong(new String(key, UTF_8), 0, 16) : Longs.fromByteArray(key));
+                pipeline == Pipeline.WIDE_SUM
+                        ? HexFormat.fromHexDigitsToLong(new String(key, UTF_8), 0, 16)
+                        : Longs.fromByteArray(key));
     }
 
     @Override

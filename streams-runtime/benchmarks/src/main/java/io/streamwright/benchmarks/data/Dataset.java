@@ -1,6 +1,7 @@
 package io.streamwright.benchmarks.data;
 
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A deterministic input with a sequential model of the correct output.
@@ -13,6 +14,9 @@ public interface Dataset {
 
     /** Generates the input. Only joins have a second topic. */
     void generate(Sink first, Sink second);
+
+    /** Generates the third topic, if there is one. */
+    default void generateThird(Sink third) {}
 
     /** Returns the number of steps that the whole input causes. */
     long steps();
@@ -32,6 +36,6 @@ public interface Dataset {
 
     /** Receives the records of one topic, and partitions them by key. */
     interface Sink {
-        void write(byte[] key, byte[] value, long timestampMs);
+        void write(byte[] key, byte @Nullable [] value, long timestampMs);
     }
 }

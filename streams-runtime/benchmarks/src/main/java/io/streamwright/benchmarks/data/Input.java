@@ -15,7 +15,8 @@ public record Input(Pipeline pipeline, int records, int partitions, int keys, in
         return switch (pipeline) {
             case PASS_THROUGH, SLOW_CALLS, FAST_CALLS -> new Payloads(records, partitions);
             case WORD_COUNT -> new Lines(records);
-            case SUM, WIDE_SUM -> amounts();
+            case SUM, WIDE_SUM, SCATTERED -> amounts();
+            case CDC -> new Shop(records);
             case JOIN -> new Events(records, partitions);
             case JSON -> new Orders(records, partitions);
             case Q5, Q7, Q8, Q11, Q17, Q19, UNIQUE_KEYS, LARGE_JOIN, LARGE_SESSIONS -> nexmark();
@@ -45,7 +46,7 @@ public record Input(Pipeline pipeline, int records, int partitions, int keys, in
 
     /** Returns the dataset of a sum. */
     public Amounts amounts() {
-        return new Amounts(records, partitions, keys, pipeline == Pipeline.WIDE_SUM);
+        return new Amounts(records, partitions, keys, pipeline);
     }
 
     public Input withRecords(int count) {

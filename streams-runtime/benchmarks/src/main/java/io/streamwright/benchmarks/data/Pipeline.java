@@ -11,6 +11,10 @@ public enum Pipeline {
     WIDE_SUM,
     JOIN,
     JSON,
+    /** Two foreign-key joins and a regrouped sum on the tables of a {@link Shop}. Not implemented for Flink. */
+    CDC,
+    /** A sum that is kept in large rows. Not implemented for Flink. */
+    SCATTERED,
     /** Not implemented for Flink. */
     LEDGER,
     /** Lookups in a restored store. Not implemented for Flink. */

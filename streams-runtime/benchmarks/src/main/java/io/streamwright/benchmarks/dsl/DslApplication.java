@@ -1,5 +1,6 @@
 package io.streamwright.benchmarks.dsl;
 
+import com.google.common.primitives.Longs;
 import io.streamwright.KeyValue;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.benchmarks.data.Amounts;
@@ -60,6 +61,8 @@ public final class DslApplication {
                         trial.outputTopic(),
                         trial.grace(),
                         Merging.UNDECLARED);
+            case CDC -> ShopRevenue.addTo(builder, trial.inputTopics(), trial.outputTopic());
+            case SCATTERED -> sumInRows(builder, trial);
             case LEDGER -> ledger(builder, trial);
             case ROWS -> RowLookups.addTo(builder, trial);
             case SLOW_CALLS, FAST_CALLS ->
@@ -117,6 +120,15 @@ public final class DslApplication {
 
     private static boolean repartitions(Trial trial) {
         return trial.settings().containsKey(EngineSettings.REPARTITION);
+    }
+
+    private static void sumInRows(StreamsBuilder builder, Trial trial) {
+        builder.stream(trial.inputTopic(), Consumed.with(LONG, LONG))
+                .groupByKey()
+                .aggregate(() -> new byte[0], Amounts::addToRow, Materialized.with(LONG, BYTES))
+                .toStream()
+                .mapValues(row -> Longs.fromByteArray(row))
+                .to(trial.outputTopic(), Produced.with(LONG, LONG));
     }
 
     private static void join(StreamsBuilder builder, Trial trial) {

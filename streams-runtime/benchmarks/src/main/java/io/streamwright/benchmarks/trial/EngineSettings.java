@@ -62,13 +62,17 @@ public final class EngineSettings {
         settings.setProperty(
                 "buffer.memory", Long.toString(Math.max(32L, trial.input().partitions()) << 20));
         Pipeline pipeline = trial.input().pipeline();
-        if (pipeline == Pipeline.SUM || pipeline == Pipeline.WIDE_SUM) {
+        if (pipeline == Pipeline.SUM || pipeline == Pipeline.WIDE_SUM || pipeline == Pipeline.SCATTERED) {
             settings.setProperty(RECORD_CACHE, "0"); // keys rarely repeat within a commit interval
         }
         if (Pipeline.NEXMARK.contains(pipeline) || trial.mode() == Trial.Mode.BACKLOG) {
             settings.setProperty(RECORD_CACHE, Long.toString(stateBudgetBytes(trial)));
         }
-        if (trial.mode() == Trial.Mode.RECOVERY) {
+        if (pipeline == Pipeline.SCATTERED || pipeline == Pipeline.CDC) {
+            // A write stall or a long flush of the caches must not time out a transaction, which would wipe the stores.
+            settings.setProperty("transaction.timeout.ms", "60000");
+        }
+        if (trial.mode() == Trial.Mode.RECOVERY || pipeline == Pipeline.SCATTERED) {
             settings.setProperty("session.timeout.ms", "6000"); // the broker's minimum
             settings.setProperty("heartbeat.interval.ms", "500");
         }

@@ -1,11 +1,13 @@
 package io.streamwright.benchmarks.trial;
 
 import io.streamwright.benchmarks.data.Payloads;
+import io.streamwright.benchmarks.data.Pipeline;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -16,9 +18,12 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
-/** Pass-through as a transactional consume-transform-produce loop on kafka-clients. */
+/** A transactional consume-transform-produce loop on kafka-clients. */
 final class PlainClients {
     private static final Duration COMMIT_INTERVAL = Duration.ofMillis(100);
+
+    /** As long as Streamwright delays its commits under a backlog. */
+    private static final Duration BACKLOG_COMMIT_INTERVAL = Duration.ofSeconds(1);
 
     private PlainClients() {}
 
@@ -41,32 +46,62 @@ final class PlainClients {
         settings.put("isolation.level", "read_committed");
         settings.put("enable.auto.commit", "false");
         settings.put("auto.offset.reset", "earliest");
+        // The operating system sizes the socket buffers, as it does for Streamwright.
+        settings.put("send.buffer.bytes", "-1");
+        settings.put("receive.buffer.bytes", "-1");
         settings.putAll(trial.settings());
-        String outputTopic = trial.outputTopic();
+        Program program = program(trial);
+        Duration interval = trial.mode() == Trial.Mode.BACKLOG ? BACKLOG_COMMIT_INTERVAL : COMMIT_INTERVAL;
         try (var consumer = new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());
                 var producer = new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
+            Consumer<ProducerRecord<byte[], byte[]>> send = record -> {
+                var unused = producer.send(record); // a failed send fails the commit
+            };
             producer.initTransactions();
-            consumer.subscribe(List.of(trial.inputTopic()));
+            consumer.subscribe(
+                    trial.input().pipeline() == Pipeline.PASS_THROUGH
+                            ? List.of(trial.inputTopic())
+                            : List.of(trial.inputTopic(), trial.plainRepartitionTopic()));
             while (running.get()) {
                 producer.beginTransaction();
                 Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
                 long startNanos = System.nanoTime();
-                while (System.nanoTime() - startNanos < COMMIT_INTERVAL.toNanos()) {
+                while (System.nanoTime() - startNanos < interval.toNanos()) {
                     ConsumerRecords<byte[], byte[]> records = consumer.poll(COMMIT_INTERVAL);
                     for (ConsumerRecord<byte[], byte[]> record : records) {
-                        // A failed send fails the commit.
-                        var unused = producer.send(new ProducerRecord<>(
-                                outputTopic,
-                                record.partition(),
-                                record.timestamp(),
-                                record.key(),
-                                Payloads.transform(record.value())));
+                        program.process(record, send);
                     }
                     offsets.putAll(records.nextOffsets());
                 }
+                program.beforeCommit(send);
                 producer.sendOffsetsToTransaction(offsets, consumer.groupMetadata());
                 producer.commitTransaction();
             }
         }
+    }
+
+    private static Program program(Trial trial) {
+        String output = trial.outputTopic();
+        return switch (trial.input().pipeline()) {
+            case PASS_THROUGH ->
+                (record, send) -> send.accept(new ProducerRecord<>(
+                        output,
+                        record.partition(),
+                        record.timestamp(),
+                        record.key(),
+                        Payloads.transform(record.value())));
+            case Q7 -> new PlainQuery<>(PlainQuery.HIGHEST_BID, trial);
+            case Q17 -> new PlainQuery<>(PlainQuery.STATISTICS, trial);
+            default ->
+                throw new IllegalArgumentException(
+                        "plain clients do not run " + trial.input().pipeline());
+        };
+    }
+
+    /** The computation inside the loop. */
+    interface Program {
+        void process(ConsumerRecord<byte[], byte[]> record, Consumer<ProducerRecord<byte[], byte[]>> send);
+
+        default void beforeCommit(Consumer<ProducerRecord<byte[], byte[]>> send) {}
     }
 }

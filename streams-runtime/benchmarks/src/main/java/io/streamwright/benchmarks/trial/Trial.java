@@ -5,6 +5,7 @@ import io.streamwright.benchmarks.data.Nexmark;
 import io.streamwright.log.TopicReader;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
@@ -29,6 +30,24 @@ public record Trial(
         int seconds) {
     public String secondInputTopic() {
         return inputTopic + "-second";
+    }
+
+    public String thirdInputTopic() {
+        return inputTopic + "-third";
+    }
+
+    /** Returns the topics that the pipeline reads. */
+    public List<String> inputTopics() {
+        return switch (input.pipeline()) {
+            case CDC -> List.of(inputTopic, secondInputTopic(), thirdInputTopic());
+            case JOIN, JSON -> List.of(inputTopic, secondInputTopic());
+            default -> List.of(inputTopic);
+        };
+    }
+
+    /** Returns the repartition topic of plain clients, which the driver creates. */
+    public String plainRepartitionTopic() {
+        return id + "-repartition";
     }
 
     public String outputTopic() {

@@ -1,18 +1,21 @@
 package io.streamwright.benchmarks.trial;
 
-import io.streamwright.benchmarks.data.Nexmark;
 import io.streamwright.log.LogTopics;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.ToLongFunction;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
-/** Reads from the offsets how far a query of Nexmark has come. Confined to one thread. */
+/** Reads from the offsets how far a trial has come. Confined to one thread. */
 public final class TrialProgress {
+    private static final Pattern REPARTITION =
+            Pattern.compile("-(repartition|topic)$"); // the latter are of foreign-key joins
+
     private final Trial trial;
     private final LogTopics topics;
 
@@ -25,7 +28,7 @@ public final class TrialProgress {
     }
 
     public List<TopicPartition> inputs() {
-        return partitions(Stream.of(trial.inputTopic()));
+        return partitions(trial.inputTopics().stream());
     }
 
     public List<TopicPartition> outputs() {
@@ -48,6 +51,11 @@ public final class TrialProgress {
         return false;
     }
 
+    /** Returns the sum of the input's committed offsets. */
+    public long committedInput() {
+        return inputs().stream().mapToLong(committedOffsets()).sum();
+    }
+
     ToLongFunction<TopicPartition> committedOffsets() {
         Map<TopicPartition, OffsetAndMetadata> committed = topics.lastCommittedOffsets(trial.id());
         return partition ->
@@ -62,11 +70,12 @@ public final class TrialProgress {
 
     List<TopicPartition> repartitions() {
         return partitions(topics.names().stream()
-                .filter(name -> name.startsWith(trial.id() + "-") && name.endsWith("-repartition")));
+                .filter(name -> name.startsWith(trial.id() + "-")
+                        && REPARTITION.matcher(name).find()));
     }
 
-    private static List<TopicPartition> partitions(Stream<String> names) {
-        return names.flatMap(topic -> IntStream.range(0, Nexmark.PARTITIONS)
+    private List<TopicPartition> partitions(Stream<String> names) {
+        return names.flatMap(topic -> IntStream.range(0, trial.input().partitions())
                         .mapToObj(partition -> new TopicPartition(topic, partition)))
                 .toList();
     }

@@ -21,20 +21,20 @@ final class DatasetTest {
     private static final int PARTITIONS = 4;
 
     @ParameterizedTest
-    @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = "LEDGER|ROWS|UNIQUE_KEYS|LARGE_.*|Q\\d+")
+    @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = "CDC|LEDGER|ROWS|UNIQUE_KEYS|LARGE_.*|Q\\d+")
     void exactlyOnce_isAccepted(Pipeline pipeline) {
         assertThat(dataset(pipeline).check(process(pipeline, 1)))
                 .isEqualTo(dataset(pipeline).steps());
     }
 
     @ParameterizedTest
-    @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = "LEDGER|ROWS|UNIQUE_KEYS|LARGE_.*|Q\\d+")
+    @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = "CDC|LEDGER|ROWS|UNIQUE_KEYS|LARGE_.*|Q\\d+")
     void lostRecord_isRefused(Pipeline pipeline) {
         assertThatThrownBy(() -> dataset(pipeline).check(process(pipeline, 0))).isInstanceOf(VerifyException.class);
     }
 
     @ParameterizedTest
-    @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = "LEDGER|ROWS|UNIQUE_KEYS|LARGE_.*|Q\\d+")
+    @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = "CDC|LEDGER|ROWS|UNIQUE_KEYS|LARGE_.*|Q\\d+")
     void repeatedRecord_isRefused(Pipeline pipeline) {
         assertThatThrownBy(() -> dataset(pipeline).check(process(pipeline, 2))).isInstanceOf(VerifyException.class);
     }
@@ -85,7 +85,7 @@ final class DatasetTest {
                 case PASS_THROUGH, SLOW_CALLS, FAST_CALLS -> emit(row.key, Payloads.transform(row.value));
                 case WORD_COUNT ->
                     Lines.split(new String(row.value, UTF_8)).forEach(word -> add(word.getBytes(UTF_8), 1));
-                case SUM, WIDE_SUM -> add(row.key, Longs.fromByteArray(row.value));
+                case SUM, WIDE_SUM, SCATTERED -> add(row.key, Longs.fromByteArray(row.value));
                 case JOIN ->
                     matches.stream()
                             .filter(match -> Math.abs(match.timeMs - row.timeMs) <= Events.WINDOW.toMillis())
@@ -94,6 +94,7 @@ final class DatasetTest {
                 case Q5, Q7, Q8, Q11, Q17, Q19, UNIQUE_KEYS, LARGE_JOIN, LARGE_SESSIONS ->
                     throw new IllegalArgumentException("NexmarkTest checks the queries");
                 case LEDGER -> throw new IllegalArgumentException("PaymentsTest has the model of the ledger");
+                case CDC -> throw new IllegalArgumentException("ShopTest checks the joins");
                 case ROWS -> throw new IllegalArgumentException("rows are no input");
                 case JSON -> {
                     Orders.Order order = Json.read(row.value, Orders.Order.class);
