@@ -73,7 +73,7 @@ final class PackageMap {
             opentelemetry : PUBLIC topology
             s3            : . store
             examples      : PUBLIC json jdbc log runtime reset testing cli replay
-            harness       : PUBLIC jdbc log runtime replay cli examples task.replay
+            harness       : PUBLIC jdbc log runtime replay shadow cli examples task.replay
             """;
 
     private static final Map<String, Set<String>> MAY_USE = parse();

@@ -20,7 +20,6 @@ import io.streamwright.log.LogClient;
 import io.streamwright.log.Logs;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.shadow.ShadowSwitch;
-import io.streamwright.topology.ShadowTopics;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -44,7 +43,7 @@ final class SwitchChaos implements AutoCloseable {
     static final int ACCOUNTS = 100_000;
 
     private static final String SHADOW_ID = "next";
-    private static final String SHADOW_CREDITS = new ShadowTopics(SHADOW_ID).copyOf(CREDITS);
+    private static final String SHADOW_CREDITS = SHADOW_ID + "-streamwright-shadow-" + CREDITS + "-copy";
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Duration COMPARISON = Duration.ofSeconds(10);
 
