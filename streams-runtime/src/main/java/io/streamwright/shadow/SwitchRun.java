@@ -183,8 +183,10 @@ record SwitchRun(Party original, Party shadow, ShadowRecord record, SwitchOption
     /** Lets the shadow reach the original's present offsets, and again for as long as that brings it closer. */
     private void catchUp() {
         Set<TopicPartition> inputs = shadow.application.partitionsOf(record.inputs());
-        Set<TopicPartition> internal =
-                Set.copyOf(Sets.filter(inputs, input -> OwnTopics.isRepartition(shadow.id(), input.topic())));
+        Set<TopicPartition> internal = Set.copyOf(Sets.filter(
+                inputs,
+                input -> OwnTopics.isRepartition(shadow.id(), input.topic())
+                        || new ShadowTopics(shadow.id()).isCopy(input.topic())));
         Map<TopicPartition, Long> starts = shadow.topics().startOffsets(inputs);
         long lastMs;
         long tookMs = Long.MAX_VALUE;
