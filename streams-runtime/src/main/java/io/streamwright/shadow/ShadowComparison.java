@@ -37,6 +37,8 @@ import org.slf4j.LoggerFactory;
 public final class ShadowComparison {
     private static final Logger LOG = LoggerFactory.getLogger(ShadowComparison.class);
     private static final Duration DEFAULT_SETTLE_TIME = Duration.ofSeconds(5);
+    private static final long MAX_START_MS = 60_000;
+    private static final long POLL_MS = 500;
 
     private final StreamsConfig settings;
     private final Set<String> selected;
@@ -102,7 +104,7 @@ public final class ShadowComparison {
     }
 
     /**
-     * Waits for the shadow to catch up, and compares the outputs. It needs about 50 bytes in {@code java.io.tmpdir} for each record of
+     * Waits for the shadow to start and catch up, and compares the outputs. It needs about 50 bytes in {@code java.io.tmpdir} for each record of
      * an output and its copy.
      *
      * @param progress receives lines of text
@@ -116,6 +118,9 @@ public final class ShadowComparison {
         clients.remove(StreamsConfig.APPLICATION_ID_CONFIG); // it would claim the directory of an embedded log
         try (LogClient log = Logs.open(settings.bootstrapServers(), clients)) {
             var names = new ShadowTopics(settings.applicationId());
+            if (settings.getString(StreamsConfig.SHADOW_OF_CONFIG) != null) {
+                awaitFirstStart(log, names, progress);
+            }
             ShadowRecord shadow = ShadowRecord.require(log, names);
             Preconditions.checkArgument(
                     !Standing.of(log, names.id()).isLive(),
@@ -143,6 +148,19 @@ public final class ShadowComparison {
                 results.add(scan.compare(output, events.contains(output)));
             }
             return results;
+        }
+    }
+
+    /** A script launches the shadow and the comparison together. */
+    private static void awaitFirstStart(LogClient log, ShadowTopics names, Consumer<String> progress) {
+        for (long waitedMs = 0; waitedMs < MAX_START_MS; waitedMs += POLL_MS) {
+            if (ShadowRecord.read(log, names).filter(ShadowRecord::hasStarted).isPresent()) {
+                return;
+            }
+            if (waitedMs == 0) {
+                progress.accept("waiting for " + names.id() + " to start");
+            }
+            Pause.forMs(POLL_MS);
         }
     }
 

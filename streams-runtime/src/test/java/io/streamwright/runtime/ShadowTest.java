@@ -126,6 +126,23 @@ final class ShadowTest {
     }
 
     @Test
+    void comparisonBeginsBeforeTheFirstStart_waitsForIt() throws InterruptedException {
+        harness.write("in", "a", "1");
+        harness.runToEnd(concatenating());
+        try (StreamsApp shadow = harness.app(concatenating(), harness.settings(SHADOW))) {
+            var outputs = ShadowComparison.of(harness.settings(SHADOW))
+                    .withSettleTime(Duration.ZERO)
+                    .run(line -> {
+                        if (line.equals("waiting for app-next to start")) {
+                            shadow.start();
+                        }
+                    });
+
+            assertThat(outputs).map(output -> output.count(AGREES)).containsExactly(1L);
+        }
+    }
+
+    @Test
     void originalLags_shadowStopsAtItsOffsets_andFollowsIt() throws InterruptedException {
         harness.write("in", "a", "1");
         harness.runToEnd(concatenating());

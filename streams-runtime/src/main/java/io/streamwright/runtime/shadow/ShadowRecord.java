@@ -66,8 +66,10 @@ public record ShadowRecord(String original, Beginning beginning, Set<String> inp
     public static ShadowRecord require(LogClient log, ShadowTopics names) {
         return read(log, names)
                 .filter(ShadowRecord::hasStarted)
-                .orElseThrow(() -> new IllegalArgumentException("application " + names.id()
-                        + " has not run with shadow.of. Name the shadow, and not its original"));
+                .orElseThrow(
+                        () -> new IllegalArgumentException(
+                                "application " + names.id()
+                                        + " has not run with shadow.of. Name the shadow, and not its original. If it is the shadow, see in its log whether it has started"));
     }
 
     private static ShadowRecord parse(String text) {
