@@ -55,7 +55,7 @@ final class CompareCommandTest {
                 .containsPattern("out +0 +0 +1 +1 +0")
                 .contains("ByteBuffer");
         assertThat(execute(1, "switch --dry-run --application-id next"))
-                .contains("no instance of application shop runs");
+                .contains("for application next: no instance of application shop runs");
         assertThat(execute(1, "switch --application-id next --correct typo")).contains("Choose among [out]");
         assertThat(execute(0, "switch --cancel --application-id next")).contains("no unfinished switch");
         assertThat(execute(2, compare + "shop")).contains("Name the shadow");

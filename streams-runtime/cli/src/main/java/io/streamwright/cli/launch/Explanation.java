@@ -36,7 +36,7 @@ public final class Explanation {
         if (message == null || message.isBlank()) {
             return name;
         }
-        String line = message.strip().replaceAll("\\s*\\R\\s*", "; ");
+        String line = message.strip().replaceAll(":\\s*\\R\\s*", ": ").replaceAll("\\s*\\R\\s*", "; ");
         return failure.getClass().getName().startsWith("java.") ? name + ": " + line : line;
     }
 }
