@@ -10,6 +10,7 @@ import static org.apache.kafka.common.resource.PatternType.LITERAL;
 import static org.apache.kafka.common.resource.PatternType.PREFIXED;
 import static org.apache.kafka.common.resource.ResourceType.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.common.base.Preconditions;
@@ -18,6 +19,7 @@ import com.google.common.collect.Sets;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
 import io.streamwright.errors.LogAndContinueProcessingExceptionHandler;
+import io.streamwright.harness.broker.GuideAcls;
 import io.streamwright.harness.broker.TopicPolicy;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Repartitioned;
@@ -39,6 +41,7 @@ import io.streamwright.savepoint.Rescaling;
 import io.streamwright.savepoint.RestoreOptions;
 import io.streamwright.savepoint.Savepoint;
 import io.streamwright.savepoint.Savepoints;
+import io.streamwright.shadow.ShadowSwitch;
 import io.streamwright.task.replay.ReplayTopic;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -71,6 +74,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -146,6 +150,64 @@ final class MissingAclsTest {
                     .forEach(operation -> acls.add(right(TOPIC, id + suffix, pattern, operation)));
         }
         return acls;
+    }
+
+    @Test
+    void switchBetweenTwoUsers_isRefusedUnchanged_untilTheShadowMayWriteTheOutput() throws InterruptedException {
+        String second = SecuredBroker.SECOND_USER;
+        List<AclBinding> acls = new ArrayList<>(GuideAcls.read(Path.of(".."), second, name -> name));
+        acls.addAll(GuideAcls.read(Path.of(".."), SecuredBroker.USER, name -> name.replace("word-count", "next")));
+        acls.add(right(ResourceType.GROUP, "word-count", LITERAL, AclOperation.DESCRIBE));
+        acls.add(right(TOPIC, "counts", LITERAL, READ));
+        broker.allowOnly(Sets.difference(Set.copyOf(acls), Set.of(right(TOPIC, "counts", LITERAL, WRITE))));
+        try (var harness = new AppHarness(
+                directory.resolve("switch"), Logs.installed(), broker.broker().address())) {
+            Stream.of("words", "counts").forEach(topic -> harness.createTopic(topic, 1));
+            Properties ofOriginal = harness.settings("application.id", "word-count");
+            ofOriginal.putAll(broker.plainClientSettings(second));
+            Properties ofShadow = harness.settings("application.id", "next", "shadow.of", "word-count");
+            ofShadow.putAll(broker.plainClientSettings());
+            ShadowSwitch command =
+                    ShadowSwitch.of(ofShadow).withOriginalSettings(ofOriginal).correcting(Set.of("counts"));
+            harness.write("words", "ann", "a");
+            try (var original = new StreamsApp(concatenation("old"), ofOriginal);
+                    var shadow = new StreamsApp(concatenation("new"), ofShadow)) {
+                for (StreamsApp app : List.of(original, shadow)) {
+                    app.start();
+                    assertThat(app.awaitCaughtUp(LIMIT)).isTrue();
+                }
+                List<TopicPartition> changedBySwitch = Stream.of(
+                                "counts",
+                                "word-count-streamwright-deployment-changelog",
+                                "next-streamwright-deployment-changelog")
+                        .map(topic -> new TopicPartition(topic, 0))
+                        .toList();
+                Map<TopicPartition, Long> before = harness.log().topics().endOffsets(changedBySwitch);
+
+                assertThatThrownBy(() -> command.run(LIMIT)).hasMessageContainingAll("WRITE", "counts");
+                assertThat(harness.log().topics().endOffsets(changedBySwitch)).isEqualTo(before);
+
+                broker.allowOnly(acls);
+                assertThat(command.run(LIMIT)).isTrue();
+                harness.write("words", "ann", "b");
+                assertThat(shadow.awaitCaughtUp(LIMIT)).isTrue();
+            }
+            assertThat(harness.read("counts", new StringDeserializer()))
+                    .map(record -> record.value())
+                    .containsExactly("old a", "new a", "new ab");
+        }
+    }
+
+    private static Topology concatenation(String version) {
+        var builder = new StreamsBuilder();
+        builder.<String, String>stream("words")
+                .repartition()
+                .groupByKey()
+                .reduce(String::concat)
+                .toStream()
+                .mapValues(words -> version + " " + words)
+                .to("counts");
+        return builder.build();
     }
 
     @ParameterizedTest

@@ -20,20 +20,21 @@ import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.acl.AccessControlEntry;
-import org.apache.kafka.common.acl.AccessControlEntryFilter;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
-import org.apache.kafka.common.resource.ResourcePatternFilter;
 import org.apache.kafka.common.resource.ResourceType;
 
 /** A broker with TLS, SCRAM and ACLs. The test administers it through a second, unrestricted listener. Thread-safe. */
 public final class SecuredBroker implements AutoCloseable {
     /** A user with only the ACLs that a test grants. */
     public static final String USER = "streams-user";
+
+    /** Another such user, who can log in only with {@link #plainClientSettings(String)}. */
+    public static final String SECOND_USER = "second-user";
 
     private static final String PASSWORD = "a password of the user";
     private static final String PLAIN_LOGIN = "org.apache.kafka.common.security.plain.PlainLoginModule required";
@@ -94,7 +95,7 @@ public final class SecuredBroker implements AutoCloseable {
         settings.put("listener.name.sasl_plaintext.sasl.enabled.mechanisms", "PLAIN");
         settings.put(
                 "listener.name.sasl_plaintext.plain.sasl.jaas.config",
-                PLAIN_LOGIN + " user_" + USER + "=\"" + PASSWORD + "\";");
+                PLAIN_LOGIN + " user_" + USER + "=\"" + PASSWORD + "\" user_" + SECOND_USER + "=\"" + PASSWORD + "\";");
         settings.put("authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer");
         settings.put("create.topic.policy.class.name", TopicPolicy.class.getName());
         settings.put("super.users", "User:ANONYMOUS");
@@ -128,6 +129,11 @@ public final class SecuredBroker implements AutoCloseable {
 
     /** As {@link #clientSettings}, without TLS and SCRAM, whose handshakes take most of the time of a short command. */
     public Map<String, String> plainClientSettings() {
+        return plainClientSettings(USER);
+    }
+
+    /** The same for either user. */
+    public Map<String, String> plainClientSettings(String user) {
         return Map.of(
                 "bootstrap.servers",
                 "127.0.0.1:" + plainPort,
@@ -136,7 +142,7 @@ public final class SecuredBroker implements AutoCloseable {
                 "sasl.mechanism",
                 "PLAIN",
                 "sasl.jaas.config",
-                PLAIN_LOGIN + " username=\"" + USER + "\" password=\"" + PASSWORD + "\";");
+                PLAIN_LOGIN + " username=\"" + user + "\" password=\"" + PASSWORD + "\";");
     }
 
     /** Returns truststore settings that do not trust this broker. */
@@ -157,14 +163,11 @@ public final class SecuredBroker implements AutoCloseable {
                 new AccessControlEntry("User:" + USER, "*", operation, AclPermissionType.ALLOW));
     }
 
-    /** Lets the user do this and nothing else; returns when it holds. */
+    /** Lets the users do this and nothing else; returns when it holds. */
     public void allowOnly(Collection<AclBinding> acls) {
-        AclBindingFilter own = new AclBindingFilter(
-                ResourcePatternFilter.ANY,
-                new AccessControlEntryFilter("User:" + USER, null, AclOperation.ANY, AclPermissionType.ANY));
         Set<AclBinding> wanted = Set.copyOf(acls);
-        Set<AclBinding> had =
-                Set.copyOf(KafkaFailures.await(admin.describeAcls(own).values()));
+        Set<AclBinding> had = Set.copyOf(
+                KafkaFailures.await(admin.describeAcls(AclBindingFilter.ANY).values()));
         KafkaFailures.await(admin.createAcls(
                         wanted.stream().filter(right -> !had.contains(right)).toList())
                 .all());
@@ -175,8 +178,8 @@ public final class SecuredBroker implements AutoCloseable {
                 .all());
         // The broker reports the ACLs that it enforces.
         await().atMost(APPLIED_LIMIT)
-                .until(() -> Set.copyOf(
-                                KafkaFailures.await(admin.describeAcls(own).values()))
+                .until(() -> Set.copyOf(KafkaFailures.await(
+                                admin.describeAcls(AclBindingFilter.ANY).values()))
                         .equals(wanted));
     }
 
