@@ -1,11 +1,15 @@
 package io.streamwright.shadow;
 
 import com.google.common.collect.HashBasedTable;
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Sets;
 import com.google.common.collect.Table;
 import io.streamwright.task.input.CommittedTime;
 import io.streamwright.task.input.SavedTimes;
 import io.streamwright.task.time.OperatorTime;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +29,7 @@ import org.apache.kafka.common.TopicPartition;
  *
  * <p>Equal offsets do not give equal times, because watermarks follow silent partitions by the wall clock. A window between the two times
  * would be emitted twice or never. So the slower side takes the time of the faster, which it could have reached by itself. Operators are
- * matched by their stores, and raised upstream first, so that their results are not late downstream.
+ * raised upstream first, so that their results are not late downstream.
  */
 final class TimeAlignment {
     /** The floors of the next step, by partition and store. Both are empty when no step is left. */
@@ -42,8 +46,7 @@ final class TimeAlignment {
             Map<TopicPartition, OffsetAndMetadata> ofShadow) {
         Table<String, Integer, OperatorTime> original = read(stores, ofOriginal);
         Table<String, Integer, OperatorTime> shadow = read(stores, ofShadow);
-        NavigableMap<Integer, List<Pair>> byDepth = Sets.union(original.rowKeySet(), shadow.rowKeySet()).stream()
-                .map(store -> new Pair(store, original.row(store), shadow.row(store)))
+        NavigableMap<Integer, List<Pair>> byDepth = pair(original, shadow).stream()
                 .collect(Collectors.groupingBy(Pair::depth, TreeMap::new, Collectors.toList()));
         for (Map.Entry<Integer, List<Pair>> level : byDepth.entrySet()) {
             // A window that emits every update must close with the suppression behind it, which would emit it again.
@@ -74,23 +77,58 @@ final class TimeAlignment {
         return times;
     }
 
+    /** Generated names shift when a topology changes. So the name decides only among operators with the same depth and rule. */
+    private static List<Pair> pair(
+            Table<String, Integer, OperatorTime> original, Table<String, Integer, OperatorTime> shadow) {
+        List<Pair> pairs = new ArrayList<>();
+        Map<String, Map<Integer, OperatorTime>> theirs = new HashMap<>(original.rowMap());
+        Map<String, Map<Integer, OperatorTime>> ours = new HashMap<>(shadow.rowMap());
+        SetMultimap<List<Integer>, String> candidates = storesByKind(shadow);
+        storesByKind(original).asMap().forEach((kind, stores) -> {
+            if (stores.size() == 1 && candidates.get(kind).size() == 1) {
+                String one = Iterables.getOnlyElement(stores);
+                String other = Iterables.getOnlyElement(candidates.get(kind));
+                pairs.add(new Pair(one, original.row(one), other, shadow.row(other)));
+                theirs.remove(one);
+                ours.remove(other);
+            }
+        });
+        for (String store : Sets.union(theirs.keySet(), ours.keySet())) {
+            pairs.add(new Pair(store, theirs.getOrDefault(store, Map.of()), store, ours.getOrDefault(store, Map.of())));
+        }
+        return pairs;
+    }
+
+    private static SetMultimap<List<Integer>, String> storesByKind(Table<String, Integer, OperatorTime> times) {
+        SetMultimap<List<Integer>, String> stores = HashMultimap.create();
+        times.cellSet()
+                .forEach(cell -> stores.put(
+                        List.of(cell.getValue().depth(), cell.getValue().rule()), cell.getRowKey()));
+        return stores;
+    }
+
     private void align(Pair pair) {
         if (pair.isComparable()) {
             pair.original.forEach((partition, one) -> {
                 long otherMs =
                         Objects.requireNonNull(pair.shadow.get(partition)).timeMs();
-                if (one.timeMs() != otherMs) {
-                    (one.timeMs() < otherMs ? forOriginal : forShadow)
-                            .put(partition, pair.store, Math.max(one.timeMs(), otherMs));
+                if (one.timeMs() < otherMs) {
+                    forOriginal.put(partition, pair.originalStore, otherMs);
+                } else if (otherMs < one.timeMs()) {
+                    forShadow.put(partition, pair.shadowStore, one.timeMs());
                 }
             });
         } else if (pair.emitsByTime()) {
-            unmatched.add(pair.store);
+            unmatched.add(pair.shadowStore);
         }
     }
 
     /** The times of one operator on both sides, by partition. */
-    private record Pair(String store, Map<Integer, OperatorTime> original, Map<Integer, OperatorTime> shadow) {
+    private record Pair(
+            String originalStore,
+            Map<Integer, OperatorTime> original,
+            String shadowStore,
+            Map<Integer, OperatorTime> shadow) {
         private Stream<OperatorTime> all() {
             return Stream.concat(original.values().stream(), shadow.values().stream());
         }

@@ -32,6 +32,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -103,11 +104,14 @@ final class SwitchTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void oneSideHasClosedAWindow_itIsEmittedOnce(boolean originalIsAhead) {
+    void oneSideHasClosedAWindow_itIsEmittedOnce_althoughNamesHaveShifted(boolean originalIsAhead) {
         write(0, "a", 1);
         write(0, "b", 100);
         start(windows(0), originalIsAhead ? SOON_IDLE : NEVER_IDLE);
-        start(windows(0), SHADOW, originalIsAhead ? NEVER_IDLE : SOON_IDLE);
+        start(
+                windows(0, input -> input.filter((key, value) -> value != null)),
+                SHADOW,
+                originalIsAhead ? NEVER_IDLE : SOON_IDLE);
         awaitValues(originalIsAhead ? "out" : "next-streamwright-shadow-out-copy", "a");
 
         tool().run(AppHarness.LONG);
@@ -277,7 +281,11 @@ final class SwitchTest {
     }
 
     private static Topology windows(long graceMs) {
-        return topology(builder -> builder.<String, String>stream("in")
+        return windows(graceMs, input -> input);
+    }
+
+    private static Topology windows(long graceMs, UnaryOperator<KStream<String, String>> before) {
+        return topology(builder -> before.apply(builder.stream("in"))
                 .groupBy((key, value) -> "all")
                 .windowedBy(TimeWindows.ofSizeAndGrace(Duration.ofMillis(10), Duration.ofMillis(graceMs)))
                 .reduce(String::concat)
