@@ -315,6 +315,11 @@ final class RandomTopology {
 
     /** Compares the committed output of some nodes with the batch computation, and checks all probes. */
     void compare(List<TestRecord<String, Long>> output, Predicate<Lineage> isComplete) {
+        compareResults(output, isComplete);
+        checkProbes(output);
+    }
+
+    void compareResults(List<TestRecord<String, Long>> output, Predicate<Lineage> isComplete) {
         for (RandomStreams.Node node : streams.nodes()) {
             if (isComplete.test(node.lineage())) {
                 assertSame(node.name(), eventsOf(node.name(), output), node.expected());
@@ -333,6 +338,9 @@ final class RandomTopology {
                         .doesNotHaveDuplicates();
             }
         }
+    }
+
+    void checkProbes(List<TestRecord<String, Long>> output) {
         probes.forEach(probe -> probe.check(eventsOf(probe.name(), output), workload.disorderMs()));
     }
 

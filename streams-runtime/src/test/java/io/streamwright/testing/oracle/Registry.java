@@ -50,7 +50,11 @@ final class Registry {
         this.isUsed = choices.has(Feature.REGISTRY_OUTAGES)
                 || choices.has(Feature.FAILING_RECORDS)
                 || choices.has(Feature.SCHEMA_IDS);
-        this.style = choices.dice("ids").pick(List.of(Style.BY_TOPIC, Style.FIRST_ID, Style.IN_HEADER));
+        Style drawn = choices.dice("ids").pick(List.of(Style.BY_TOPIC, Style.FIRST_ID, Style.IN_HEADER));
+        // A shadow has serdes of its own. If they met another topic first, it would rightly refuse the keys of its
+        // savepoint.
+        boolean getsOtherSerdes = choices.has(Feature.SWITCH) && SwitchedRun.startsFromSavepoint(choices);
+        this.style = getsOtherSerdes && drawn == Style.FIRST_ID ? Style.BY_TOPIC : drawn;
     }
 
     /** Leaves a serde as it is in the other trials, because stores have shortcuts for Kafka's own. */

@@ -39,6 +39,8 @@ final class SwitchAttempts {
     /** Null if a command has committed since it was read. */
     private Stage stage;
 
+    private boolean acceptsWallClock;
+
     /** How far the histories of both applications say that the switch has come. */
     enum Stage {
         UNCUT,
@@ -155,6 +157,11 @@ final class SwitchAttempts {
             assertThat(stage()).isEqualTo(Stage.FINISHED);
             return true;
         } catch (CommandProcess.KilledException | KafkaException failure) {
+            if (!acceptsWallClock && failure.toString().contains("--accept wall-clock")) {
+                note("the switch is repeated with --accept wall-clock");
+                acceptsWallClock = true;
+                return attempt(process);
+            }
             requireFault(failure);
             return false;
         }
@@ -169,11 +176,15 @@ final class SwitchAttempts {
         }
     }
 
-    /** The command asks about punctuations and time limits, whose results the checks do not tie to a moment. */
+    /** Returns whether the command has said that punctuations may differ around the switch. */
+    boolean hasAskedAboutWallClock() {
+        return acceptsWallClock;
+    }
+
     private ShadowSwitch command(CommandProcess process) {
         return ShadowSwitch.of(shadow.settingsOfTools(), process.log(SimulatedInstance::withFrequentLookups))
                 .correcting(tables)
-                .accepting(Set.of("wall-clock"))
+                .accepting(acceptsWallClock ? Set.of("wall-clock") : Set.of())
                 .withProgress(this::note);
     }
 

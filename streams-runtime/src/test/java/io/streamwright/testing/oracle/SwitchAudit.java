@@ -1,5 +1,6 @@
 package io.streamwright.testing.oracle;
 
+import io.streamwright.log.simulated.Partition;
 import io.streamwright.log.simulated.Transaction;
 import io.streamwright.runtime.SimulatedApp;
 import io.streamwright.runtime.Violation;
@@ -21,6 +22,7 @@ final class SwitchAudit {
 
     private boolean isSwitching;
     private boolean hasSuccessorBegun;
+    private int resultsOfOriginal;
 
     /** Neither application may have started. */
     SwitchAudit(SimulatedApp original, SimulatedApp shadow) {
@@ -37,6 +39,11 @@ final class SwitchAudit {
         isSwitching = false;
     }
 
+    /** Returns how many records the output had when the successor began. */
+    int resultsOfOriginal() {
+        return resultsOfOriginal;
+    }
+
     private void check(Transaction transaction) {
         if (transaction.hasOffsetsOf(original.id())) {
             if (hasSuccessorBegun && actsAsLive(original, transaction)) {
@@ -47,7 +54,11 @@ final class SwitchAudit {
             if (!isSwitching) {
                 throw new Violation(HARMLESS, describe(transaction));
             }
-            hasSuccessorBegun = true;
+            if (!hasSuccessorBegun) {
+                Partition output = original.cluster().partition(new TopicPartition(Draft.OUTPUT, 0));
+                resultsOfOriginal = output.committed(0, output.endOffset()).size();
+                hasSuccessorBegun = true;
+            }
         }
     }
 

@@ -10,6 +10,7 @@ import io.streamwright.runtime.SimulatedApp;
 import io.streamwright.runtime.SimulatedInstance;
 import io.streamwright.savepoint.RestoreOptions;
 import io.streamwright.savepoint.Savepoint;
+import io.streamwright.testing.TestRecord;
 import io.streamwright.testing.oracle.SwitchAttempts.Stage;
 import java.nio.file.Path;
 import java.util.List;
@@ -83,8 +84,9 @@ final class SwitchedRun implements AutoCloseable {
             run.writeTicks(true);
         }
         holdWatermarks(choices.dice("slow-clock"));
-        switchOver(new SwitchAttempts(
-                original, shadow, audit, next.sums().map(MendedSums::outputs).orElse(Set.of()), met));
+        var attempts = new SwitchAttempts(
+                original, shadow, audit, next.sums().map(MendedSums::outputs).orElse(Set.of()), met);
+        switchOver(attempts);
         original.runFor(dice.between(0, 1_000));
         restartOriginal(dice);
         restartSuccessor(choices.dice("restart-successor"));
@@ -94,6 +96,7 @@ final class SwitchedRun implements AutoCloseable {
         run.closeWindows(false);
         transactions.checkEnd();
         checkResults();
+        checkPunctuations(attempts.hasAskedAboutWallClock() ? audit.resultsOfOriginal() : 0);
     }
 
     private void startShadow(Path savepoints) {
@@ -199,7 +202,7 @@ final class SwitchedRun implements AutoCloseable {
     private void checkResults() {
         assertThat(SimulatedRun.lateDrops(shadow)).as("late records").isEmpty();
 
-        next.compare(run.output(), any -> true);
+        next.compareResults(run.output(), any -> true);
         next.failures().checkDeadLetters(run.deadLetters());
         next.sums().ifPresent(sums -> sums.checkEnd(shadow));
         next.globals().ifPresent(globals -> globals.checkEnd(shadow));
@@ -207,6 +210,13 @@ final class SwitchedRun implements AutoCloseable {
         if (!startsFromSavepoint(choices)) {
             next.service().checkEnd();
         }
+    }
+
+    /** Punctuations may repeat at one place in the output, if the command has asked about that. */
+    private void checkPunctuations(int seam) {
+        List<TestRecord<String, Long>> output = run.output();
+        next.checkProbes(output.subList(0, seam));
+        next.checkProbes(output.subList(seam, output.size()));
     }
 
     private void note(String event) {
