@@ -46,7 +46,7 @@ final class Offsets {
 
     void removeTopic(String topic) {
         applyMarkers();
-        committed.columnKeySet().removeIf(input -> input.topic().equals(topic));
+        committed.cellSet().removeIf(offset -> offset.getColumnKey().topic().equals(topic));
     }
 
     private void applyMarkers() {
