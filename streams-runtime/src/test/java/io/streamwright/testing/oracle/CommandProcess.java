@@ -20,7 +20,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
@@ -49,8 +48,10 @@ final class CommandProcess {
     private final boolean losesTombstones;
 
     private Runnable onStableOffsets = () -> {};
-    private Predicate<String> exposes = request -> true;
+    private BooleanSupplier exposes = () -> true;
+
     private boolean isExposed;
+    private int commits;
     private int messagesBeforeFault;
     private boolean isKilled;
 
@@ -81,10 +82,15 @@ final class CommandProcess {
         onStableOffsets = listener;
     }
 
-    /** Puts the fault within a few messages from the moment at which a condition holds, or from the next commit after it. */
-    void spareUntil(BooleanSupplier condition, boolean awaitsCommit) {
-        exposes = request -> (request.equals("commit") || !awaitsCommit) && condition.getAsBoolean();
-        messagesBeforeFault = dice.between(0, awaitsCommit ? 6 : 20);
+    /** Puts the fault some messages after the moment at which a condition holds. */
+    void spareUntil(BooleanSupplier condition, int messages) {
+        exposes = condition;
+        messagesBeforeFault = messages;
+    }
+
+    /** Returns how many commits the command has begun to send. */
+    int commits() {
+        return commits;
     }
 
     CommandTime time() {
@@ -181,7 +187,7 @@ final class CommandProcess {
         if (isKilled && !method.equals("close")) {
             throw new KilledException();
         }
-        isExposed = isExposed || exposes.test(method);
+        commits += method.equals("commit") ? 1 : 0;
         if (LOCAL_CALLS.contains(method)) {
             return request.get();
         }
@@ -210,6 +216,7 @@ final class CommandProcess {
     }
 
     private void meetFate() {
+        isExposed = isExposed || exposes.getAsBoolean();
         boolean isPaused = app.instances().stream().anyMatch(SimulatedInstance::isPausedByCommand);
         if (isExposed && (isPaused || !waitsForAPause()) && messagesBeforeFault-- == 0) {
             switch (fate) {

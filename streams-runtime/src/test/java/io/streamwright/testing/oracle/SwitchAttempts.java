@@ -14,7 +14,6 @@ import io.streamwright.shadow.SimulatedSwitch;
 import io.streamwright.shadow.SwitchException;
 import io.streamwright.testing.oracle.CommandProcess.Fate;
 import java.time.Duration;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -107,13 +106,18 @@ final class SwitchAttempts {
         return Standing.in(history.committed(0, history.endOffset()));
     }
 
-    /** Makes an attempt that meets its fault in a random stage, or around the commit that ends it. */
+    /** Makes an attempt that meets its fault in a random stage, or during one of its commits. */
     void interrupt(Dice dice) {
         Fate fate = dice.oneIn(4) ? Fate.LOSES_A_MESSAGE : Fate.KILLED;
-        Stage struck = dice.pick(List.copyOf(EnumSet.range(Stage.UNCUT, Stage.LIVE)));
         var process = new CommandProcess(shadow, dice, fate, any -> {});
-        process.spareUntil(() -> hasReached(struck), dice.oneIn(2));
-        note("the switch begins, " + fate + " from " + struck);
+        if (dice.oneIn(3)) {
+            int commit = dice.between(1, 8);
+            process.spareUntil(() -> process.commits() >= commit, dice.between(0, 4));
+        } else {
+            Stage struck = dice.pick(List.of(Stage.values()));
+            process.spareUntil(() -> hasReached(struck), struck == Stage.FINISHED ? 0 : dice.between(0, 20));
+        }
+        note("the switch begins, " + fate);
         if (!attempt(process)) {
             met.accept(Situation.valueOf("SWITCH_LEFT_" + stage()));
         }
