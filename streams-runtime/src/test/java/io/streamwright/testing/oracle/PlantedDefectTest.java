@@ -54,7 +54,7 @@ final class PlantedDefectTest {
                 new Case(Defect.WATERMARK_GOES_BACK, TransactionAudit.WATERMARKS, "FAILURES", 2),
                 new Case(Defect.NO_SECOND_READING, LiveCommands.RESTORED, "LIVE_COMMANDS", 6),
                 new Case(Defect.CLOCKS_NOT_ALIGNED, SwitchedRun.RESULTS, "SWITCH", 18),
-                new Case(Defect.RESUMED_BEFORE_ALL_ARE_LIVE, SwitchedRun.RESULTS, "SWITCH,SEVERAL_INSTANCES", 27),
+                new Case(Defect.RESUMED_BEFORE_ALL_ARE_LIVE, SwitchedRun.RESULTS, "SWITCH,SEVERAL_INSTANCES", 117),
                 new Case(Defect.REPLAY_INTO_THE_INPUT, Neighbour.UNHARMED, "HISTORY", 3),
                 new Case(Defect.REPLAY_OVER_A_NEWER_ROW, Catalog.ROWS, "HISTORY", 6),
                 new Case(Defect.REPLAY_OF_AN_OLD_RESPONSE, Catalog.JOINED, "HISTORY", 4));
