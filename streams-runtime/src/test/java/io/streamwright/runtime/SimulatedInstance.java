@@ -99,13 +99,18 @@ public final class SimulatedInstance {
         client = cluster.connect(disk());
         LogTopics topics = background.disturb(client.topics());
         LogClient log = wrapper.apply(Proxies.mapping(LogClient.class, client, "topics", plain -> topics));
-        member = new SteppedMember(
-                app.get(),
-                new SteppedMember.Run(new UUID(name.hashCode(), disksLost), directory, errors),
-                log,
-                new SteppedMember.RequestSource(ofRequests.apply(log), readHistory(log)),
-                background,
-                blockingCalls::add);
+        try {
+            member = new SteppedMember(
+                    app.get(),
+                    new SteppedMember.Run(new UUID(name.hashCode(), disksLost), directory, errors),
+                    log,
+                    new SteppedMember.RequestSource(ofRequests.apply(log), readHistory(log)),
+                    background,
+                    blockingCalls::add);
+        } catch (RuntimeException failure) {
+            client.close(); // or its member would go on replacing that of the next start
+            throw failure;
+        }
     }
 
     private DeploymentTopic.Entries readHistory(LogClient log) {

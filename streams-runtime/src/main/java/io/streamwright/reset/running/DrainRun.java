@@ -84,7 +84,7 @@ public final class DrainRun {
         return inventory.recorded().with(inventory.own().names());
     }
 
-    /** Asks for a cut, which all tasks must answer anew when they have read some inputs up to their ends. */
+    /** Asks for a cut, which all tasks must answer again when they have read some inputs up to their ends. */
     public void cutAt(Cut next, Map<TopicPartition, Long> endOffsets) {
         id = Nonces.next();
         cut = Optional.of(next);
