@@ -142,7 +142,9 @@ final class RocksDbConfigSetterTest {
                 .containsEntry("max_open_files", "100")
                 .containsEntry("info_log_level", "ERROR_LEVEL")
                 .containsEntry("delayed_write_rate", "123456789"); // taken from the rate limiter
-        assertThat(optionsFile().get("CFOptions \"store-changed\"")).containsEntry("level0_stop_writes_trigger", "40");
+        assertThat(optionsFile().get("CFOptions \"store-changed\""))
+                .containsEntry("level0_stop_writes_trigger", "40")
+                .containsEntry("level0_slowdown_writes_trigger", "20");
         assertThat(warnings)
                 .satisfiesExactly(
                         first -> assertThat(first).contains("store=changed", "ignored=[atomicFlush, dbPaths]"),

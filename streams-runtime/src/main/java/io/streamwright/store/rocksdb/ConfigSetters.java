@@ -80,9 +80,12 @@ final class ConfigSetters implements AutoCloseable {
                     + ", which still needs them: close only the objects that the setter created");
         }
         warn(store, setter, options.refused(), options.applyToDatabase());
-        // Or RocksDB would raise a setter's stop trigger to our slowdown trigger.
-        options.setLevel0SlowdownWritesTrigger(
-                Math.min(options.level0SlowdownWritesTrigger(), options.level0StopWritesTrigger()));
+        if (options.level0SlowdownWritesTrigger() == WriteThrottle.SLOWDOWN_FILES
+                && options.level0StopWritesTrigger() < WriteThrottle.SLOWDOWN_FILES) {
+            // The setter has chosen only the stop trigger, which RocksDB would raise to our slowdown trigger.
+            options.setLevel0SlowdownWritesTrigger(
+                    Math.min(WriteThrottle.ROCKSDB_SLOWDOWN_FILES, options.level0StopWritesTrigger()));
+        }
         return new ColumnFamilyOptions(options);
     }
 

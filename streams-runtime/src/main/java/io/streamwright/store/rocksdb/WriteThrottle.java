@@ -17,6 +17,7 @@ import org.slf4j.LoggerFactory;
  * <p>Used by the thread that writes the database.
  */
 final class WriteThrottle {
+    static final int ROCKSDB_SLOWDOWN_FILES = 20;
     static final int SLOWDOWN_FILES = 256;
     static final int STOP_FILES = 320;
 
