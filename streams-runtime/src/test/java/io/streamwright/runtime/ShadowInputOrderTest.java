@@ -39,6 +39,29 @@ final class ShadowInputOrderTest {
         }
     }
 
+    @Test
+    void tableIsBusyAndFarBehindInTime_shadowJoinsOnceTheOriginalHas(@TempDir Path directory) {
+        try (var original = new SimulatedApp(join(), new Properties(), directory, 1);
+                SimulatedApp shadow = original.addApplication(
+                        "shadow", join(), Map.of(StreamsConfig.SHADOW_OF_CONFIG, original.id()))) {
+            List.of("prices", "orders", "out").forEach(topic -> original.createTopic(topic, 1));
+            original.write(List.of(
+                    new ProducerRecord<>("prices", null, 1L, "a", 10L),
+                    new ProducerRecord<>("orders", null, 3_600_000L, "a", 3L)));
+            original.deploy(join());
+            shadow.deploy(join());
+
+            for (long timestamp = 2; timestamp < 500; timestamp++) {
+                original.write(List.of(new ProducerRecord<>("prices", null, timestamp, "b", 1L)));
+                original.runFor(20);
+            }
+
+            assertThat(shadow.read(new ShadowTopics(shadow.id()).copyOf("out")))
+                    .hasSize(1)
+                    .isEqualTo(original.read("out"));
+        }
+    }
+
     private static Topology join() {
         var builder = new StreamsBuilder();
         builder.<String, Long>stream("orders")

@@ -7,6 +7,7 @@ import io.streamwright.assign.TaskSpec;
 import io.streamwright.log.LogTopics;
 import io.streamwright.loop.Signal;
 import io.streamwright.task.input.InputLimits;
+import io.streamwright.topology.ShadowTopics;
 import io.streamwright.topology.SinkDefinition;
 import io.streamwright.transaction.committer.Loops;
 import io.streamwright.transaction.committer.SteppedLoop;
@@ -25,15 +26,15 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Limits the input of a shadow's instance to the offsets that its original has committed.
  *
- * <p>While the original moves, a join behind a repartition waits for its table as usual, since the limits will rise. Only when the
- * original rests with empty repartition topics is it known to have joined without the rows beyond them. The shadow may then do so too.
+ * <p>A join behind a repartition waits for the rows beyond the limits, until the original is known to have joined the record without
+ * them. So this class notes the ends of the shadow's joined topics, waits until the original has taken its backlog of that moment
+ * through all its own topics, and then passes those ends on with the limits.
  *
  * <p>Confined to its thread, except where noted.
  */
@@ -41,7 +42,10 @@ public final class OriginalOffsets implements SteppedLoop {
     private static final Logger LOG = LoggerFactory.getLogger(OriginalOffsets.class);
     private static final long INTERVAL_MS = 100;
     private static final long RETRY_MS = 1_000;
-    private static final long REST_MS = 1_000;
+
+    /** The time for the original to write the counterparts of records that the shadow has, as after a call. */
+    private static final long HEAD_START_MS = 1_000;
+
     private static final long WARNING_INTERVAL_MS = 60_000;
 
     private final LogTopics topics;
@@ -55,10 +59,17 @@ public final class OriginalOffsets implements SteppedLoop {
     private Map<TopicPartition, Long> committed = Map.of();
     private Map<TopicPartition, Long> published = Map.of();
 
-    /** Looked up once each time that the original rests. */
-    private @Nullable Set<TopicPartition> uncommitted;
+    private Map<TopicPartition, Long> joinable = Map.of();
 
-    private long movedMs = Long.MAX_VALUE;
+    /** The ends that become joinable next, and when they were noted. */
+    private Map<TopicPartition, Long> noted = Map.of();
+
+    private long notedMs = Long.MIN_VALUE;
+
+    /** The ends in its own topics that the original must reach next, and how often it has reached such ends since. */
+    private Map<TopicPartition, Long> awaited = Map.of();
+
+    private int passes;
     private long warnAtMs = AT_ONCE;
 
     OriginalOffsets(
@@ -103,7 +114,7 @@ public final class OriginalOffsets implements SteppedLoop {
             follow(nowMs);
             return nowMs + INTERVAL_MS;
         } catch (RuntimeException failure) { // also that of a log which is closed meanwhile
-            movedMs = nowMs + RETRY_MS; // nothing shows that the original rests
+
             if (nowMs >= warnAtMs) {
                 warnAtMs = nowMs + WARNING_INTERVAL_MS;
                 LOG.warn(
@@ -116,27 +127,45 @@ public final class OriginalOffsets implements SteppedLoop {
     }
 
     private void follow(long nowMs) {
-        // Read first, so that the records below these ends derive from input below the offsets.
-        Map<TopicPartition, Long> joinable = movedMs <= nowMs - REST_MS ? endsOfJoinedStreams() : Map.of();
-        Map<TopicPartition, Long> latest = lookUp();
-        Map<TopicPartition, Long> ends = new HashMap<>();
-        if (latest.equals(committed)) {
-            ends.putAll(joinable);
-        } else {
-            committed = latest;
-            uncommitted = null;
-            movedMs = nowMs;
+        committed = lookUp();
+        if (notedMs <= nowMs - HEAD_START_MS && (noted.equals(joinable) || hasOriginalPassed())) {
+            joinable = noted;
+            noted = endsOfJoinedStreams();
+            notedMs = nowMs;
+            awaited = Map.of();
+            passes = 0;
         }
+        Map<TopicPartition, Long> ends = new HashMap<>(joinable);
         inputsOf(any -> true)
                 .filter(input -> isLimited.test(input.topic()))
-                .forEach(input -> ends.put(input, latest.getOrDefault(input, 0L)));
+                .forEach(input -> ends.put(input, committed.getOrDefault(input, 0L)));
         if (!ends.equals(published)) {
             published = ends;
             publish();
         }
     }
 
-    /** Returns nothing if the original has records underway. */
+    /** Each pass takes the original's records through at least one more of its topics. */
+    private boolean hasOriginalPassed() {
+        Map<TopicPartition, Long> ends = topics.endOffsets(ownTopicsOfOriginal());
+        // A reset of the original lowers the ends.
+        if (!hasReached(Maps.transformEntries(ends, (input, end) -> Math.min(end, awaited.getOrDefault(input, 0L))))) {
+            return false;
+        }
+        awaited = ends;
+        return hasReached(awaited)
+                || passes++
+                        >= awaited.keySet().stream()
+                                .map(TopicPartition::topic)
+                                .distinct()
+                                .count();
+    }
+
+    /** The last transaction marker may stay uncommitted. */
+    private boolean hasReached(Map<TopicPartition, Long> ends) {
+        return ends.entrySet().stream().allMatch(end -> end.getValue() <= committed.getOrDefault(end.getKey(), 0L) + 1);
+    }
+
     private Map<TopicPartition, Long> endsOfJoinedStreams() {
         List<TopicPartition> joined = inputsOf(
                         task -> task.subTopology().tableJoins().waitsForUpstream()
@@ -144,40 +173,37 @@ public final class OriginalOffsets implements SteppedLoop {
                 .filter(input -> !isLimited.test(input.topic()))
                 .toList();
 
-        // The last transaction marker may stay uncommitted.
-        return !joined.isEmpty()
-                        && topics.endOffsets(repartitionsOfOriginal()).entrySet().stream()
-                                .allMatch(end -> end.getValue() <= committed.getOrDefault(end.getKey(), 0L) + 1)
-                ? topics.endOffsets(joined)
-                : Map.of();
+        return joined.isEmpty() ? Map.of() : topics.endOffsets(joined);
     }
 
     /** Includes the counterparts of the shadow's own, since their readers may not have committed yet. */
-    private Set<TopicPartition> repartitionsOfOriginal() {
+    private Set<TopicPartition> ownTopicsOfOriginal() {
+        Set<String> read = layout.get().inputPartitions(any -> true).keySet();
         return Stream.concat(
-                        committed.keySet().stream().filter(OriginalOffsets::isRepartition),
+                        committed.keySet().stream()
+                                .filter(input -> isRepartition(input)
+                                        || read.contains(new ShadowTopics(shadow)
+                                                .copyOf(new ShadowTopics(original).declaredName(input.topic())))),
                         uncommittedCounterparts().stream())
                 .collect(Collectors.toSet());
     }
 
     private Set<TopicPartition> uncommittedCounterparts() {
-        if (uncommitted == null) {
-            Set<String> names = inputsOf(any -> true)
-                    .filter(input -> isRepartition(input) && input.topic().startsWith(shadow + "-"))
-                    .map(input ->
-                            new TopicPartition(original + input.topic().substring(shadow.length()), input.partition()))
-                    .filter(input -> !committed.containsKey(input))
-                    .map(TopicPartition::topic)
-                    .collect(Collectors.toSet());
-            // The list of names has only the topics that the shadow's user may describe.
-            Map<String, Integer> counts =
-                    names.isEmpty() ? Map.of() : topics.partitionCounts(Sets.intersection(names, topics.names()));
-            uncommitted = counts.entrySet().stream()
-                    .flatMap(topic -> IntStream.range(0, topic.getValue())
-                            .mapToObj(number -> new TopicPartition(topic.getKey(), number)))
-                    .collect(Collectors.toSet());
-        }
-        return uncommitted;
+
+        Set<String> names = inputsOf(any -> true)
+                .filter(input -> isRepartition(input) && input.topic().startsWith(shadow + "-"))
+                .map(input ->
+                        new TopicPartition(original + input.topic().substring(shadow.length()), input.partition()))
+                .filter(input -> !committed.containsKey(input))
+                .map(TopicPartition::topic)
+                .collect(Collectors.toSet());
+        // The list of names has only the topics that the shadow's user may describe.
+        Map<String, Integer> counts =
+                names.isEmpty() ? Map.of() : topics.partitionCounts(Sets.intersection(names, topics.names()));
+        return counts.entrySet().stream()
+                .flatMap(topic -> IntStream.range(0, topic.getValue())
+                        .mapToObj(number -> new TopicPartition(topic.getKey(), number)))
+                .collect(Collectors.toSet());
     }
 
     private static boolean isRepartition(TopicPartition input) {
