@@ -125,7 +125,13 @@ public final class ApplicationDrain {
     }
 
     private static boolean isDrained(StoppedApplication application, RunningInstances instances) {
+        standingOf(application); // the writer would fence a running switch
         var unused = instances.writer(); // decides the last transaction of a command that was killed
+        return standingOf(application).drain().isPresent();
+    }
+
+    /** Refuses an application whose drain only a switch may end. */
+    private static Standing standingOf(StoppedApplication application) {
         Standing standing = Standing.of(application.log(), application.id());
         standing.retirement().ifPresent(retirement -> {
             throw new IllegalArgumentException(retirement.explain(application.id()));
@@ -133,7 +139,7 @@ public final class ApplicationDrain {
         if (standing.cutFor(application.id()).isPresent()) {
             application.requireNoSwitch();
         }
-        return standing.drain().isPresent();
+        return standing;
     }
 
     private StoppedApplication open(String participle) {

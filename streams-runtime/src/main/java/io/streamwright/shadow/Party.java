@@ -3,6 +3,7 @@ package io.streamwright.shadow;
 import com.google.common.base.Suppliers;
 import com.google.common.collect.Maps;
 import io.streamwright.StreamsConfig;
+import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogTopics;
 import io.streamwright.loop.Nonces;
 import io.streamwright.reset.running.CommandTime;
@@ -93,6 +94,12 @@ final class Party implements AutoCloseable {
                         + RunningInstances.list(behind) + ". Try again later, or allow more time with --timeout");
             }
             time.sleepMs(POLL_MS);
+        }
+    }
+
+    boolean isRunning() {
+        try (GroupMembership alone = application.joinIfStopped()) {
+            return alone == null;
         }
     }
 

@@ -4,7 +4,6 @@ import com.google.common.collect.Collections2;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
-import io.streamwright.log.GroupMembership;
 import io.streamwright.log.client.CommittedScan;
 import io.streamwright.reset.stopped.History;
 import io.streamwright.reset.stopped.Inventory;
@@ -138,11 +137,9 @@ final class SwitchCheck {
     }
 
     private void checkRunning(Party party) {
-        try (GroupMembership alone = party.application.joinIfStopped()) {
-            if (alone != null) {
-                check.refuse("no instance of application " + party.id() + " runs, so it cannot be drained. Start it");
-                return;
-            }
+        if (!party.isRunning()) {
+            check.refuse("no instance of application " + party.id() + " runs, so it cannot be drained. Start it");
+            return;
         }
         try {
             party.instances.requireOwn("switched");
@@ -225,7 +222,7 @@ final class SwitchCheck {
             ask(
                     "other-windows",
                     "the operators with the stores " + times.unmatched
-                            + " emit results by event time, and differ between the versions in their names, windows, partitions or timestamps. If their results around the switch may be missing or repeated");
+                            + " depend on event time, and differ between the versions in their names, windows, partitions or timestamps. If their results around the switch may be missing or repeated");
         }
         check.conclude();
     }

@@ -10,6 +10,7 @@ import io.streamwright.runtime.deployment.Deployment;
 import io.streamwright.runtime.deployment.DeploymentTopic;
 import io.streamwright.runtime.deployment.Requests;
 import io.streamwright.runtime.deployment.Standing;
+import io.streamwright.runtime.deployment.StoreRecord;
 import io.streamwright.runtime.shadow.ShadowRecord;
 import io.streamwright.task.input.Cut;
 import io.streamwright.topology.ShadowTopics;
@@ -89,7 +90,11 @@ record SwitchRun(Party original, Party shadow, ShadowRecord record, SwitchOption
                                 .map(Requests.Retirement::correctedTables)
                                 .orElse(Set.of())));
             }
-            shadow.stopAt(cut, Map.of());
+            // Tasks that open later are live anyway, and a shadow that cannot start must get out of its cut to be
+            // repaired.
+            if (!isDecided || shadow.isRunning()) {
+                shadow.stopAt(cut, Map.of());
+            }
             shadow.release(Optional.of(cut));
             return true;
         } catch (RuntimeException failure) {
@@ -206,15 +211,17 @@ record SwitchRun(Party original, Party shadow, ShadowRecord record, SwitchOption
     }
 
     private Cut cut(Cut ofOriginal, Cut own, SwitchCheck check) {
-        Set<String> stores = Sets.union(
-                original.deployment().stores().keySet(),
-                shadow.deployment().stores().keySet());
+        Map<String, StoreRecord> originalStores = original.deployment().stores();
+        Map<String, StoreRecord> shadowStores = shadow.deployment().stores();
         options.progress().accept("draining both applications at the same offsets");
         original.stopAt(ofOriginal, Map.of());
         while (true) {
             shadow.stopAt(own, original.drain().inputOffsets());
             var times = new TimeAlignment(
-                    stores, original.drain().offsets(), shadow.drain().offsets());
+                    originalStores,
+                    shadowStores,
+                    original.drain().offsets(),
+                    shadow.drain().offsets());
             check.atCut(times);
             if (times.forOriginal.isEmpty() && times.forShadow.isEmpty()) {
                 return own;

@@ -1,11 +1,14 @@
 package io.streamwright.shadow;
 
+import com.google.common.collect.BiMap;
 import com.google.common.collect.HashBasedTable;
+import com.google.common.collect.HashBiMap;
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Sets;
 import com.google.common.collect.Table;
+import io.streamwright.runtime.deployment.StoreRecord;
 import io.streamwright.task.input.CommittedTime;
 import io.streamwright.task.input.SavedTimes;
 import io.streamwright.task.time.OperatorTime;
@@ -19,6 +22,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.ToLongFunction;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -32,22 +36,26 @@ import org.apache.kafka.common.TopicPartition;
  * raised upstream first, so that their results are not late downstream.
  */
 final class TimeAlignment {
+    private static final Pattern GENERATED = Pattern.compile("\\d{10}");
+
     /** The floors of the next step, by partition and store. Both are empty when no step is left. */
     final Table<Integer, String, Long> forOriginal = HashBasedTable.create();
 
     final Table<Integer, String, Long> forShadow = HashBasedTable.create();
 
-    /** The operators that emit results by time, and have no counterpart to agree with. */
+    /** The operators on whose time results depend, and that have no counterpart to agree with. */
     final Set<String> unmatched = new TreeSet<>();
 
     TimeAlignment(
-            Set<String> stores,
+            Map<String, StoreRecord> originalStores,
+            Map<String, StoreRecord> shadowStores,
             Map<TopicPartition, OffsetAndMetadata> ofOriginal,
             Map<TopicPartition, OffsetAndMetadata> ofShadow) {
-        Table<String, Integer, OperatorTime> original = read(stores, ofOriginal);
-        Table<String, Integer, OperatorTime> shadow = read(stores, ofShadow);
-        NavigableMap<Integer, List<Pair>> byDepth = pair(original, shadow).stream()
-                .collect(Collectors.groupingBy(Pair::depth, TreeMap::new, Collectors.toList()));
+        Table<String, Integer, OperatorTime> original = read(originalStores.keySet(), ofOriginal);
+        Table<String, Integer, OperatorTime> shadow = read(shadowStores.keySet(), ofShadow);
+        NavigableMap<Integer, List<Pair>> byDepth =
+                pair(new Side(originalStores, original), new Side(shadowStores, shadow)).stream()
+                        .collect(Collectors.groupingBy(Pair::depth, TreeMap::new, Collectors.toList()));
         for (Map.Entry<Integer, List<Pair>> level : byDepth.entrySet()) {
             // A window that emits every update must close with the suppression behind it, which would emit it again.
             boolean isFollowed = byDepth.tailMap(level.getKey(), false).values().stream()
@@ -77,34 +85,29 @@ final class TimeAlignment {
         return times;
     }
 
-    /** Generated names shift when a topology changes. So the name decides only among operators with the same depth and rule. */
-    private static List<Pair> pair(
-            Table<String, Integer, OperatorTime> original, Table<String, Integer, OperatorTime> shadow) {
-        List<Pair> pairs = new ArrayList<>();
-        Map<String, Map<Integer, OperatorTime>> theirs = new HashMap<>(original.rowMap());
-        Map<String, Map<Integer, OperatorTime>> ours = new HashMap<>(shadow.rowMap());
-        SetMultimap<List<Integer>, String> candidates = storesByKind(shadow);
-        storesByKind(original).asMap().forEach((kind, stores) -> {
+    /** Generated names shift when a topology changes, so they decide only among operators of one kind. */
+    private static List<Pair> pair(Side original, Side shadow) {
+        BiMap<String, String> matches = HashBiMap.create();
+        Set<String> common = Sets.intersection(original.times.rowKeySet(), shadow.times.rowKeySet());
+        Sets.filter(common, name -> !GENERATED.matcher(name).find()).forEach(name -> matches.put(name, name));
+        SetMultimap<List<Object>, String> candidates = shadow.storesByKind(matches.keySet());
+        original.storesByKind(matches.keySet()).asMap().forEach((kind, stores) -> {
             if (stores.size() == 1 && candidates.get(kind).size() == 1) {
-                String one = Iterables.getOnlyElement(stores);
-                String other = Iterables.getOnlyElement(candidates.get(kind));
-                pairs.add(new Pair(one, original.row(one), other, shadow.row(other)));
-                theirs.remove(one);
-                ours.remove(other);
+                matches.put(Iterables.getOnlyElement(stores), Iterables.getOnlyElement(candidates.get(kind)));
             }
         });
-        for (String store : Sets.union(theirs.keySet(), ours.keySet())) {
-            pairs.add(new Pair(store, theirs.getOrDefault(store, Map.of()), store, ours.getOrDefault(store, Map.of())));
-        }
-        return pairs;
-    }
+        Sets.filter(common, name -> !matches.containsValue(name)).forEach(name -> matches.putIfAbsent(name, name));
 
-    private static SetMultimap<List<Integer>, String> storesByKind(Table<String, Integer, OperatorTime> times) {
-        SetMultimap<List<Integer>, String> stores = HashMultimap.create();
-        times.cellSet()
-                .forEach(cell -> stores.put(
-                        List.of(cell.getValue().depth(), cell.getValue().rule()), cell.getRowKey()));
-        return stores;
+        List<Pair> pairs = new ArrayList<>();
+        original.times
+                .rowMap()
+                .forEach((store, times) -> pairs.add(
+                        matches.containsKey(store)
+                                ? new Pair(store, times, matches.get(store), shadow.times.row(matches.get(store)))
+                                : new Pair(store, times, store, Map.of())));
+        Sets.difference(shadow.times.rowKeySet(), matches.values())
+                .forEach(store -> pairs.add(new Pair(store, Map.of(), store, shadow.times.row(store))));
+        return pairs;
     }
 
     private void align(Pair pair) {
@@ -118,8 +121,28 @@ final class TimeAlignment {
                     forShadow.put(partition, pair.shadowStore, one.timeMs());
                 }
             });
-        } else if (pair.emitsByTime()) {
+        } else if (pair.emitsByTime()
+                || !pair.original.isEmpty()) { // a new window that only updates can repeat nothing
+
             unmatched.add(pair.shadowStore);
+        }
+    }
+
+    private record Side(Map<String, StoreRecord> stores, Table<String, Integer, OperatorTime> times) {
+        SetMultimap<List<Object>, String> storesByKind(Set<String> except) {
+            SetMultimap<List<Object>, String> byKind = HashMultimap.create();
+            for (String name : Sets.difference(times.rowKeySet(), except)) {
+                OperatorTime any = times.row(name).values().iterator().next();
+                StoreRecord store = Objects.requireNonNull(stores.get(name));
+                byKind.put(
+                        List.of(
+                                any.depth(),
+                                any.rule(),
+                                store.shape(),
+                                store.partitioning().map(rows -> rows.kind().name())),
+                        name);
+            }
+            return byKind;
         }
     }
 

@@ -153,11 +153,11 @@ final class SwitchTest {
     }
 
     @Test
-    void interruptedAfterTheRetirement_canOnlyBeFinished_withItsCorrections() {
+    void interruptedAfterTheRetirement_canOnlyBeFinished_withItsCorrections_evenIfTheShadowIsDown() {
         harness.write("in", "same", "1", "changed", "x", "dropped", "2", "added", "3");
         start(table("added", value -> value));
         awaitValues("out", "1", "x", "2");
-        start(table("dropped", Ascii::toUpperCase), SHADOW);
+        StreamsApp shadow = start(table("dropped", Ascii::toUpperCase), SHADOW);
         ShadowSwitch failing = tool().correcting(Set.of("out"))
                 .withProgress(line -> Preconditions.checkState(!line.endsWith("is retired")));
 
@@ -167,6 +167,7 @@ final class SwitchTest {
         assertThatThrownBy(tool()::cancel).hasMessageContaining("cannot be cancelled");
         assertThatThrownBy(() -> ApplicationDrain.of(harness.settings(SHADOW)).resume())
                 .hasMessageContaining("unfinished");
+        shadow.close();
         tool().run(AppHarness.LONG);
 
         awaitValues("out", "1", "x", "2", "X", null, "3");
