@@ -110,7 +110,7 @@ public final class Requests {
                         Integer.valueOf(floor.get(1)),
                         URLDecoder.decode(floor.get(0), UTF_8),
                         Long.valueOf(floor.get(2))));
-        return new Cut(fields.get(0), Boolean.parseBoolean(fields.get(1)), floors.buildOrThrow());
+        return new Cut(fields.get(0), Boolean.parseBoolean(fields.get(1)), floors.build());
     }
 
     public static void retire(TransactionalWriter writer, String applicationId, Retirement retirement) {
