@@ -121,8 +121,8 @@ final class TimeAlignment {
                     forShadow.put(partition, pair.shadowStore, one.timeMs());
                 }
             });
-        } else if (pair.emitsByTime()
-                || !pair.original.isEmpty()) { // a new window that only updates can repeat nothing
+        } else if (pair.emitsByTime() || pair.shadow.isEmpty()) {
+            // A suppression shows any other difference of its window itself.
 
             unmatched.add(pair.shadowStore);
         }
