@@ -166,7 +166,11 @@ final class GroupCommitOnKafkaTest {
 
                 peer.start();
                 tasks.awaitCommitsFrom(0);
-                assertThat(tasks.harness.read(tasks.side)).containsExactly("k=v@0");
+
+                // Each broker writes its marker of the transaction in its own time.
+                await().atMost(AppHarness.LONG)
+                        .untilAsserted(
+                                () -> assertThat(tasks.harness.read(tasks.side)).containsExactly("k=v@0"));
                 tasks.assertOthersNoticedNothing();
                 assertThat(tasks.timesProcessed("0/1")).isEqualTo(1);
             }
