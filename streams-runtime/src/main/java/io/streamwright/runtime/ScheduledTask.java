@@ -26,6 +26,9 @@ final class ScheduledTask {
      */
     private static final long MAX_SAVED_MS = 250;
 
+    /** How long the changes of a busy task may wait for a report, whatever {@code poll.ms} is. Beyond that it could seem to stand still. */
+    private static final long MAX_REPORT_DELAY_MS = 1_000;
+
     private final Task task;
     private final TaskMeter meter;
     private final int memberSince;
@@ -37,7 +40,7 @@ final class ScheduledTask {
     private long recordsAtCommit;
     private long reportDueMs = Long.MIN_VALUE;
     private boolean hasChanged;
-    private boolean isReportedAsCommitting;
+    private boolean isReportedAsBusy;
 
     ScheduledTask(Task task, TaskMeter meter, int memberSince, StandIn standIn) {
         this.task = task;
@@ -116,17 +119,17 @@ final class ScheduledTask {
 
     /**
      * Returns whether the task's status must be published now. If so, the next report is due after {@code intervalMs},
-     * or sooner if the task changes. Changes during commits wait for the interval, or until no commit is in flight:
+     * or sooner if the task changes. Changes of a task that stays busy wait for the interval, or until it has no uncommitted work:
      * under load, reporting every turn would take a fifth of the worker's time.
      */
     boolean takeReportDue(long nowMs, long intervalMs) {
-        boolean isCommitting = task.isCommitting();
-        if (nowMs < reportDueMs && (!hasChanged || (isCommitting && isReportedAsCommitting))) {
+        boolean isBusy = task.isCommitting() || task.committableSinceMs() != Long.MAX_VALUE;
+        if (nowMs < reportDueMs && (!hasChanged || (isBusy && isReportedAsBusy))) {
             return false;
         }
         hasChanged = false;
-        isReportedAsCommitting = isCommitting;
-        reportDueMs = nowMs + intervalMs;
+        isReportedAsBusy = isBusy;
+        reportDueMs = nowMs + (isBusy ? Math.min(intervalMs, MAX_REPORT_DELAY_MS) : intervalMs);
         return true;
     }
 }

@@ -63,6 +63,24 @@ class StreamsAppTest {
     }
 
     @Test
+    void taskThatStaysBusyUnderALongPollInterval_stillReportsItsProgress() {
+        harness.createTopic("out", 1);
+        Properties settings = harness.settings(
+                "poll.ms", "300000", "commit.interval.ms", "300000", "transaction.timeout.ms", "600000");
+        try (StreamsApp app = harness.app(copy(), settings)) {
+            app.start();
+
+            await().atMost(Duration.ofMinutes(1)).until(() -> {
+                harness.write("in", "a", "1");
+                return app.metrics().values().stream()
+                        .filter(metric -> metric.metricName().group().equals("stream-task-metrics"))
+                        .filter(metric -> metric.metricName().name().equals("process-total"))
+                        .anyMatch(metric -> ((Number) metric.metricValue()).longValue() > 30);
+            });
+        }
+    }
+
+    @Test
     void secondRun_processesNothingTwice() throws InterruptedException {
         harness.createTopic("out", 1);
         harness.write("in", "a", "1");
