@@ -105,6 +105,10 @@ final class RocksDbStore implements CommittedStore {
     @Override
     public List<byte @Nullable []> getAll(List<Bytes> keys) {
         compaction.read(keys.size());
+        return ParallelReads.PROCESS.<Bytes, byte @Nullable []>read(keys, this::multiGet);
+    }
+
+    private List<byte @Nullable []> multiGet(List<Bytes> keys) {
         List<byte @Nullable []> values = new ArrayList<>(keys.size());
         try {
             values.addAll(database.multiGetAsList(
