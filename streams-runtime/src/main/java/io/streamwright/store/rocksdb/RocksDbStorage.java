@@ -1,5 +1,6 @@
 package io.streamwright.store.rocksdb;
 
+import com.google.common.primitives.Ints;
 import com.google.common.primitives.Longs;
 import io.streamwright.Dialect;
 import io.streamwright.errors.ProcessorStateException;
@@ -71,6 +72,9 @@ final class RocksDbStorage implements CommittedStorage {
      */
     private final WriteOptions withoutLog =
             new WriteOptions().setDisableWAL(true).setMemtableInsertHintPerBatch(true);
+
+    /** The space that the next batch reserves, since growing would copy it several times. Unused pages take no memory. */
+    private int expectedBatchBytes;
 
     private RocksDbStorage(DirectoryLock lock, ColumnFamilies families) {
         this.lock = lock;
@@ -295,7 +299,7 @@ final class RocksDbStorage implements CommittedStorage {
 
     @Override
     public void write(List<StoreUpdate> updates) {
-        try (WriteBatch batch = new WriteBatch()) {
+        try (WriteBatch batch = new WriteBatch(expectedBatchBytes)) {
             for (StoreUpdate update : updates) {
                 RocksDbStore store = named(update.store());
                 if (update.dropped().isPresent()) {
@@ -310,6 +314,7 @@ final class RocksDbStorage implements CommittedStorage {
                                 update.dropped().isPresent());
                 putProgress(batch, update);
             }
+            expectedBatchBytes = Ints.saturatedCast(batch.getDataSize() * 3 / 2);
             throttle(updates, batch.getDataSize());
             DiskSpaceWait.retry(families, () -> families.database().write(withoutLog, batch));
         } catch (RocksDBException e) {
