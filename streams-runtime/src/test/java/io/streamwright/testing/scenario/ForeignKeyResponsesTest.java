@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.KeyValue;
 import io.streamwright.StreamsBuilder;
+import io.streamwright.StreamsConfig;
+import io.streamwright.errors.LogAndContinueProductionExceptionHandler;
 import io.streamwright.kstream.Consumed;
 import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Materialized;
@@ -11,14 +13,21 @@ import io.streamwright.kstream.ValueJoiner;
 import io.streamwright.state.Stores;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.errors.SerializationException;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Responses of a foreign-key join whose hash differs from that of the left row. */
 final class ForeignKeyResponsesTest {
@@ -47,6 +56,70 @@ final class ForeignKeyResponsesTest {
             assertThat(scenario.dropped()).isZero();
             assertThat(scenario.driver().metrics().keySet())
                     .anyMatch(name -> "superseded".equals(name.tags().get("reason")));
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void backlogOfStaleResponses_repeatsFewResults() {
+        int rows = 600;
+        try (Scenario scenario = new Scenario(join(false, () -> 0))) {
+            scenario.after("R(r,1)@1", "R(s,2)@1", "R(t,3)@1");
+            scenario.driver().commitByHand();
+            for (String foreignKey : List.of("r", "s", "t")) {
+                scenario.after(IntStream.range(0, rows)
+                        .mapToObj(row -> "L(" + row + "," + foreignKey + ")@2")
+                        .toArray(String[]::new));
+            }
+            scenario.driver().commitEachRecord();
+
+            List<String> results = scenario.results();
+            assertThat(Set.copyOf(results)).hasSize(rows).allMatch(result -> result.endsWith("=t+3@2"));
+            assertThat(results).hasSizeLessThan(rows + rows / 10);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void updatedRowWhoseSerdeThenWritesOtherBytes_stillFollowsTheRightRow(boolean leftJoin) {
+        AtomicInteger prefix = new AtomicInteger();
+        try (Scenario scenario = new Scenario(join(leftJoin, prefix::get))) {
+            scenario.after("R(r,1)@1", "R(s,2)@1", "L(a,r)@2", "L(a,s)@3");
+            prefix.set(1);
+            assertThat(scenario.after("R(s,3)@4")).containsExactly("a=s+3@4");
+            prefix.set(0);
+            assertThat(scenario.after("R(s,4)@5")).containsExactly("a=s+4@5");
+        }
+    }
+
+    @Test
+    void skippedSubscription_laterChangeOfTheRightRowStillArrives() {
+        var failsOnce = new AtomicBoolean();
+        Serde<String> foreignKeys = Serdes.serdeFrom(
+                (topic, key) -> {
+                    if (topic.endsWith("-topic") && failsOnce.getAndSet(false)) {
+                        throw new SerializationException("planted");
+                    }
+                    return key.getBytes(StandardCharsets.UTF_8);
+                },
+                (topic, bytes) -> new String(bytes, StandardCharsets.UTF_8));
+        Consumer<StreamsBuilder> join = builder -> builder.<String, String>table("L")
+                .join(
+                        builder.table("R", Consumed.with(foreignKeys, Serdes.String())),
+                        value -> value.substring(0, 1),
+                        (one, other) -> one + "+" + other)
+                .toStream()
+                .to("out");
+        try (Scenario scenario = new Scenario(
+                join,
+                StreamsConfig.PRODUCTION_EXCEPTION_HANDLER_CLASS_CONFIG,
+                LogAndContinueProductionExceptionHandler.class.getName())) {
+            scenario.after("R(r,1)@1", "L(a,r1)@2");
+            failsOnce.set(true);
+            assertThat(scenario.after("L(a,r2)@3")).isEmpty();
+            scenario.afterWaiting(Duration.ofMinutes(6));
+
+            assertThat(scenario.after("R(r,2)@4")).containsExactly("a=r2+2@4");
         }
     }
 

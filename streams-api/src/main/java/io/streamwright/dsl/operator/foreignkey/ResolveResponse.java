@@ -121,8 +121,9 @@ public final class ResolveResponse<K, V, KO, VO, VOut>
         VO foreignValue = record.value().foreignValue();
         boolean deletes = foreignValue == null && !rule.keepsUnmatched();
         Renewal renewal = takeRenewal(record);
-        if (isCurrent(renewal, record, value)
-                || Objects.equals(record.value().rowHash(), asking().hash(record.headers(), value))) {
+        RowHash hash =
+                isCurrent(renewal, record, value) ? record.value().rowHash() : asking().hash(record.headers(), value);
+        if (Objects.equals(record.value().rowHash(), hash)) {
             if (!unresolved.isEmpty()) {
                 unresolved.remove(asking().keyBytes(record.headers(), record.key()));
             }
@@ -130,7 +131,7 @@ public final class ResolveResponse<K, V, KO, VO, VOut>
         } else if ((deletes || renewal != null) && !canHaveResult(record.key(), value)) {
             send(record, row, null);
         } else {
-            drop(record, value, deletes || renewal != null);
+            drop(record, value, hash, deletes || renewal != null);
         }
     }
 
@@ -161,13 +162,14 @@ public final class ResolveResponse<K, V, KO, VO, VOut>
         return rule.keepsUnmatched() ? value != null : asking().foreignKey(key, value) != null;
     }
 
-    private void drop(Record<K, SubscriptionResponse<VO>> record, @Nullable V value, boolean mayDelete) {
+    private void drop(
+            Record<K, SubscriptionResponse<VO>> record, @Nullable V value, @Nullable RowHash hash, boolean mayDelete) {
         // No warning: this is routine for a row that changes quickly, and no result is lost.
         logger.debug("task={} stale foreign-key response dropped", context().taskId());
         OperatorNotes.of(context()).dropped(DropReason.SUPERSEDED, "a response for an older value of the row");
         Bytes key = asking().keyBytes(record.headers(), record.key());
         boolean isReplaced = renewals.containsKey(key)
-                || (!mayDelete && asking().isSuperseded(key, record.value().rowHash()));
+                || (!mayDelete && asking().isUpdatedTo(key, hash, context().currentSystemTimeMs()));
         if (!isReplaced && canHaveResult(record.key(), value)) {
             unresolved.put(key, new Dropped(record.timestamp(), record.headers()));
         }
@@ -195,7 +197,7 @@ public final class ResolveResponse<K, V, KO, VO, VOut>
                     null);
             return;
         }
-        Subscription again = asking().subscription(response.headers, key, row.value(), Request.TELL);
+        Subscription again = asking().subscription(response.headers, key, row.value(), Request.TELL, false);
         long timestamp = Math.max(response.timestamp, row.timestamp());
         context()
                 .forward(

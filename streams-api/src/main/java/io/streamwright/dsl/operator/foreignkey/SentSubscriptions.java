@@ -1,28 +1,49 @@
 package io.streamwright.dsl.operator.foreignkey;
 
+import com.google.common.hash.HashFunction;
+import com.google.common.hash.Hashing;
+import com.google.common.primitives.Longs;
 import io.streamwright.dsl.operator.TableStores;
 import io.streamwright.dsl.operator.join.TableLookup;
 import io.streamwright.processor.StateStore;
 import io.streamwright.processor.api.ProcessingContext;
-import java.util.Arrays;
-import java.util.Collections;
 import java.util.Map;
-import java.util.Objects;
 import java.util.WeakHashMap;
+import java.util.concurrent.atomic.AtomicLongArray;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Remembers the latest subscriptions of a foreign-key join's left rows, to recognize a stale response whose row has
- * already subscribed again. Losing an entry is safe: the row then resends its subscription.
+ * already subscribed again. Forgetting one is safe, but the row then resends its subscription and repeats its result. Under a
+ * backlog that can concern most rows, so there is room for many.
  *
- * <p>Thread-safe: a synchronized map. Each {@link Recent} belongs to one task, and is collected with that task's store.
+ * <p><b>Rule: every subscription overwrites the slot of its key, and a slot counts only while it has the fingerprint of that
+ * key and value.</b> So the join's tasks can share the slots: another key or a larger array only makes them forget.
+ *
+ * <p>Thread-safe: the slots are atomic, and the rest changes under this object's monitor. Each {@link Recent} belongs to one
+ * task, and is collected with that task's store.
  */
 public final class SentSubscriptions {
-    private static final int SLOTS = 1024;
+    private static final int FIRST_SLOTS = 1 << 10;
+    private static final int GROWTH_FACTOR = 8;
+    private static final long MAX_BYTES = 16L << 20;
+    private static final int HEAP_BYTES_PER_BYTE = 256;
+    private static final int MAX_SLOTS = Integer.highestOneBit((int) (Longs.constrainToRange(
+                    Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_BYTE, FIRST_SLOTS * Long.BYTES, MAX_BYTES)
+            / Long.BYTES));
+
+    /** A subscription that a handler has skipped gets no response, and must not pass for being on its way for good. */
+    private static final long MAX_AGE_MS = 5 * 60_000;
+
+    private static final long UNKNOWN = 0;
 
     private final String leftStore;
-    private final Map<StateStore, Recent> byTask = Collections.synchronizedMap(new WeakHashMap<>());
+    private final Map<StateStore, Recent> byTask = new WeakHashMap<>();
+    private long hashFunctions;
+
+    // Volatile: a task must never write to an older array than it has written to before.
+    private volatile AtomicLongArray slots = new AtomicLongArray(FIRST_SLOTS);
 
     /**
      * Creates an empty cache of one foreign-key join's sent subscriptions.
@@ -33,43 +54,72 @@ public final class SentSubscriptions {
         this.leftStore = left.stores().iterator().next();
     }
 
-    /**
-     * Clears and returns the calling task's cache of recently sent subscriptions. It is cleared because an aborted
-     * transaction may have undone them.
-     */
-    Recent reset(ProcessingContext context) {
+    /** Returns the calling task's subscriptions. It forgets the earlier ones, because an aborted transaction may have undone them. */
+    synchronized Recent reset(ProcessingContext context) {
         Recent recent = byTask.computeIfAbsent(TableStores.upstream(context, leftStore), any -> new Recent());
-        Arrays.fill(recent.slots, null);
+        recent.forget(context.currentSystemTimeMs());
         return recent;
     }
 
-    /**
-     * A fixed-size cache of one task's latest subscription per left key. Keys that hash to the same slot evict each
-     * other.
-     */
-    static final class Recent {
-        private final Subscription[] slots = new Subscription[SLOTS];
+    private synchronized HashFunction newHashFunction() {
+        return Hashing.sipHash24(++hashFunctions, 0);
+    }
 
-        /** Whether a slot's subscription has followed one of the same key. A key's first may be a fill's, whose result is not emitted. */
-        private final boolean[] isSuccessor = new boolean[SLOTS];
+    private synchronized void growFrom(int length) {
+        if (slots.length() == length) {
+            slots = new AtomicLongArray(Math.min(MAX_SLOTS, GROWTH_FACTOR * length));
+        }
+    }
 
-        void add(Subscription subscription) {
-            int slot = slotOf(subscription.primaryKey());
-            isSuccessor[slot] = slots[slot] != null && slots[slot].primaryKey().equals(subscription.primaryKey());
-            slots[slot] = subscription;
+    /** One task's view of the slots. Confined to the task's thread. */
+    final class Recent {
+        /** Keeps the fingerprints apart from those of other tasks, and from forgotten ones. */
+        private HashFunction keys = newHashFunction();
+
+        private long sinceMs;
+        private long updates;
+
+        private void forget(long nowMs) {
+            keys = newHashFunction();
+            sinceMs = nowMs;
         }
 
-        boolean isSuperseded(Bytes key, @Nullable RowHash hash) {
-            int slot = slotOf(key);
-            Subscription latest = slots[slot];
-            return latest != null
-                    && isSuccessor[slot]
-                    && latest.primaryKey().equals(key)
-                    && !Objects.equals(latest.rowHash(), hash);
+        /**
+         * Notes the latest subscription of a row.
+         *
+         * @param isUpdate whether the row had another value before. Otherwise this may be a fill's subscription, whose result is not emitted
+         */
+        void add(Subscription subscription, boolean isUpdate) {
+            int length = slots.length();
+            if (isUpdate && length < MAX_SLOTS && ++updates > length / GROWTH_FACTOR) {
+                growFrom(length);
+            }
+            long keyHash = keyHash(subscription.primaryKey());
+            AtomicLongArray current = slots;
+            current.setOpaque(
+                    slotOf(keyHash, current), isUpdate ? fingerprint(keyHash, subscription.rowHash()) : UNKNOWN);
         }
 
-        private static int slotOf(Bytes key) {
-            return key.hashCode() & (SLOTS - 1);
+        /** Returns whether the latest subscription of a row is known to be that of an update to the value with this hash. */
+        boolean isUpdatedTo(Bytes key, RowHash value, long nowMs) {
+            if (nowMs - sinceMs > MAX_AGE_MS) {
+                forget(nowMs);
+            }
+            long keyHash = keyHash(key);
+            AtomicLongArray current = slots;
+            return current.getOpaque(slotOf(keyHash, current)) == fingerprint(keyHash, value);
         }
+
+        private long keyHash(Bytes key) {
+            return keys.hashBytes(key.get()).asLong();
+        }
+    }
+
+    private static int slotOf(long keyHash, AtomicLongArray slots) {
+        return (int) keyHash & (slots.length() - 1);
+    }
+
+    private static long fingerprint(long keyHash, @Nullable RowHash value) {
+        return value == null ? UNKNOWN : keyHash ^ value.first();
     }
 }

@@ -84,8 +84,9 @@ public final class Subscribe<K, V, KO> extends ContextualProcessor<K, Change<V>,
 
     @SuppressWarnings("NullAway") // NullAway misses the nullable type arguments of the superclass
     private void send(Record<K, Change<V>> update, @Nullable KO to, Request request) {
+        Change<V> change = update.value();
         Subscription subscription = asking().subscription(
-                        update.headers(), update.key(), update.value().newValue(), request);
+                        update.headers(), update.key(), change.newValue(), request, change.oldValue() != null);
         context()
                 .forward(
                         new Record<@Nullable KO, Subscription>(to, subscription, update.timestamp(), update.headers()));

@@ -51,19 +51,17 @@ final class SubscriptionFactory<K, V, KO> {
      * it.
      *
      * @param request whether to subscribe or unsubscribe, and whether a response is wanted
+     * @param isUpdate whether a change of an existing row is the cause
      */
-    Subscription subscription(Headers headers, K key, @Nullable V value, Request request) {
+    Subscription subscription(Headers headers, K key, @Nullable V value, Request request, boolean isUpdate) {
         Subscription subscription = new Subscription(hash(headers, value), request, keyBytes(headers, key), partition);
-        sent.add(subscription);
+        sent.add(subscription, isUpdate);
         return subscription;
     }
 
-    /**
-     * Returns whether the left row with the serialized {@code key} is known to have subscribed again with another
-     * value, so that a response carrying the value hash {@code hash} is stale.
-     */
-    boolean isSuperseded(Bytes key, @Nullable RowHash hash) {
-        return sent.isSuperseded(key, hash);
+    /** Returns whether the left row with the serialized {@code key} is known to have subscribed last for an update to this value. */
+    boolean isUpdatedTo(Bytes key, @Nullable RowHash value, long nowMs) {
+        return value != null && sent.isUpdatedTo(key, value, nowMs);
     }
 
     Bytes keyBytes(Headers headers, K key) {
