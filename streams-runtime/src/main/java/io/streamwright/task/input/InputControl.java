@@ -7,7 +7,7 @@ import java.util.function.Supplier;
 /** What holds back the tasks of one instance. Thread-safe: each field is replaced as a whole, and a lock orders the changes of limits. */
 public final class InputControl {
     private InputLimits requested = InputLimits.NONE;
-    private InputLimits ofShadow = InputLimits.NONE;
+    private volatile InputLimits ofShadow = InputLimits.NONE;
     private volatile InputLimits limits = InputLimits.NONE;
     private volatile boolean isLive;
     private volatile long pausedUntilMs = Long.MIN_VALUE;
@@ -40,7 +40,7 @@ public final class InputControl {
         return isLive;
     }
 
-    public synchronized boolean isShadow() {
+    public boolean isShadow() {
         return !ofShadow.equals(InputLimits.NONE);
     }
 
