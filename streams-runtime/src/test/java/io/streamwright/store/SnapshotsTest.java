@@ -480,6 +480,9 @@ final class SnapshotsTest {
                 writer.upload();
             }
 
+            System.out.printf(
+                    "store: %d bytes, mean upload in an interval: %d bytes%n",
+                    storeBytes, uploadedBytes.get() / intervals);
             assertThat(uploadedBytes.get() / intervals).isBetween(1L, storeBytes / 10);
             try (Instance next = new Instance().restored()) {
                 assertThat(next.stores.restoredRecords()).isLessThan(rows / 5);
