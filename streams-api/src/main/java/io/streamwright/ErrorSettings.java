@@ -56,7 +56,7 @@ final class ErrorSettings {
                     StreamsConfig.PROCESSING_EXCEPTION_HANDLER_CLASS_CONFIG,
                     ProcessingExceptionHandler.class,
                     LogAndFailProcessingExceptionHandler.class,
-                    "Handles exceptions from processors, punctuators and partitioners."),
+                    "Handles exceptions from timestamp extractors, processors, punctuators and partitioners."),
             handlers(
                     StreamsConfig.PRODUCTION_EXCEPTION_HANDLER_CLASS_CONFIG,
                     ProductionExceptionHandler.class,
