@@ -152,15 +152,19 @@ class CommitScheduleTest {
         process(0);
         commitsAt(LONG_INTERVAL_MS);
 
-        int reports = 0;
-        for (long timeMs = 0; timeMs <= 250; timeMs += 5) {
-            task.ranFor(1);
-            reports += task.takeReportDue(timeMs, 100) ? 1 : 0;
-        }
+        int reports = reportsOfTurns(task, 250, 100);
         app.finish();
 
         assertThat(reports).isEqualTo(3);
         assertThat(task.takeReportDue(251, 100)).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"100, 26", "300000, 3"})
+    void taskWithUncommittedInput_isReportedOncePerInterval_andAtLeastOnceASecond(long intervalMs, int reports) {
+        process(0);
+
+        assertThat(reportsOfTurns(tasks.get(0), 2_500, intervalMs)).isEqualTo(reports);
     }
 
     @ParameterizedTest
@@ -225,6 +229,16 @@ class CommitScheduleTest {
         gathering.start();
 
         assertThat(gathering.awaitsWorkers()).isFalse();
+    }
+
+    /** Gives a task a turn every 5 ms, and counts its reports. */
+    private static int reportsOfTurns(ScheduledTask task, long untilMs, long intervalMs) {
+        int reports = 0;
+        for (long timeMs = 0; timeMs <= untilMs; timeMs += 5) {
+            task.ranFor(1);
+            reports += task.takeReportDue(timeMs, intervalMs) ? 1 : 0;
+        }
+        return reports;
     }
 
     private void process(int... partitions) {
