@@ -59,6 +59,7 @@ final class Suite {
     private Results<Throughput> sumAtFourPartitions = new Results<>();
     private final List<Results<SteadyState>> queries = new ArrayList<>();
     private final List<Results<BacklogCost>> backlogs = new ArrayList<>();
+    private boolean hasRehearsedBacklog;
     private boolean allPassed = true;
 
     Suite(
@@ -165,8 +166,14 @@ final class Suite {
         Map<String, String> settings = Workload.LARGE_STATE.contains(query)
                 ? Map.of(EngineSettings.STATE_BUDGET, Long.toString(BacklogRun.rowBytes(input) / 10))
                 : Map.of();
-        Results<BacklogCost> results = repeat(
-                engines, Trial.Mode.BACKLOG, engine -> input, settings, trial -> BacklogRun.measure(testbed, trial));
+        Measurement<BacklogCost> measurement = trial -> BacklogRun.measure(testbed, trial);
+        if (!hasRehearsedBacklog && engines.size() > 1) {
+            // A new broker takes twice the CPU time for its first backlog, which would count against the first engine.
+            hasRehearsedBacklog = true;
+            console.err().println("warming up the broker with a trial that does not count");
+            runEach(engines.subList(0, 1), Trial.Mode.BACKLOG, engine -> input, settings, measurement, new Results<>());
+        }
+        Results<BacklogCost> results = repeat(engines, Trial.Mode.BACKLOG, engine -> input, settings, measurement);
         if (Workload.NEXMARK.contains(query)) {
             backlogs.add(results);
         }
