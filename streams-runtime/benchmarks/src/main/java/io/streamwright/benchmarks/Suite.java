@@ -168,7 +168,7 @@ final class Suite {
                 : Map.of();
         Measurement<BacklogCost> measurement = trial -> BacklogRun.measure(testbed, trial);
         if (!hasRehearsedBacklog && engines.size() > 1) {
-            // A new broker takes twice the CPU time for its first backlog, which would count against the first engine.
+            // A new broker takes more CPU time for its first backlog, which would count against the first engine.
             hasRehearsedBacklog = true;
             console.err().println("warming up the broker with a trial that does not count");
             runEach(engines.subList(0, 1), Trial.Mode.BACKLOG, engine -> input, settings, measurement, new Results<>());
