@@ -6,6 +6,7 @@ import static io.streamwright.errors.TransactionErrorResponse.retry;
 import static io.streamwright.errors.TransactionErrorResponse.shutdownClient;
 
 import io.streamwright.errors.TransactionErrorResponse.Action;
+import io.streamwright.errors.TransactionErrorResponse.Limit;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;
@@ -124,16 +125,16 @@ public final class CategoryTransactionErrorHandler implements TransactionErrorHa
     /** The response, attempt limit, backoff and fallback response for one error category. Immutable. */
     public static final class Rule {
 
-        private static final int UNLIMITED = Integer.MAX_VALUE;
+        private static final long UNLIMITED = Long.MAX_VALUE;
 
         private final TransactionErrorResponse first;
-        private final int attempts;
+        private final long attempts;
         private final @Nullable Backoff backoff;
         private final TransactionErrorResponse afterwards;
 
         private Rule(
                 TransactionErrorResponse first,
-                int attempts,
+                long attempts,
                 @Nullable Backoff backoff,
                 TransactionErrorResponse afterwards) {
             this.first = first;
@@ -144,7 +145,7 @@ public final class CategoryTransactionErrorHandler implements TransactionErrorHa
 
         /** Returns a rule that always gives this response, including its backoff. */
         public static Rule answer(TransactionErrorResponse response) {
-            return new Rule(response, UNLIMITED, null, shutdownClient());
+            return new Rule(response, UNLIMITED, null, shutdownClient().with(Limit.EXCEEDED));
         }
 
         /**
@@ -172,8 +173,9 @@ public final class CategoryTransactionErrorHandler implements TransactionErrorHa
         }
 
         /**
-         * Sets the response used once the {@link #atMost} limit, if any, is exceeded. Defaults to {@link
-         * Action#SHUTDOWN_CLIENT}.
+         * Sets the response used once the {@link #atMost} limit, if any, is exceeded. It is always followed. Without it, the
+         * response is {@link Action#SHUTDOWN_CLIENT}, unless the task finds a poison record or another way to go on: see
+         * docs/errors.md.
          */
         public Rule then(TransactionErrorResponse response) {
             return new Rule(first, attempts, backoff, response);
@@ -183,7 +185,8 @@ public final class CategoryTransactionErrorHandler implements TransactionErrorHa
             if (attempt > attempts) {
                 return afterwards;
             }
-            return backoff == null ? first : first.withBackoff(backoff.of(attempt));
+            TransactionErrorResponse response = backoff == null ? first : first.withBackoff(backoff.of(attempt));
+            return attempts == UNLIMITED ? response : response.with(Limit.WITHIN);
         }
 
         @Override

@@ -12,8 +12,8 @@ public enum ErrorCategory {
     /**
      * Nothing was changed, and the same call may succeed later.
      *
-     * <p>Action: call again after a backoff, with the same producer. The application does not hear of it, unless
-     * {@code task.timeout.ms} runs out; then it is {@link #APPLICATION_RECOVERABLE}.
+     * <p>Action: call again after a backoff, with the same producer. Once such errors have lasted for
+     * {@code task.timeout.ms}, the next one is {@link #APPLICATION_RECOVERABLE}.
      */
     PRODUCER_RETRIABLE,
 

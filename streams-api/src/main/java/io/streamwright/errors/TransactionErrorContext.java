@@ -10,7 +10,8 @@ import org.apache.kafka.common.TopicPartition;
  * @param taskId the failed task
  * @param category the error's category
  * @param api the API that raised the error
- * @param attempt the number of consecutive failures since the last commit, from 1
+ * @param attempt the number of failures of this category since the task's last commit, from 1. The failures of one record
+ *     also count across the commits of other records
  * @param offsets the first uncommitted offset of each input partition, to which a rewind returns
  * @param cause the error, including any wrappers
  */

@@ -15,7 +15,10 @@ public final class TransactionErrorResponse {
     public enum Action {
         /** Retries the failed call within the open transaction. */
         RETRY,
-        /** The transaction is aborted and its records are processed again, with the same producer. */
+        /**
+         * The transaction is aborted and its records are processed again. If the error has left the producer unusable,
+         * this includes {@link #REINITIALIZE}.
+         */
         ABORT_AND_REWIND,
         /**
          * Recreates the producer, which ends any open transaction, and reprocesses uncommitted records. For {@link
@@ -31,8 +34,7 @@ public final class TransactionErrorResponse {
         public static Set<Action> legalFor(ErrorCategory category) {
             return switch (category) {
                 case PRODUCER_RETRIABLE, PRODUCER_REFRESH_RETRIABLE -> from(RETRY);
-                case ABORTABLE -> from(ABORT_AND_REWIND);
-                case APPLICATION_RECOVERABLE, INVALID_CONFIGURATION -> from(REINITIALIZE);
+                case ABORTABLE, APPLICATION_RECOVERABLE, INVALID_CONFIGURATION -> from(ABORT_AND_REWIND);
             };
         }
 
@@ -52,35 +54,41 @@ public final class TransactionErrorResponse {
 
     private final Action action;
     private final @Nullable Duration backoff;
+    private final Limit limit;
 
-    private TransactionErrorResponse(Action action, @Nullable Duration backoff) {
+    private TransactionErrorResponse(Action action) {
+        this(action, null, Limit.NONE);
+    }
+
+    private TransactionErrorResponse(Action action, @Nullable Duration backoff, Limit limit) {
         this.action = action;
         this.backoff = backoff;
+        this.limit = limit;
     }
 
     /** Makes the failed call again: {@link Action#RETRY}. */
     public static TransactionErrorResponse retry() {
-        return new TransactionErrorResponse(Action.RETRY, null);
+        return new TransactionErrorResponse(Action.RETRY);
     }
 
     /** Aborts the transaction and processes its records again: {@link Action#ABORT_AND_REWIND}. */
     public static TransactionErrorResponse abortAndRewind() {
-        return new TransactionErrorResponse(Action.ABORT_AND_REWIND, null);
+        return new TransactionErrorResponse(Action.ABORT_AND_REWIND);
     }
 
     /** Recreates the producer and reprocesses uncommitted records: {@link Action#REINITIALIZE}. */
     public static TransactionErrorResponse reinitialize() {
-        return new TransactionErrorResponse(Action.REINITIALIZE, null);
+        return new TransactionErrorResponse(Action.REINITIALIZE);
     }
 
     /** Stops this instance of the application: {@link Action#SHUTDOWN_CLIENT}. */
     public static TransactionErrorResponse shutdownClient() {
-        return new TransactionErrorResponse(Action.SHUTDOWN_CLIENT, null);
+        return new TransactionErrorResponse(Action.SHUTDOWN_CLIENT);
     }
 
     /** Stops every instance of the application: {@link Action#SHUTDOWN_APPLICATION}. */
     public static TransactionErrorResponse shutdownApplication() {
-        return new TransactionErrorResponse(Action.SHUTDOWN_APPLICATION, null);
+        return new TransactionErrorResponse(Action.SHUTDOWN_APPLICATION);
     }
 
     /**
@@ -91,7 +99,11 @@ public final class TransactionErrorResponse {
      */
     public TransactionErrorResponse withBackoff(Duration backoff) {
         checkBackoff(backoff);
-        return new TransactionErrorResponse(action, backoff);
+        return new TransactionErrorResponse(action, backoff, limit);
+    }
+
+    TransactionErrorResponse with(Limit ofRule) {
+        return new TransactionErrorResponse(action, backoff, ofRule);
     }
 
     static void checkBackoff(Duration backoff) {
@@ -112,6 +124,23 @@ public final class TransactionErrorResponse {
      */
     public Optional<Duration> backoff() {
         return Optional.ofNullable(backoff);
+    }
+
+    /**
+     * Returns whether the response comes from a rule whose {@link CategoryTransactionErrorHandler.Rule#atMost} limit is not
+     * exceeded yet. {@link #equals} ignores this.
+     */
+    public boolean isWithinLimit() {
+        return limit == Limit.WITHIN;
+    }
+
+    /**
+     * Returns whether this is the shutdown of a rule that has exceeded its limit, and has no {@link
+     * CategoryTransactionErrorHandler.Rule#then}. The task then checks for a poison record before it stops. {@link #equals}
+     * ignores this.
+     */
+    public boolean isLimitExceeded() {
+        return limit == Limit.EXCEEDED;
     }
 
     /** Returns whether the action can be taken for an error of the category; see {@link Action#legalFor}. */
@@ -135,5 +164,12 @@ public final class TransactionErrorResponse {
     @Override
     public String toString() {
         return backoff == null ? action.toString() : action + " after " + backoff;
+    }
+
+    /** How a response relates to the attempt limit of the rule that gave it. */
+    enum Limit {
+        NONE,
+        WITHIN,
+        EXCEEDED
     }
 }

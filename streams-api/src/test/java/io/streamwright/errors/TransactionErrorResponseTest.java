@@ -34,10 +34,7 @@ final class TransactionErrorResponseTest {
     static Stream<Arguments> responses() {
         return Stream.of(
                 Arguments.of(retry(), Action.RETRY, EnumSet.of(PRODUCER_RETRIABLE, PRODUCER_REFRESH_RETRIABLE)),
-                Arguments.of(
-                        abortAndRewind(),
-                        Action.ABORT_AND_REWIND,
-                        EnumSet.of(PRODUCER_RETRIABLE, PRODUCER_REFRESH_RETRIABLE, ABORTABLE)),
+                Arguments.of(abortAndRewind(), Action.ABORT_AND_REWIND, EnumSet.allOf(ErrorCategory.class)),
                 Arguments.of(reinitialize(), Action.REINITIALIZE, EnumSet.allOf(ErrorCategory.class)),
                 Arguments.of(shutdownClient(), Action.SHUTDOWN_CLIENT, EnumSet.allOf(ErrorCategory.class)),
                 Arguments.of(shutdownApplication(), Action.SHUTDOWN_APPLICATION, EnumSet.allOf(ErrorCategory.class)));
@@ -60,7 +57,11 @@ final class TransactionErrorResponseTest {
         Set<Action> legal = Action.legalFor(APPLICATION_RECOVERABLE);
         assertThatThrownBy(() -> legal.add(Action.RETRY)).isInstanceOf(UnsupportedOperationException.class);
         assertThat(Action.legalFor(INVALID_CONFIGURATION))
-                .containsExactly(Action.REINITIALIZE, Action.SHUTDOWN_CLIENT, Action.SHUTDOWN_APPLICATION);
+                .containsExactly(
+                        Action.ABORT_AND_REWIND,
+                        Action.REINITIALIZE,
+                        Action.SHUTDOWN_CLIENT,
+                        Action.SHUTDOWN_APPLICATION);
     }
 
     @Test

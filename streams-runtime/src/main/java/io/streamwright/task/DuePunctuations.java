@@ -3,10 +3,13 @@ package io.streamwright.task;
 import io.streamwright.metrics.SampledTimer;
 import io.streamwright.processor.PunctuationType;
 import io.streamwright.processor.Punctuator;
+import io.streamwright.task.fault.PoisonSearch;
 import io.streamwright.task.fault.RecordFaults;
+import io.streamwright.task.fault.Setbacks;
 import io.streamwright.task.graph.GraphNode;
 import io.streamwright.task.graph.Punctuations;
 import io.streamwright.task.graph.TaskContext;
+import io.streamwright.transaction.LogCallFailedException;
 import java.util.function.BooleanSupplier;
 
 /** Runs the punctuations of a task that are due. Confined to the task's thread. */
@@ -61,6 +64,20 @@ final class DuePunctuations {
     }
 
     private void run(GraphNode node, Punctuator punctuator, long time) {
+        Setbacks setbacks = context.setbacksIfAny();
+        int largestBefore = setbacks == null ? 0 : setbacks.largestWrite().sizeBytes();
+        long effectsBefore = context.cursor().effects();
+        try {
+            punctuate(node, punctuator, time);
+        } catch (LogCallFailedException failure) {
+            throw failure.thrownIn(PoisonSearch.NO_RECORD);
+        }
+        if (setbacks != null && context.cursor().effects() != effectsBefore) {
+            setbacks.search().punctuated(largestBefore);
+        }
+    }
+
+    private void punctuate(GraphNode node, Punctuator punctuator, long time) {
         context.cursor().enterWithoutRecord(time);
         context.cursor().moveTo(node);
         try {

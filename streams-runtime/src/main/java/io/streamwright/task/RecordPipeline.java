@@ -29,6 +29,7 @@ import io.streamwright.task.input.TaskInputs;
 import io.streamwright.task.replay.TaskReplays;
 import io.streamwright.task.time.EventTime;
 import io.streamwright.topology.Prefetch;
+import io.streamwright.transaction.TransactionError;
 import io.streamwright.transaction.TransactionParticipant;
 import java.util.ArrayList;
 import java.util.List;
@@ -490,10 +491,17 @@ final class RecordPipeline implements TransactionParticipant {
     }
 
     @Override
-    public boolean narrow(Throwable cause) {
-        return !offsets.anyKeeper(OffsetKeeper::deliversInput)
-                && !faults.isPostponing()
-                && context.setbacks().refused(cause);
+    public Optional<Object> suspectOf(TransactionError error) {
+        return canBlameRecords() ? context.setbacks().search().suspectOf(error) : Optional.empty();
+    }
+
+    @Override
+    public SearchStep search(TransactionError error, boolean isHandlerExhausted) {
+        return canBlameRecords() ? context.setbacks().search().refused(error, isHandlerExhausted) : SearchStep.NONE;
+    }
+
+    private boolean canBlameRecords() {
+        return !offsets.anyKeeper(OffsetKeeper::deliversInput) && !faults.isPostponing();
     }
 
     @Override

@@ -191,6 +191,9 @@ public final class Task {
         if (!mayProcess() || nowMs < transaction.notBeforeMs()) {
             return false;
         }
+        if (transaction.needsProbe()) {
+            return transaction.probe(nowMs);
+        }
         intake.inputs().skipGaps();
         if (!pipeline.hasWork(nowMs) || paused) {
             if (transaction.isOpen() && intake.limits().isAwaited(nowMs)) {

@@ -12,6 +12,7 @@ public final class LogCallFailedException extends RuntimeException {
 
     private final LogCall call;
     private final RuntimeException failure;
+    private transient @Nullable Object unit;
 
     LogCallFailedException(LogCall call, RuntimeException failure) {
         super(failure);
@@ -63,8 +64,16 @@ public final class LogCallFailedException extends RuntimeException {
         return Causes.of(error, LogCallFailedException.class).findFirst().orElse(null);
     }
 
-    LogCall call() {
-        return call;
+    /** Notes the id of a unit of work that this exception ends, and returns the exception. The first is the innermost. */
+    public LogCallFailedException thrownIn(Object id) {
+        if (unit == null) {
+            unit = id;
+        }
+        return this;
+    }
+
+    TransactionError error() {
+        return new TransactionError(failure, call, unit);
     }
 
     /** Returns the wrapped exception. */

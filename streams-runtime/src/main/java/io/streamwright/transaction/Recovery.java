@@ -2,7 +2,6 @@ package io.streamwright.transaction;
 
 import io.streamwright.errors.ErrorCategory;
 import io.streamwright.errors.TransactionErrorResponse.Action;
-import org.apache.kafka.common.errors.RebalanceInProgressException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,26 +9,18 @@ import org.jspecify.annotations.Nullable;
  *
  * @param action an action that is valid for the failed call
  * @param notBeforeMs the end of the backoff
- * @param hasExplicitBackoff whether the handler specified the backoff
+ * @param needsProbe whether a transaction without any work must succeed before the task goes on
  * @param failure the exception that stops the task; null unless the action is a shutdown
  */
 record Recovery(
         ErrorCategory category,
         Action action,
         long notBeforeMs,
-        boolean hasExplicitBackoff,
+        boolean needsProbe,
         @Nullable TransactionFailedException failure) {
 
     boolean isShutdown() {
         return failure != null;
-    }
-
-    /**
-     * Returns whether a poison record may have caused {@code error}. That is assumed only for an abortable error other
-     * than a rebalance, since no record causes an outage or a rebalance.
-     */
-    boolean mayBeCausedByRecord(Throwable error) {
-        return category == ErrorCategory.ABORTABLE && !(error instanceof RebalanceInProgressException);
     }
 
     /** Returns the exception that stops the task. Requires {@link #isShutdown}. */

@@ -7,10 +7,11 @@ import io.streamwright.errors.TransactionErrorResponse;
 import io.streamwright.errors.TransactionErrorResponse.Action;
 import io.streamwright.processor.TaskId;
 import io.streamwright.store.committed.StoreInvariantException;
+import io.streamwright.transaction.FailedWork.SearchStep;
 import java.time.Duration;
-import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +19,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * Maps a failed log call to an error category and a recovery action (KIP-1050).
  *
- * <p>Counts consecutive failures so that a persistent error is escalated. Confined to the task's worker.
+ * <p><b>Rule: the handler is asked once about each error, and its response is followed.</b> A response states an intent, and
+ * the action is the mildest one that fulfils it. The policy decides by itself only when the handler is exhausted:
+ *
+ * <ul>
+ *   <li>A rule without {@code then} has exceeded its limit. The task then stops, unless it has a {@linkplain #wayOn way on}.
+ *   <li>A record has kept aborting for {@code task.timeout.ms} under responses that have no limit. It may then be poison.
+ * </ul>
+ *
+ * <p>Confined to the task's worker.
  */
 final class RecoveryPolicy {
     private static final long NOT_RETRYING = Long.MIN_VALUE;
@@ -27,16 +36,19 @@ final class RecoveryPolicy {
     private final String transactionalId;
     private final ErrorRules rules;
     private final AtomicLong instanceCommits;
-    private final Map<ErrorCategory, Integer> failuresInARow = new EnumMap<>(ErrorCategory.class);
-    private int anyFailuresInARow;
+    private final FailedWork work;
+    private final FailureCounts counts = new FailureCounts();
     private long retryingSinceMs = NOT_RETRYING;
+
+    /** The value of {@link #instanceCommits} at the first of the counted application-recoverable errors. */
     private long instanceCommitsSeen;
 
-    RecoveryPolicy(TransactionResources resources) {
+    RecoveryPolicy(TransactionResources resources, FailedWork work) {
         this.task = resources.task();
         this.transactionalId = resources.writer().transactionalId();
         this.rules = resources.errors();
         this.instanceCommits = resources.instanceCommits();
+        this.work = work;
     }
 
     /**
@@ -45,83 +57,105 @@ final class RecoveryPolicy {
      * @param offsets the input offsets at which the transaction began
      * @param nowMs monotonic time
      */
-    Recovery decide(Throwable error, LogCall call, Map<TopicPartition, Long> offsets, long nowMs) {
-        Recovery decided = choose(error, call, offsets, nowMs);
+    Recovery decide(TransactionError error, Map<TopicPartition, Long> offsets, long nowMs) {
+        Failure failure = new Failure(error, ErrorCategory.INVALID_CONFIGURATION, 1, Optional.empty(), false, nowMs);
+        Recovery decided;
+        try {
+            failure = count(error, classify(error.cause(), error.call()), nowMs);
+            decided = error.cause() instanceof StoreInvariantException
+                    ? stop(Action.SHUTDOWN_CLIENT, failure, "")
+                    : follow(callHandler(failure, offsets), failure);
+        } catch (IllegalStateException invalidResponse) {
+            error.cause().addSuppressed(invalidResponse);
+            decided = stop(Action.SHUTDOWN_CLIENT, failure, "; " + invalidResponse.getMessage());
+        }
         rules.listener()
                 .transactionFailed(
                         task,
-                        call.name().toLowerCase(Locale.ROOT).replace('_', ' '),
-                        call == LogCall.OPEN || call == LogCall.RESTORE,
-                        error,
-                        decided.category(),
-                        failuresInARow.getOrDefault(decided.category(), 1),
+                        error.call().name().toLowerCase(Locale.ROOT).replace('_', ' '),
+                        error.call() == LogCall.OPEN || error.call() == LogCall.RESTORE,
+                        error.cause(),
+                        failure.category,
+                        failure.attempt,
                         decided.action());
         return decided;
     }
 
-    private Recovery choose(Throwable error, LogCall call, Map<TopicPartition, Long> offsets, long nowMs) {
-        anyFailuresInARow++;
-        ErrorCategory category;
-        try {
-            category = categoryOf(error, call, nowMs);
-        } catch (IllegalStateException invalidResponse) {
-            return stop(invalidResponse, error, ErrorCategory.INVALID_CONFIGURATION, 1, nowMs);
+    /** Counts an error. A retriable one becomes application-recoverable whenever {@code task.timeout.ms} has passed. */
+    private Failure count(TransactionError error, ErrorCategory classified, long nowMs) {
+        boolean isRetriable = classified == ErrorCategory.PRODUCER_RETRIABLE
+                || classified == ErrorCategory.PRODUCER_REFRESH_RETRIABLE;
+        boolean isLongOutage = isRetriable && !isWithinTaskTimeout(nowMs);
+        if (isLongOutage) {
+            retryingSinceMs = nowMs;
         }
-        if (RestartRequests.in(error).isPresent() && isWithinTaskTimeout(nowMs)) {
-            failuresInARow.remove(category); // user code may ask for as long as an outage lasts
+        ErrorCategory category = isLongOutage ? ErrorCategory.APPLICATION_RECOVERABLE : classified;
+        Optional<Object> suspect = error.mayBeCausedByRecord() ? work.suspectOf(error) : Optional.empty();
+        int attempt = counts.add(category, suspect, nowMs);
+        if (category == ErrorCategory.APPLICATION_RECOVERABLE && attempt == 1) {
+            instanceCommitsSeen = instanceCommits.get();
         }
-        int attempt = failuresInARow.merge(category, 1, Integer::sum);
-        if (error instanceof StoreInvariantException) {
-            return stop(Action.SHUTDOWN_CLIENT, error, category, attempt, "", nowMs);
+        boolean mayLast = isLongOutage
+                ? instanceCommits.get() != instanceCommitsSeen
+                : RestartRequests.in(error.cause()).isPresent() && isWithinTaskTimeout(nowMs);
+        return new Failure(error, category, attempt, suspect, mayLast, nowMs);
+    }
+
+    private Recovery follow(TransactionErrorResponse response, Failure failure) {
+        Action wanted = response.action();
+        boolean stops = wanted == Action.SHUTDOWN_CLIENT || wanted == Action.SHUTDOWN_APPLICATION;
+        if (stops && !response.isLimitExceeded()) {
+            return stop(wanted, failure, "");
         }
-        TransactionErrorContext context =
-                new TransactionErrorContext(task, category, call.api(), attempt, offsets, error);
-        TransactionErrorResponse response;
-        try {
-            response = callHandler(context);
-        } catch (IllegalStateException invalidResponse) {
-            return stop(invalidResponse, error, category, attempt, nowMs);
+        Action action = fulfilling(stops ? Action.ABORT_AND_REWIND : wanted, failure);
+        SearchStep step = action == Action.RETRY ? SearchStep.NONE : wayOn(response, failure);
+        if (stops && step == SearchStep.NONE) {
+            return stop(wanted, failure, "");
         }
-        return switch (response.action()) {
-            case RETRY ->
-                new Recovery(
-                        category,
-                        call.isRepeatable() ? Action.RETRY : Action.ABORT_AND_REWIND,
-                        after(response, nowMs),
-                        response.backoff().isPresent(),
-                        null);
-            case ABORT_AND_REWIND, REINITIALIZE ->
-                new Recovery(
-                        category,
-                        response.action(),
-                        after(response, nowMs),
-                        response.backoff().isPresent(),
-                        null);
-            case SHUTDOWN_CLIENT, SHUTDOWN_APPLICATION -> stop(response.action(), error, category, attempt, "", nowMs);
+        long waitMs = response.backoff().map(Duration::toMillis).orElseGet(() -> backoffMs(step, failure));
+        return new Recovery(failure.category, action, failure.atMs + waitMs, step == SearchStep.PROBE, null);
+    }
+
+    private static Action fulfilling(Action intent, Failure failure) {
+        return switch (failure.category) {
+            case PRODUCER_RETRIABLE, PRODUCER_REFRESH_RETRIABLE, ABORTABLE ->
+                intent == Action.RETRY && !failure.error.call().isRepeatable() ? Action.ABORT_AND_REWIND : intent;
+            case APPLICATION_RECOVERABLE, INVALID_CONFIGURATION -> Action.REINITIALIZE;
         };
     }
 
-    /**
-     * Returns the category of an error. Retriable errors become application-recoverable once they have lasted for
-     * {@code task.timeout.ms}. Those attempts add up only while the whole instance commits nothing, so that the outage
-     * of one task never shuts down others that work.
-     */
-    private ErrorCategory categoryOf(Throwable error, LogCall call, long nowMs) {
-        ErrorCategory category = classify(error, call);
-        boolean isRetriable =
-                category == ErrorCategory.PRODUCER_RETRIABLE || category == ErrorCategory.PRODUCER_REFRESH_RETRIABLE;
-        if (!isRetriable) {
-            return category;
+    /** Prepares the repetition of the failed work, and returns {@code NONE} unless there is a reason to expect more of it. */
+    private SearchStep wayOn(TransactionErrorResponse response, Failure failure) {
+        if (failure.mayLast && response.isLimitExceeded()) {
+            counts.restart(failure.category, failure.suspect);
+            return SearchStep.REPEAT;
         }
-        if (isWithinTaskTimeout(nowMs)) {
-            return category;
+        if (failure.error.isTimeout()) {
+            return work.shrink() ? SearchStep.REPEAT : SearchStep.NONE;
         }
-        retryingSinceMs = nowMs;
-        if (instanceCommits.get() != instanceCommitsSeen) {
-            instanceCommitsSeen = instanceCommits.get();
-            failuresInARow.remove(ErrorCategory.APPLICATION_RECOVERABLE);
+        if (failure.category != ErrorCategory.ABORTABLE || !failure.error.mayBeCausedByRecord()) {
+            return SearchStep.NONE;
         }
-        return ErrorCategory.APPLICATION_RECOVERABLE;
+        boolean isOverdue = failure.suspect.isPresent()
+                && counts.abortingForMs(failure.suspect.get(), failure.atMs) >= rules.taskTimeoutMs();
+        SearchStep step =
+                work.search(failure.error, response.isLimitExceeded() || (isOverdue && !response.isWithinLimit()));
+        if (step == SearchStep.VERDICT) {
+            counts.restart(failure.category, failure.suspect);
+        }
+        return step;
+    }
+
+    /** An error that may pass needs time, or it would use up the handler's attempts at once. One that the work causes does not. */
+    private long backoffMs(SearchStep step, Failure failure) {
+        boolean isCausedByWork = step == SearchStep.VERDICT
+                || (step == SearchStep.REPEAT && (failure.error.isTimeout() || failure.error.provesBadRecord()));
+        return isCausedByWork ? 0 : rules.backoffMs(Math.max(failure.attempt, counts.sinceCommit()));
+    }
+
+    /** Returns how long to wait before the next try, in milliseconds: doubled with each failure, up to a second. */
+    long backoffMs() {
+        return rules.backoffMs(counts.sinceCommit());
     }
 
     /** The first call after a commit starts the timeout. */
@@ -160,7 +194,9 @@ final class RecoveryPolicy {
      * @throws IllegalStateException if it throws, or its response is null or illegal for the error's category; nothing
      *     else escapes
      */
-    private TransactionErrorResponse callHandler(TransactionErrorContext context) {
+    private TransactionErrorResponse callHandler(Failure failure, Map<TopicPartition, Long> offsets) {
+        var context = new TransactionErrorContext(
+                task, failure.category, failure.error.call().api(), failure.attempt, offsets, failure.error.cause());
         String name = rules.handler().getClass().getName();
         @Nullable TransactionErrorResponse response;
         try {
@@ -176,50 +212,43 @@ final class RecoveryPolicy {
         return response;
     }
 
-    private long after(TransactionErrorResponse response, long nowMs) {
-        long waitMs = response.backoff().map(Duration::toMillis).orElseGet(this::backoffMs);
-        return nowMs + waitMs;
-    }
-
-    /** Returns how long to wait before the next try, in milliseconds: doubled with each failure, up to a second. */
-    long backoffMs() {
-        return rules.backoffMs(anyFailuresInARow);
-    }
-
-    /** Stops the task because the classifier or handler gave no valid response. */
-    private Recovery stop(
-            IllegalStateException invalidResponse, Throwable error, ErrorCategory category, int attempt, long nowMs) {
-        error.addSuppressed(invalidResponse);
-        return stop(Action.SHUTDOWN_CLIENT, error, category, attempt, "; " + invalidResponse.getMessage(), nowMs);
-    }
-
-    private Recovery stop(
-            Action action, Throwable error, ErrorCategory category, int attempt, String more, long nowMs) {
-        String tries = attempt > 1
-                ? "; it came back " + attempt + " times without a commit in between, so trying again cannot help"
+    private Recovery stop(Action action, Failure failure, String more) {
+        Throwable error = failure.error.cause();
+        String tries = failure.attempt > 1
+                ? "; it came back " + failure.attempt
+                        + " times without a commit in between, so trying again cannot help"
                 : "";
-        String message = "transaction " + transactionalId + " failed with category " + category + ": " + error + tries
-                + Remedy.of(error, transactionalId) + more;
+        String message = "transaction " + transactionalId + " failed with category " + failure.category + ": " + error
+                + tries + Remedy.of(error, transactionalId) + more;
         return new Recovery(
-                category,
+                failure.category,
                 action,
-                nowMs + backoffMs(),
+                failure.atMs + backoffMs(),
                 false,
-                new TransactionFailedException(message, category, action == Action.SHUTDOWN_APPLICATION, error));
-    }
-
-    /** Resets the failure counts, because the next attempt is a smaller transaction. */
-    void narrowed() {
-        failuresInARow.clear();
-        anyFailuresInARow = 0;
+                new TransactionFailedException(
+                        message, failure.category, action == Action.SHUTDOWN_APPLICATION, error));
     }
 
     /** Resets the failure counts and the task timeout after a commit. */
     void progressed() {
         rules.listener().committed(task);
-        instanceCommitsSeen = instanceCommits.incrementAndGet();
-        failuresInARow.clear();
-        anyFailuresInARow = 0;
+        instanceCommits.incrementAndGet();
+        counts.committed();
         retryingSinceMs = NOT_RETRYING;
     }
+
+    /**
+     * An error that has been classified and counted.
+     *
+     * @param suspect the only unit of work that can have caused it, if that is known
+     * @param mayLast whether repeating it is no reason to stop: it is the outage of one task while others commit, or user code
+     *     asks for a restart within {@code task.timeout.ms}, as it may in Kafka Streams
+     */
+    private record Failure(
+            TransactionError error,
+            ErrorCategory category,
+            int attempt,
+            Optional<Object> suspect,
+            boolean mayLast,
+            long atMs) {}
 }

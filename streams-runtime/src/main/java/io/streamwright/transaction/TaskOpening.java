@@ -170,7 +170,7 @@ final class TaskOpening {
     private void failed(Throwable error, LogCall call, long nowMs) {
         moveTo(REINITIALIZING);
         Throwables.throwIfInstanceOf(error, Error.class);
-        Recovery decided = recovery.decide(error, call, nowMs);
+        Recovery decided = recovery.decide(new TransactionError(error, call), nowMs);
         notBeforeMs = decided.notBeforeMs();
         if (decided.action() == Action.REINITIALIZE) {
             abandonWriter();
@@ -256,6 +256,6 @@ final class TaskOpening {
 
     /** Decides how to recover from a failed call. */
     interface Decider {
-        Recovery decide(Throwable error, LogCall call, long nowMs);
+        Recovery decide(TransactionError error, long nowMs);
     }
 }

@@ -7,6 +7,7 @@ import static io.streamwright.transaction.TransactionState.IDLE;
 import static io.streamwright.transaction.TransactionState.OPEN;
 import static java.util.Objects.requireNonNull;
 
+import io.streamwright.errors.UnknownOutcomeException;
 import io.streamwright.log.CommitResult;
 import io.streamwright.log.LogErrors;
 import io.streamwright.log.RecordRejectedException;
@@ -18,9 +19,7 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TimeoutException;
-import org.apache.kafka.common.errors.TransactionAbortableException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -74,6 +73,9 @@ public final class TaskTransaction {
     /** Whether the commit in its backoff lacks a topic. The task may be closing in order to go on without that topic. */
     private boolean lacksTopic;
 
+    /** Whether the task must {@link #probe} before it does more work. */
+    private boolean needsProbe;
+
     /**
      * Creates an instance whose writer is not open yet: call {@link #step} until {@link
      * #isReady}.
@@ -93,7 +95,7 @@ public final class TaskTransaction {
         this.participant = participant;
         this.writer = resources.writer();
         this.events = events;
-        this.recovery = new RecoveryPolicy(resources);
+        this.recovery = new RecoveryPolicy(resources, participant);
         this.lastCommit = new LastCommit(stores, this::committedTask);
         this.opening = new TaskOpening(resources, stores, participant, events, lastCommit, this::decide);
         writer.takeRecords(false);
@@ -286,6 +288,23 @@ public final class TaskTransaction {
         sendCommit(nowMs);
     }
 
+    /** Returns whether the task may do no work until a {@link #probe} has succeeded. */
+    public boolean needsProbe() {
+        return needsProbe;
+    }
+
+    /**
+     * Commits the unchanged offsets and nothing else, which tells an outage of the log from a poison record. That is no
+     * progress, so the failures keep counting. Returns false if it must wait for a transaction to end.
+     */
+    public boolean probe(long nowMs) {
+        if (!isIdle()) {
+            return false;
+        }
+        commitOutputOnly(() -> {}, nowMs);
+        return true;
+    }
+
     /** Returns the offsets at which the task stands after a rewind, which fence its commit. */
     private Map<TopicPartition, OffsetAndMetadata> unchangedOffsets() {
         return lastCommit.offsets().isEmpty() ? participant.startOffsets() : lastCommit.offsets();
@@ -293,7 +312,7 @@ public final class TaskTransaction {
 
     private void seal(Map<TopicPartition, OffsetAndMetadata> offsets, boolean changed) {
         try {
-            writer.seal(offsets, changed);
+            writer.seal(offsets, changed || needsProbe);
         } catch (RuntimeException e) {
             throw new LogCallFailedException(LogCall.ADD_OFFSETS, e);
         }
@@ -324,10 +343,11 @@ public final class TaskTransaction {
             return;
         }
         if (result == null) {
-            recover(requireNonNull(error), LogCall.COMMIT, nowMs);
+            recover(new TransactionError(requireNonNull(error), LogCall.COMMIT), nowMs);
             return;
         }
         writer.committed(result);
+        needsProbe = false;
         if (!result.nextOffsets().isEmpty() || !lastCommit.isUnchanged()) {
             counters = counters.committed(new TransactionCounters.Commit(nowMs, nowMs - calledAtMs));
         }
@@ -389,8 +409,12 @@ public final class TaskTransaction {
     private void abortCompleted(@Nullable Throwable error, long nowMs) {
         if (error == null) {
             rewind(nowMs);
+        } else if (error instanceof UnknownOutcomeException) {
+            // The rewind has been decided, and only opening finds out to which commit.
+            LOG.warn("{} reopens its transactional id in order to rewind: {}", describe(), error.toString());
+            replaceProducer(notBeforeMs);
         } else {
-            recover(error, LogCall.ABORT, nowMs);
+            recover(new TransactionError(error, LogCall.ABORT), nowMs);
         }
     }
 
@@ -400,19 +424,21 @@ public final class TaskTransaction {
      * @throws TransactionFailedException if the error handler stops the task; the transaction is being aborted
      */
     public void failed(LogCallFailedException failed, long nowMs) {
-        recover(failed.failure(), failed.call(), nowMs);
+        recover(failed.error(), nowMs);
     }
 
     private void responseTimedOut(LogCall call, long nowMs) {
         awaited = null;
-        recover(new TimeoutException("no response within request.timeout.ms=" + requestTimeoutMs), call, nowMs);
+        var timeout = new TimeoutException("no response within request.timeout.ms=" + requestTimeoutMs);
+        recover(new TransactionError(timeout, call), nowMs);
         if (state == COMMIT_BACKOFF) {
-            replaceProducer(nowMs); // the commit may still be in flight, and only opening finds out its outcome
+            replaceProducer(notBeforeMs); // the commit may still be in flight, and only opening finds out its outcome
         }
     }
 
-    private void recover(Throwable error, LogCall call, long nowMs) {
-        Recovery decided = decide(error, call, nowMs);
+    private void recover(TransactionError failure, long nowMs) {
+        Throwable error = failure.cause();
+        Recovery decided = decide(failure, nowMs);
         switch (decided.action()) {
             case RETRY -> {
                 LOG.debug("{} retries in state {}: {}", describe(), state, error.toString());
@@ -426,17 +452,11 @@ public final class TaskTransaction {
                     replaceProducer(decided.notBeforeMs());
                 } else if (state != IDLE) {
                     LOG.warn("{} aborts and rewinds: {}", describe(), error.toString());
-                    if (call != LogCall.BEGIN) {
-                        narrow(error, decided, nowMs);
-                    }
                     rollBack(nowMs);
                 }
             }
             case REINITIALIZE -> {
                 LOG.warn("{} reopens its transactional id and rewinds: {}", describe(), error.toString());
-                if (state == COMMITTING && isTimeout(error) && participant.shrink()) {
-                    recovery.narrowed();
-                }
                 replaceProducer(decided.notBeforeMs());
             }
             case SHUTDOWN_CLIENT, SHUTDOWN_APPLICATION -> {
@@ -450,34 +470,14 @@ public final class TaskTransaction {
         }
     }
 
-    private Recovery decide(Throwable error, LogCall call, long nowMs) {
-        Recovery decided = recovery.decide(error, call, LastCommit.positions(lastCommit.offsets()), nowMs);
+    private Recovery decide(TransactionError error, long nowMs) {
+        Recovery decided = recovery.decide(error, LastCommit.positions(lastCommit.offsets()), nowMs);
         counters = counters.failed(decided.category());
-        if (RestartRequests.declaresCorrupted(error, task)) {
+        needsProbe |= decided.needsProbe();
+        if (RestartRequests.declaresCorrupted(error.cause(), task)) {
             stores.markCorrupted();
         }
         return decided;
-    }
-
-    /**
-     * Asks the task to make the retry of a failed transaction smaller: to fit the timeout after one, and
-     * otherwise to isolate a poison record. A timeout is never blamed on a record.
-     *
-     * @param decided the chosen recovery; a smaller retry skips its backoff unless the error handler specified one
-     */
-    private void narrow(Throwable error, Recovery decided, long nowMs) {
-        boolean narrowed = isTimeout(error)
-                ? participant.shrink()
-                : decided.mayBeCausedByRecord(error) && participant.narrow(error);
-        if (narrowed) {
-            recovery.narrowed();
-            notBeforeMs = decided.hasExplicitBackoff() ? decided.notBeforeMs() : nowMs;
-        }
-    }
-
-    /** Returns whether the committer has run out of time to write the transaction. */
-    private static boolean isTimeout(Throwable error) {
-        return error instanceof TransactionAbortableException && error.getCause() instanceof RetriableException;
     }
 
     private void replaceProducer(long atMs) {

@@ -45,7 +45,7 @@ public interface TaskWriter {
     /**
      * Ends the open transaction with the task's input offsets. Later records belong to the next one.
      *
-     * @param changed false if they equal the committed ones
+     * @param changed false if they need no transaction of their own, because they equal the committed ones
      */
     void seal(Map<TopicPartition, OffsetAndMetadata> offsets, boolean changed);
 

@@ -8,7 +8,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
 /** The callbacks through which {@link TaskTransaction} drives its task, on the worker's thread. */
-public interface TransactionParticipant {
+public interface TransactionParticipant extends FailedWork {
 
     Set<TopicPartition> inputs();
 
@@ -22,18 +22,6 @@ public interface TransactionParticipant {
 
     /** Returns the offset at which each input starts after a rewind, without metadata. */
     Map<TopicPartition, OffsetAndMetadata> startOffsets();
-
-    /**
-     * Narrows the search for the record that caused an abort.
-     *
-     * @return whether the next transaction will cover fewer records
-     */
-    boolean narrow(Throwable cause);
-
-    /** Called when the transaction has timed out. Returns whether its retry will take fewer records. */
-    default boolean shrink() {
-        return false;
-    }
 
     /** Returns whether a failure during restoration came from the task rather than the log. */
     default boolean hasFailed(RuntimeException failure) {

@@ -274,7 +274,9 @@ class OverlappedCommitTest {
                 DEAD_LETTER_TOPIC,
                 "dead",
                 "processing.exception.handler",
-                LogAndContinueProcessingExceptionHandler.class.getName());
+                LogAndContinueProcessingExceptionHandler.class.getName(),
+                "retry.backoff.ms",
+                "0");
         overlap("b", "c");
 
         app.finish();

@@ -28,7 +28,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** One record with which every transaction aborts does not stop its partition, and its neighbours are processed once. */
 class PoisonRecordTest {
     private static final int RECORDS = 10_000;
-    private static final int MOST_ABORTS = 20;
+
+    /** Ten within the default limit, one beyond it, and one after the probe. */
+    private static final long ABORTS_FOR_A_VERDICT = 12;
+
+    private static final long HALVINGS = 14;
 
     @TempDir
     Path directory;
@@ -68,7 +72,7 @@ class PoisonRecordTest {
         StreamsBuilder builder = new StreamsBuilder();
         builder.stream("in").to("out");
         Topology topology = builder.build();
-        Properties settings = harness.settings();
+        Properties settings = harness.settings("retry.backoff.ms", "0");
         settings.put(
                 StreamsConfig.PROCESSING_EXCEPTION_HANDLER_CLASS_CONFIG,
                 LogAndContinueProcessingExceptionHandler.class);
@@ -85,7 +89,7 @@ class PoisonRecordTest {
         IntStream.range(0, RECORDS).filter(i -> i != poison).forEach(i -> expected.add("k" + i + "=v" + i + "@" + i));
         assertThat(harness.read("out")).isEqualTo(expected);
         assertThat(harness.read("dead")).hasSize(1);
-        assertThat(progress.aborts()).isBetween(2L, (long) MOST_ABORTS);
+        assertThat(progress.aborts()).isBetween(ABORTS_FOR_A_VERDICT, ABORTS_FOR_A_VERDICT + HALVINGS + 1);
         assertThat(progress.errors()).isEqualTo(Map.of(ErrorCategory.ABORTABLE, progress.aborts()));
         assertThat(progress.droppedRecords()).isEqualTo(1);
     }

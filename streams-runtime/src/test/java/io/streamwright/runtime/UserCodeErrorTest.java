@@ -63,7 +63,6 @@ class UserCodeErrorTest {
         harness.write("in", "a", "1", "b", "2", "c", "3");
         Fault reopened =
                 log.at(LogCall.OPEN_WRITER).afterItTookEffect().always().watch();
-        // No commit may separate "a" from "b": a record that aborts twice alone in its transaction is a poison record.
         Properties settings =
                 harness.settings("commit.interval.ms", "60000", "producer.transaction.timeout.ms", "120000");
 

@@ -261,7 +261,7 @@ class AsyncCallsTest {
             }
         }));
         in.pipeInput("a", "bad");
-        for (int abort = 0; abort < 2; abort++) {
+        for (int abort = 0; abort < 12; abort++) { // ten within the limit, one beyond, and one after the probe
             complete("bad");
             driver.advanceWallClockTime(Duration.ofSeconds(1));
         }
@@ -316,7 +316,7 @@ class AsyncCallsTest {
         in.pipeInput("bad", "bad");
         List<String> expected = new ArrayList<>();
 
-        for (int step = 0; step < 60; step++) {
+        for (int step = 0; step < 180; step++) {
             boolean completesBad = step % 10 == 9;
             for (int index = 0; index < (completesBad ? inSameTransaction : 3); index++) {
                 in.pipeInput("key" + expected.size(), "v" + expected.size());

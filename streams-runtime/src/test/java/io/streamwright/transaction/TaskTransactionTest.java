@@ -129,6 +129,7 @@ class TaskTransactionTest extends TransactionFixture {
         transaction.commit(1);
         send();
         settle(1 + RESPONSE_TIMEOUT_MS);
+        settle(transaction.notBeforeMs());
 
         first.complete(CommitResult.NOTHING_WRITTEN);
         deliver();

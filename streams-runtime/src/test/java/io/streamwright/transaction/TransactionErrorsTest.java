@@ -96,7 +96,8 @@ class TransactionErrorsTest extends TransactionFixture {
     }
 
     @Test
-    void commitThatGetsNoResponse_isGivenUpAndTheIdReopened() {
+    void commitGetsNoResponse_idIsReopenedAfterTheHandlersBackoff() {
+        handler = context -> TransactionErrorResponse.retry().withBackoff(Duration.ofMillis(700));
         start();
         transaction.open(1);
         participant.consumed = 5;
@@ -106,27 +107,29 @@ class TransactionErrorsTest extends TransactionFixture {
         send();
         assertThat(transaction.nextStepMs()).isEqualTo(1 + RESPONSE_TIMEOUT_MS);
         settle(1 + RESPONSE_TIMEOUT_MS);
+        assertThat(transaction.notBeforeMs()).isEqualTo(1 + RESPONSE_TIMEOUT_MS + 700);
+        settle(transaction.notBeforeMs());
 
         assertThat(log.calls).endsWith("commit", "close", "open");
         assertThat(participant.commits).isEqualTo(1);
     }
 
     @Test
-    void abortThatNarrowsTheWork_countsNotAsARepetition_andIsFollowedByNoPause() {
+    void transactionIsHalved_attemptsKeepCounting_andBackOff() {
         List<Integer> attempts = new ArrayList<>();
         handler = context -> {
             attempts.add(context.attempt());
             return TransactionErrorResponse.abortAndRewind();
         };
-        participant.narrows = true;
+        participant.searchStep = FailedWork.SearchStep.REPEAT;
         start();
         for (int i = 0; i < 3; i++) {
             fail(new TransactionAbortableException("full"));
 
-            assertThat(transaction.notBeforeMs()).isEqualTo(2);
+            assertThat(transaction.notBeforeMs()).isGreaterThan(2);
         }
 
-        assertThat(attempts).containsExactly(1, 1, 1);
+        assertThat(attempts).containsExactly(1, 2, 3);
     }
 
     @Test

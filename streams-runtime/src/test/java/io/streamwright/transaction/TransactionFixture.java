@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -155,8 +156,7 @@ abstract class TransactionFixture {
         int commits;
         boolean holdsBack = true;
         boolean failsToRewind;
-        boolean narrows;
-        int narrowed;
+        SearchStep searchStep = SearchStep.NONE;
         boolean failsToTakeOver;
         int closedBeforeRewind;
         Runnable onClose = () -> {};
@@ -188,9 +188,18 @@ abstract class TransactionFixture {
         }
 
         @Override
-        public boolean narrow(Throwable cause) {
-            narrowed++;
-            return narrows;
+        public Optional<Object> suspectOf(TransactionError error) {
+            return Optional.empty();
+        }
+
+        @Override
+        public SearchStep search(TransactionError error, boolean isHandlerExhausted) {
+            return searchStep;
+        }
+
+        @Override
+        public boolean shrink() {
+            return false;
         }
 
         @Override

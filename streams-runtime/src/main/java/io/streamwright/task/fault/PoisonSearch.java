@@ -6,9 +6,13 @@ import io.streamwright.errors.StreamsException;
 import io.streamwright.log.BatchRejectedException;
 import io.streamwright.processor.TaskId;
 import io.streamwright.task.rollback.TransactionalState;
+import io.streamwright.transaction.FailedWork.SearchStep;
+import io.streamwright.transaction.TransactionError;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -19,14 +23,23 @@ import org.slf4j.LoggerFactory;
  * Finds a record that repeatedly aborts its transaction, by bisection. Each retry takes half as many records until one
  * is isolated. The other records are committed along the way, and that one gets a {@linkplain Verdicts verdict}.
  *
+ * <p><b>Rule: a verdict needs proof, or an exhausted handler.</b> Proof is an error that only a record can cause. Without it, a
+ * probe must show that the log commits, and the record must then fail again in the same way. Until then the search only
+ * makes transactions smaller, which costs no record.
+ *
  * <p>Input and timers come again in the same order, so a count identifies the suspects. The result of a call comes again when
  * its call ends, possibly many commits later. So those are tracked by their ids, and the search lasts until they are back.
  *
  * <p>Confined to the task's thread.
  */
 public final class PoisonSearch implements TransactionalState {
-    /** The number of consecutive aborts that are treated as transient, before the search for a poison record starts. */
-    private static final int ABORTS_BEFORE_SEARCH = 1;
+    /** Stands for the unit of work that cannot be left out, such as a punctuation. No record is blamed in its place. */
+    public static final Object NO_RECORD = new Object();
+
+    /** Ends the probes of a task whose failing unit is another one after each rewind. */
+    private static final int MAX_PROBES_PER_COMMIT = 32;
+
+    private static final int MAX_PROBED_FAILURES = 1_024;
 
     /**
      * How often a transaction with a single input record may fail with a rejected batch before that record counts as
@@ -43,6 +56,12 @@ public final class PoisonSearch implements TransactionalState {
 
     private final TaskId task;
     private final Verdicts verdicts;
+    private final LargestWrite largestWrite;
+
+    /** The failures after which the task has probed, oldest first. It does no work until the probe has succeeded. */
+    private final Set<Failure> probed = new LinkedHashSet<>();
+
+    private int probesSinceCommit;
     /** The number of input records processed since the last completed commit. */
     private long taken;
 
@@ -59,16 +78,11 @@ public final class PoisonSearch implements TransactionalState {
     private @Nullable TopicPartition lastPartition;
     private long lastOffset;
 
-    /** The innermost unit of work that was running when the transaction failed, if any. */
-    private @Nullable Object failedUnit;
+    /** Whether a punctuation has had an effect since the last commit. */
+    private boolean hasPunctuated;
 
     /** Identifies what was taken last if it was the result of a call or a timer; null if it was an input record. */
     private @Nullable Object lastStep;
-
-    private boolean isInStep;
-
-    /** The steps that have aborted a transaction while they ran. Others commit before such a step comes again. */
-    private final Set<Object> suspectSteps = new HashSet<>();
 
     /** The results of calls in {@link #taken}, of which the first {@link #sealedResults} are committing. */
     private final List<Object> results = new ArrayList<>();
@@ -79,7 +93,8 @@ public final class PoisonSearch implements TransactionalState {
     private int sealedResults;
     private int commitsSinceRefusal;
 
-    public PoisonSearch(TaskId task, Verdicts verdicts) {
+    PoisonSearch(TaskId task, Verdicts verdicts, LargestWrite largestWrite) {
+        this.largestWrite = largestWrite;
         this.verdicts = verdicts;
         this.task = task;
     }
@@ -102,13 +117,14 @@ public final class PoisonSearch implements TransactionalState {
         }
         taken++;
         lastStep = id;
-        isInStep = true;
     }
 
-    /** Notes that the step has run without aborting the transaction. */
-    public void stepEnded() {
-        isInStep = false;
-        suspectSteps.remove(lastStep);
+    /** Notes that a punctuation has had an effect, given the size of the largest write before it. */
+    public void punctuated(int largestBefore) {
+        hasPunctuated = true;
+        if (largestWrite.sizeBytes() > largestBefore) {
+            largestWrite.madeIn(NO_RECORD);
+        }
     }
 
     /** Returns whether the transaction has reached the record limit set to isolate a poison record, and must commit. */
@@ -116,62 +132,105 @@ public final class PoisonSearch implements TransactionalState {
         return taken >= limit;
     }
 
-    /** Notes a unit of work from which a transaction error escapes. The first is the innermost. */
-    public void failedIn(Object unit) {
-        if (failedUnit == null) {
-            failedUnit = unit;
+    /** See {@link io.streamwright.transaction.FailedWork#suspectOf}. */
+    public Optional<Object> suspectOf(TransactionError error) {
+        return culpritOf(error).map(Verdicts::stableId);
+    }
+
+    private Optional<Object> culpritOf(TransactionError error) {
+        return error.unit().or(() -> loneUnit(error)).filter(unit -> !unit.equals(NO_RECORD));
+    }
+
+    /** Returns the unit that a failed commit points to. The count is exact only once transactions run one at a time. */
+    private Optional<Object> loneUnit(TransactionError error) {
+        if (!isActive() || taken > 1 || (hasPunctuated && !error.provesBadRecord())) {
+            return Optional.empty();
         }
+        return largestWrite
+                .unit()
+                .filter(any -> error.isAboutSize())
+                .or(this::lastTaken)
+                .filter(unit -> !verdicts.hasLeftOut(unit));
+    }
+
+    private Optional<Object> lastTaken() {
+        if (taken == 0) {
+            return Optional.empty();
+        }
+        return Optional.of(lastStep != null ? lastStep : Verdicts.idOf(requireNonNull(lastPartition), lastOffset));
+    }
+
+    /** See {@link io.streamwright.transaction.FailedWork#search}. */
+    public SearchStep refused(TransactionError error, boolean isHandlerExhausted) {
+        Optional<Object> culprit = culpritOf(error);
+        boolean isSmaller = narrow(isHandlerExhausted || (error.provesBadRecord() && abortsInARow > 0));
+        if (culprit.isEmpty() && !isSmaller) {
+            return SearchStep.NONE;
+        }
+        if (error.provesBadRecord()) {
+            boolean needsMoreAttempts = culprit.isEmpty()
+                    || (error.cause() instanceof BatchRejectedException
+                            && ++rejectionsAlone <= REJECTIONS_BEFORE_VERDICT);
+            return needsMoreAttempts ? SearchStep.REPEAT : condemn(culprit.orElseThrow(), error.cause());
+        }
+        return isHandlerExhausted ? condemnAfterProbe(culprit, error) : SearchStep.REPEAT;
     }
 
     /**
-     * Records that the log rejected the transaction.
+     * Makes the next transaction smaller, and returns whether it did. A first abort is taken as transient.
      *
-     * @return whether the next attempt will be smaller, or will not process the isolated record
+     * @param triesOneRecord whether halving would take too many attempts without a commit
      */
-    public boolean refused(Throwable cause) {
-        if (isInStep && lastStep != null) {
-            return !suspectSteps.add(lastStep) && condemn(cause);
+    private boolean narrow(boolean triesOneRecord) {
+        suspectResults.retainAll(new HashSet<>(results));
+        boolean isRepeated = isActive() || !suspectResults.isEmpty();
+        if (suspectResults.isEmpty()) {
+            suspectResults.addAll(results);
         }
         abortsInARow++;
         commitsSinceRefusal = 0;
-        suspectResults.retainAll(new HashSet<>(results));
-        if (suspectResults.isEmpty()) {
-            suspectResults.addAll(results);
-        } else {
-            abortsInARow = Math.max(abortsInARow, ABORTS_BEFORE_SEARCH + 1);
-        }
-        boolean isSearching = suspects > 0;
-        if ((taken == 0 && failedUnit == null) || (!isSearching && abortsInARow <= ABORTS_BEFORE_SEARCH)) {
+        if (taken == 0 || !(isRepeated || triesOneRecord)) {
             return false;
         }
-        if (taken <= 1) {
-            if (cause instanceof BatchRejectedException && ++rejectionsAlone <= REJECTIONS_BEFORE_VERDICT) {
-                return false;
-            }
-            boolean wasAloneBefore = isSearching && limit == 1 && suspects == 1;
-            suspects = 1;
-            limit = 1;
-            condemn(cause);
-            if (lastStep != null) {
-                suspectResults.clear();
-            }
-            LOG.warn(
-                    "task {} aborts because of a single record, which goes to the processing handler: {}", task, cause);
-            return !wasAloneBefore;
-        }
-        LOG.warn("task {} aborts again, records={}: retrying with half as many", task, taken);
+        long before = Math.min(limit, taken);
         suspects = taken;
-        limit = taken / 2;
-        return true;
+        limit = triesOneRecord ? 1 : Math.max(1, before / 2);
+        if (limit < before) {
+            LOG.warn("task {} aborts again, records={}: retrying with {}", task, taken, limit);
+        }
+        return limit < before;
     }
 
-    /** Blames the unit that threw, or else the one that was taken last. Returns whether that verdict is new. */
-    private boolean condemn(Throwable cause) {
-        Object unit = failedUnit != null
-                ? failedUnit
-                : lastStep != null ? lastStep : Verdicts.idOf(requireNonNull(lastPartition), lastOffset);
+    private SearchStep condemnAfterProbe(Optional<Object> culprit, TransactionError error) {
+        var failure = new Failure(culprit.map(Verdicts::stableId), error.cause().getClass());
+        // A commit that fails with one record repeats the failure of the larger one that began with it.
+        if (culprit.isPresent()
+                && (probed.remove(failure)
+                        || (error.unit().isEmpty() && probed.remove(new Failure(Optional.empty(), failure.type))))) {
+            return condemn(culprit.get(), error.cause());
+        }
+        if (++probesSinceCommit > MAX_PROBES_PER_COMMIT) {
+            return SearchStep.NONE;
+        }
+        probed.add(failure);
+        if (probed.size() > MAX_PROBED_FAILURES) {
+            probed.remove(probed.iterator().next());
+        }
+        return SearchStep.PROBE;
+    }
+
+    private SearchStep condemn(Object unit, Throwable cause) {
         Exception error = cause instanceof Exception exception ? exception : new StreamsException(cause);
-        return verdicts.add(new Verdicts.Verdict(unit, error, List.of(), false));
+        if (!verdicts.add(new Verdicts.Verdict(unit, error, List.of(), false))) {
+            return SearchStep.NONE;
+        }
+        probesSinceCommit = 0;
+        suspectResults.clear();
+        LOG.warn(
+                "task {} aborts because of a single record, which goes to the processing handler: {}",
+                task,
+                cause.toString());
+        return SearchStep.VERDICT;
     }
 
     /**
@@ -202,6 +261,9 @@ public final class PoisonSearch implements TransactionalState {
         committed.clear();
         sealedResults = 0;
         abortsInARow = 0;
+        hasPunctuated = false;
+        probesSinceCommit = 0;
+        probed.removeIf(failure -> failure.unit.isEmpty());
         if (suspectResults.isEmpty()) {
             rejectionsAlone = 0;
         }
@@ -215,10 +277,12 @@ public final class PoisonSearch implements TransactionalState {
     /** Resets the record count after a rollback. */
     @Override
     public void rewound() {
-        isInStep = false;
-        failedUnit = null;
+        hasPunctuated = false;
         taken = 0;
         results.clear();
         sealedResults = 0;
     }
+
+    /** A type of error, and the unit that has caused it; empty if the transaction had several. */
+    private record Failure(Optional<Object> unit, Class<?> type) {}
 }

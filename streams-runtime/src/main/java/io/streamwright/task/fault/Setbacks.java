@@ -1,9 +1,7 @@
 package io.streamwright.task.fault;
 
-import com.google.common.base.Throwables;
 import io.streamwright.processor.TaskId;
 import io.streamwright.task.rollback.TransactionalState;
-import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,7 +47,7 @@ public final class Setbacks implements TransactionalState {
     /** Starts in a transaction that has finished this many input records. */
     public Setbacks(TaskId task, long finishedRecords) {
         this.task = task;
-        this.search = new PoisonSearch(task, verdicts);
+        this.search = new PoisonSearch(task, verdicts, largestWrite);
         this.finished = finishedRecords;
     }
 
@@ -75,7 +73,6 @@ public final class Setbacks implements TransactionalState {
     }
 
     public void stepFinished() {
-        search.stepEnded();
         if (!isApproaching) {
             finished++;
         }
@@ -125,14 +122,6 @@ public final class Setbacks implements TransactionalState {
     /** Returns whether a rewind can be expected to undo a failing result or timer. */
     public boolean canUndoResults() {
         return futileRewinds < MAX_FUTILE_REWINDS;
-    }
-
-    /** Notes that the log has rejected the transaction, and returns whether the next attempt will differ. */
-    public boolean refused(Throwable cause) {
-        if (Throwables.getCausalChain(cause).stream().anyMatch(RecordTooLargeException.class::isInstance)) {
-            largestWrite.unit().ifPresent(search::failedIn);
-        }
-        return search.refused(cause);
     }
 
     @Override

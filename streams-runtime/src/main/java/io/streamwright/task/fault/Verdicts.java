@@ -5,6 +5,7 @@ import com.google.common.collect.ListMultimap;
 import io.streamwright.task.rollback.TransactionalState;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,16 @@ public final class Verdicts implements TransactionalState {
     /** Returns the id of an input record. */
     public static Object idOf(TopicPartition partition, long offset) {
         return new InputId(partition, offset);
+    }
+
+    /** Returns the part of a unit's id that every repetition has, even if its value is not deterministic. */
+    static Object stableId(Object unit) {
+        return unit instanceof ResultId result ? result.withoutValue : unit;
+    }
+
+    /** Returns whether the open or the committing transaction has left out this unit. */
+    boolean hasLeftOut(Object unit) {
+        return Stream.concat(committing.stream(), applied.stream()).anyMatch(verdict -> verdict.unit.equals(unit));
     }
 
     public boolean isEmpty() {

@@ -181,7 +181,7 @@ public final class Cursor implements CurrentRecord {
      * Counts the changes that only a rewind undoes: store writes, output, emitted results, schedules, and the records
      * given to processors that keep state on the heap.
      */
-    long effects() {
+    public long effects() {
         return effects;
     }
 

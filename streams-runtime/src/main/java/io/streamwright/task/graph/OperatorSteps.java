@@ -1,6 +1,7 @@
 package io.streamwright.task.graph;
 
 import io.streamwright.loop.Nonces;
+import io.streamwright.task.fault.PoisonSearch;
 import io.streamwright.task.fault.RecordFaults;
 import io.streamwright.topology.Derivation;
 import io.streamwright.topology.HeldResult;
@@ -10,6 +11,7 @@ import io.streamwright.transaction.LogCallFailedException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Runs the steps of a task's {@link BackgroundWork}, each like an input record. Confined to the task's thread. */
 public final class OperatorSteps {
@@ -33,18 +35,26 @@ public final class OperatorSteps {
         task.cursor().moveTo(node);
         OperatorWork.Step step;
         try {
-            step = work.poll();
+            step = poll(node, work);
         } catch (LogCallFailedException classified) {
-            throw classified;
-        } catch (Exception e) { // a call that starts deserializes its record
-            faults.classify(task.faultContext(node), e);
-            throw e;
+            throw classified.thrownIn(PoisonSearch.NO_RECORD); // in particular, not the one that was taken last
         }
         if (step != null) {
             run(step, node);
         }
         task.cursor().moveTo(null);
         return step != null;
+    }
+
+    private OperatorWork.@Nullable Step poll(GraphNode node, OperatorWork work) {
+        try {
+            return work.poll();
+        } catch (LogCallFailedException classified) {
+            throw classified;
+        } catch (Exception e) { // a call that starts deserializes its record
+            faults.classify(task.faultContext(node), e);
+            throw e;
+        }
     }
 
     void run(OperatorWork.Step step, GraphNode node) {

@@ -80,8 +80,7 @@ final class SourceStep extends GraphNode implements InputSource {
             leaveOut(verdict, partition, record);
             return null;
         } catch (LogCallFailedException failure) {
-            task.setbacks().search().failedIn(Verdicts.idOf(partition, record.offset()));
-            throw failure;
+            throw failure.thrownIn(Verdicts.idOf(partition, record.offset()));
         } finally {
             if (busy != null) {
                 busy.stop();

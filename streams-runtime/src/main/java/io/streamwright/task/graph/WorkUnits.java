@@ -72,13 +72,16 @@ public final class WorkUnits {
                 throw skipped;
             }
         } catch (LogCallFailedException failure) {
-            task.setbacks().search().failedIn(id.get());
-            throw failure;
+            throw failure.thrownIn(id.get());
         } finally {
             faults.unitEnded();
         }
         List<Skip> skips = faults.takeSkips(first);
-        faults.check();
+        try {
+            faults.check();
+        } catch (LogCallFailedException caughtByProcessor) {
+            throw caughtByProcessor.thrownIn(id.get());
+        }
         return skips;
     }
 
