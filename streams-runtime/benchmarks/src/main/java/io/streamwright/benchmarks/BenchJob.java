@@ -1,5 +1,6 @@
 package io.streamwright.benchmarks;
 
+import io.streamwright.benchmarks.data.FailureKind;
 import io.streamwright.benchmarks.data.Input;
 import io.streamwright.benchmarks.trial.Engine;
 import io.streamwright.cli.launch.Between;
@@ -35,7 +36,7 @@ import picocli.CommandLine.Parameters;
 public final class BenchJob extends Job {
     private static final List<Integer> LEDGER_PARTITIONS = List.of(8, 128, 512);
     private static final List<Integer> STATE_MEGABYTES = List.of(1_000, 10_000);
-    private static final int NEXMARK_SECONDS = 60;
+    private static final int SUSTAINED_SECONDS = 60;
 
     /** The warm-up is twice as long, and must outlast the broker's first compaction of the changelogs. */
     private static final int LEDGER_SECONDS = 25;
@@ -65,7 +66,7 @@ public final class BenchJob extends Job {
             names = "--runs",
             paramLabel = "N",
             description =
-                    "Runs of each engine on each workload (default: 3; 1 for Nexmark, a backlog, cdc, scattered or partitions alone).")
+                    "Runs of each engine on each workload (default: 3; 1 for Nexmark, a backlog, cdc, scattered, failures or partitions alone).")
     @Between(max = 100)
     Optional<Integer> runCount = Optional.empty();
 
@@ -80,7 +81,7 @@ public final class BenchJob extends Job {
             names = "--seconds",
             paramLabel = "N",
             description =
-                    "The length of a measurement, after its warm-up (default: 5; 60 for Nexmark; 25 for partitions alone).")
+                    "The length of a measurement, after its warm-up (default: 5; 60 for Nexmark and failures; 25 for partitions alone).")
     @Between(max = 600)
     Optional<Integer> measuredSeconds = Optional.empty();
 
@@ -113,6 +114,13 @@ public final class BenchJob extends Job {
     @Between(max = 100_000)
     List<Integer> stateMegabytes = new ArrayList<>();
 
+    @Option(
+            names = "--cells",
+            paramLabel = "KIND",
+            arity = "1..*",
+            description = "The parts of the workload failures: ${COMPLETION-CANDIDATES} (default: all).")
+    List<FailureKind> cells = new ArrayList<>();
+
     @Option(names = "--scale", paramLabel = "PERCENT", description = "The size of the inputs (default: 100).")
     @Between(max = 2000)
     int scale = 100;
@@ -143,7 +151,8 @@ public final class BenchJob extends Job {
 
     public static void main(String[] args) {
         Console console = Console.ofProcess();
-        CommandLine command = new CommandLine(new BenchJob(console));
+        CommandLine command =
+                new CommandLine(new BenchJob(console)).registerConverter(Workload.class, BenchJob::workload);
         command.getCommandSpec().usageMessage().footer("%nEngines: " + List.of(Engine.values()));
         System.exit(Launcher.run(command, console.streams(), args));
     }
@@ -152,10 +161,11 @@ public final class BenchJob extends Job {
     protected boolean run() throws IOException, InterruptedException {
         Map<Workload, List<Engine>> plan = plan();
         boolean ledgerOnly = plan.keySet().equals(Set.of(Workload.PARTITIONS));
-        boolean nexmarkOnly = Workload.NEXMARK.containsAll(plan.keySet());
+        boolean sustainedOnly = plan.keySet().stream()
+                .allMatch(workload -> workload == Workload.FAILURES || Workload.NEXMARK.contains(workload));
         boolean longOnly = Set.of(Workload.CDC, Workload.SCATTERED).containsAll(plan.keySet());
-        int runs = runCount.orElse(longOnly || quick || backlog || ledgerOnly || nexmarkOnly ? 1 : 3);
-        int seconds = measuredSeconds.orElse(nexmarkOnly ? NEXMARK_SECONDS : ledgerOnly ? LEDGER_SECONDS : 5);
+        int runs = runCount.orElse(longOnly || quick || backlog || ledgerOnly || sustainedOnly ? 1 : 3);
+        int seconds = measuredSeconds.orElse(sustainedOnly ? SUSTAINED_SECONDS : ledgerOnly ? LEDGER_SECONDS : 5);
         List<Input> ledgerInputs = ledgerInputs(seconds);
         Path parent = data.orElse(console.home().resolve("data")).toAbsolutePath();
         Path directory = Files.createTempDirectory(Files.createDirectories(parent), "bench-");
@@ -169,7 +179,7 @@ public final class BenchJob extends Job {
                 seconds,
                 scale);
         try (Testbed testbed =
-                new Testbed(directory, jvmOptions, settings, seconds, measuredSeconds.orElse(NEXMARK_SECONDS))) {
+                new Testbed(directory, jvmOptions, settings, seconds, measuredSeconds.orElse(SUSTAINED_SECONDS))) {
             if (recordPath) {
                 RecordPaths.print(testbed, console);
                 return true;
@@ -181,7 +191,8 @@ public final class BenchJob extends Job {
                     scale,
                     ledgerInputs,
                     idle,
-                    stateMegabytes.isEmpty() ? STATE_MEGABYTES : stateMegabytes);
+                    stateMegabytes.isEmpty() ? STATE_MEGABYTES : stateMegabytes,
+                    failureKinds());
             if (plan.entrySet().stream()
                             .filter(part -> part.getKey() != Workload.RESTORE) // it has its own brokers
                             .flatMap(part -> part.getValue().stream())
@@ -226,17 +237,27 @@ public final class BenchJob extends Job {
                     workload,
                     engines.stream()
                             .filter(isBacklog(workload) ? workload::supportsBacklog : workload::supports)
+                            .filter(engine -> workload != Workload.FAILURES || hasCell(engine))
                             .toList());
         }
         plan.values().removeIf(List::isEmpty);
         if (plan.isEmpty()) {
-            throw new UsageException("none of the engines " + chosen + " runs " + workloads);
+            throw new UsageException("none of the engines " + chosen + " runs " + workloads
+                    + (cells.isEmpty() ? "" : " with the cells " + cells));
         }
         return plan;
     }
 
     private boolean isBacklog(Workload workload) {
         return backlog && Workload.NEXMARK.contains(workload);
+    }
+
+    private boolean hasCell(Engine engine) {
+        return failureKinds().stream().anyMatch(kind -> FailureRun.supports(engine, kind));
+    }
+
+    private List<FailureKind> failureKinds() {
+        return cells.isEmpty() ? List.of(FailureKind.values()) : cells;
     }
 
     private List<Input> ledgerInputs(int seconds) {
@@ -249,6 +270,17 @@ public final class BenchJob extends Job {
     /** Returns a rate that Kafka Streams sustains on two cores. A transaction costs in proportion to its partitions. */
     private static int defaultRate(int partitions) {
         return Math.min(2_000, 25_600 / partitions);
+    }
+
+    private static Workload workload(String name) {
+        if (name.equalsIgnoreCase("skips")) {
+            return Workload.FAILURES;
+        }
+        return Stream.of(Workload.values())
+                .filter(workload -> workload.toString().equalsIgnoreCase(name.replace('_', '-')))
+                .findFirst()
+                .orElseThrow(() -> new CommandLine.TypeConversionException(
+                        "unknown workload '" + name + "'; choose from " + List.of(Workload.values())));
     }
 
     private static Engine engine(String name) {

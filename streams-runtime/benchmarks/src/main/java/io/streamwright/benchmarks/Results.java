@@ -41,13 +41,17 @@ record Results<R>(Map<Engine, List<R>> runs) {
 
     /** Returns the ratio of an engine's median to the highest median among its peers. */
     double ratio(Engine engine, Predicate<Engine> peers, ToDoubleFunction<R> figure) {
-        return median(engine, figure)
-                / runs.keySet().stream()
-                        .filter(peers)
-                        .mapToDouble(peer -> median(peer, figure))
-                        .filter(Double::isFinite)
-                        .max()
-                        .orElse(Double.NaN);
+        return median(engine, figure) / highest(peers, figure);
+    }
+
+    /** Returns the highest median among some engines. */
+    double highest(Predicate<Engine> peers, ToDoubleFunction<R> figure) {
+        return runs.keySet().stream()
+                .filter(peers)
+                .mapToDouble(peer -> median(peer, figure))
+                .filter(Double::isFinite)
+                .max()
+                .orElse(Double.NaN);
     }
 
     private DoubleStream values(Engine engine, ToDoubleFunction<R> figure) {

@@ -4,10 +4,12 @@ import com.google.common.collect.LinkedListMultimap;
 import com.google.common.collect.ListMultimap;
 import com.google.common.math.Quantiles;
 import io.streamwright.StreamsConfig;
+import io.streamwright.benchmarks.data.FailureKind;
 import io.streamwright.benchmarks.data.Input;
 import io.streamwright.benchmarks.data.Nexmark;
 import io.streamwright.benchmarks.trial.Engine;
 import io.streamwright.benchmarks.trial.EngineSettings;
+import io.streamwright.benchmarks.trial.FailureCost;
 import io.streamwright.benchmarks.trial.Latency;
 import io.streamwright.benchmarks.trial.PageCost;
 import io.streamwright.benchmarks.trial.SteadyState;
@@ -21,6 +23,7 @@ import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -56,6 +59,7 @@ final class Suite {
     private final List<Input> ledgerInputs;
     private final boolean ledgerIdles;
     private final List<Integer> stateMegabytes;
+    private final List<FailureKind> failureKinds;
     private Results<Throughput> sumAtFourPartitions = new Results<>();
     private final List<Results<SteadyState>> queries = new ArrayList<>();
     private final List<Results<BacklogCost>> backlogs = new ArrayList<>();
@@ -69,7 +73,8 @@ final class Suite {
             int scalePercent,
             List<Input> ledgerInputs,
             boolean ledgerIdles,
-            List<Integer> stateMegabytes) {
+            List<Integer> stateMegabytes,
+            List<FailureKind> failureKinds) {
         this.testbed = testbed;
         this.console = console;
         this.runs = runs;
@@ -77,6 +82,7 @@ final class Suite {
         this.ledgerInputs = ledgerInputs;
         this.ledgerIdles = ledgerIdles;
         this.stateMegabytes = stateMegabytes;
+        this.failureKinds = failureKinds;
     }
 
     boolean allPassed() {
@@ -113,11 +119,7 @@ final class Suite {
             case RESTORE -> RestoreRun.compare(testbed, engines, input.apply(engines.get(0)), runs, console);
             case WATERMARKS -> watermarks(engines, input);
             case INSPECTOR -> inspector(engines, input);
-            case SKIPS -> {
-                for (Engine engine : engines) {
-                    SkipRun.compare(testbed, engine, input.apply(engine), runs, console);
-                }
-            }
+            case FAILURES -> failures(engines);
             case DATABASE -> database(engines, input.apply(engines.get(0)).records());
         }
     }
@@ -245,6 +247,26 @@ final class Suite {
                         .mapToDouble(query -> Math.log(query.ratio(engine, peers, figure)))
                         .sum()
                 / all.size());
+    }
+
+    private void failures(List<Engine> engines) throws IOException, InterruptedException {
+        Map<FailureKind, Results<FailureCost>> cells = new EnumMap<>(FailureKind.class);
+        for (int run = 1; run <= runs; run++) {
+            for (FailureKind kind : failureKinds) {
+                console.err().println(kind.description());
+                runEach(
+                        engines.stream()
+                                .filter(engine -> FailureRun.supports(engine, kind))
+                                .toList(),
+                        Trial.Mode.FAILING,
+                        engine -> FailureRun.input(engine, testbed.sustainedSeconds())
+                                .scaled(scalePercent),
+                        Map.of(EngineSettings.FAILURE_KIND, kind.name()),
+                        trial -> FailureRun.measure(testbed, trial),
+                        cells.computeIfAbsent(kind, absent -> new Results<>()));
+            }
+        }
+        FailureRun.print(cells, console);
     }
 
     private void database(List<Engine> engines, int rows) throws IOException, InterruptedException {

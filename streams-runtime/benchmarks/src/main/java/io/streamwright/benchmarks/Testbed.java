@@ -63,6 +63,10 @@ final class Testbed implements AutoCloseable {
         return seconds;
     }
 
+    int sustainedSeconds() {
+        return sustainedSeconds;
+    }
+
     /** Runs a {@link BrokerWarmUp}, and returns the number of its transactions. */
     int warmUpBroker() throws IOException, InterruptedException {
         String topic = "warm-up";
@@ -95,12 +99,15 @@ final class Testbed implements AutoCloseable {
                 home,
                 engine.isEmbedded() ? 0 : broker().pid(),
                 settings,
-                mode == Trial.Mode.SUSTAINED ? sustainedSeconds : seconds);
+                mode == Trial.Mode.SUSTAINED || mode == Trial.Mode.FAILING ? sustainedSeconds : seconds);
         try (LogClient log = Logs.open(address, EngineSettings.TUNED_PRODUCER)) {
             Consumer<String> create = name -> log.topics().create(new TopicSpec(name, input.partitions(), Map.of()));
             create.accept(trial.outputTopic());
             if (mode == Trial.Mode.REHEARSED) {
                 create.accept(trial.rehearsal().outputTopic());
+            }
+            if (mode == Trial.Mode.FAILING) {
+                create.accept(trial.copyTopic());
             }
             if (engine == Engine.PLAIN_CLIENTS) {
                 create.accept(trial.plainRepartitionTopic());

@@ -29,6 +29,9 @@ final class TrialProcess implements AutoCloseable {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(List.of("-Xmx1g", "-XX:+ExitOnOutOfMemoryError", "-Djava.io.tmpdir=" + trial.directory()));
+        if (trial.mode() == Trial.Mode.FAILING) {
+            command.add("-Dorg.slf4j.simpleLogger.defaultLogLevel=off");
+        }
         command.addAll(jvmOptions);
         command.addAll(List.of("-cp", classPath(trial.engine()), TrialMain.class.getName()));
         for (Trial each : trials) {

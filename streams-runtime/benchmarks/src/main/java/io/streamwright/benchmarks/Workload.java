@@ -49,8 +49,8 @@ enum Workload {
     RESTORE,
     WATERMARKS,
     INSPECTOR,
-    /** The sum with failing records, under both values of {@code errors.skip.scope}. */
-    SKIPS,
+    /** A copy and a count while a task fails or records are skipped. Also called {@code skips}. */
+    FAILURES,
     /** Inserts into PostgreSQL through the JDBC sink, beside a plain JDBC loop. */
     DATABASE;
 
@@ -68,7 +68,7 @@ enum Workload {
         return switch (this) {
             case PASS_THROUGH -> new Input(Pipeline.PASS_THROUGH, (embedded ? 20 : 12) * MILLION, 4, 0);
             case WORD_COUNT -> new Input(Pipeline.WORD_COUNT, embedded ? 800_000 : 250_000, 4, 0);
-            case SUM, TENFOLD_INPUT, LATENCY, CALL_LATENCY, RECOVERY, SKIPS ->
+            case SUM, TENFOLD_INPUT, LATENCY, CALL_LATENCY, RECOVERY ->
                 new Input(Pipeline.SUM, (embedded ? 16 : 10) * MILLION, 4, MILLION);
             case PARTITIONS_64, LATENCY_64, INSPECTOR ->
                 new Input(Pipeline.SUM, (embedded ? 16 : 10) * MILLION, 64, MILLION);
@@ -84,7 +84,7 @@ enum Workload {
             case LARGE_JOIN, LARGE_SESSIONS, CDC -> backlog();
             case WATERMARKS -> new Input(Pipeline.JSON, MILLION / 2, 4, 0);
             case BEYOND_MEMORY -> new Input(Pipeline.WIDE_SUM, 4 * MILLION, 4, MILLION);
-            case PARTITIONS, SCATTERED ->
+            case PARTITIONS, SCATTERED, FAILURES ->
                 throw new IllegalStateException("the input of " + this + " depends on the options");
         };
     }
@@ -119,18 +119,13 @@ enum Workload {
                     case BEYOND_MEMORY -> Set.of(Engine.KS_SAME_MEMORY, Engine.FLINK_ROCKSDB);
                     case PARTITIONS_64, LATENCY, LATENCY_64 -> Set.of(Engine.KS_TUNED);
                     case PARTITIONS, RESTORE -> Set.of(Engine.KS_DEFAULT);
-                    case TENFOLD_INPUT,
-                            WATERMARKS,
-                            INSPECTOR,
-                            SKIPS,
-                            DATABASE,
-                            KEYED_CALLS_200,
-                            KEYED_CALLS_5,
-                            CALL_LATENCY -> Set.<Engine>of();
+                    case TENFOLD_INPUT, WATERMARKS, INSPECTOR, DATABASE, KEYED_CALLS_200, KEYED_CALLS_5, CALL_LATENCY ->
+                        Set.<Engine>of();
+                    case FAILURES -> Set.of(Engine.KS_TUNED, Engine.KS_TRANSACTIONAL);
                     case RECOVERY -> Set.of(Engine.KS_DEFAULT, Engine.KS_TRANSACTIONAL);
                 });
         if (NEXMARK.contains(this)
-                || EnumSet.of(UNIQUE_KEYS, TENFOLD_INPUT, LATENCY_64, PARTITIONS, WATERMARKS)
+                || EnumSet.of(UNIQUE_KEYS, TENFOLD_INPUT, LATENCY_64, PARTITIONS, WATERMARKS, FAILURES)
                         .contains(this)) {
             engines.remove(Engine.STREAMWRIGHT_EMBEDDED);
         }
@@ -149,8 +144,8 @@ enum Workload {
             case WORD_COUNT, SUM, JOIN, JSON, BEYOND_MEMORY, PARTITIONS_64, TENFOLD_INPUT, Q5, Q7, Q8, Q11, Q17, Q19 ->
                 engine != Engine.PLAIN_CLIENTS;
             case CALLS_200, CALLS_5 -> engine != Engine.PLAIN_CLIENTS && !engine.isKafkaStreams();
-            case LATENCY, LATENCY_64, UNIQUE_KEYS -> engine != Engine.PLAIN_CLIENTS && !engine.isFlink();
-            case WATERMARKS, INSPECTOR, SKIPS, DATABASE, KEYED_CALLS_200, KEYED_CALLS_5, CALL_LATENCY ->
+            case LATENCY, LATENCY_64, UNIQUE_KEYS, FAILURES -> engine != Engine.PLAIN_CLIENTS && !engine.isFlink();
+            case WATERMARKS, INSPECTOR, DATABASE, KEYED_CALLS_200, KEYED_CALLS_5, CALL_LATENCY ->
                 engine == Engine.STREAMWRIGHT_KAFKA || engine.isEmbedded();
             case PARTITIONS, RECOVERY, RESTORE, LARGE_JOIN, LARGE_SESSIONS, CDC, SCATTERED ->
                 engine.isKafkaStreams() || engine == Engine.STREAMWRIGHT_KAFKA;

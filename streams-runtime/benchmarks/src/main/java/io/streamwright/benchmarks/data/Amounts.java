@@ -53,7 +53,7 @@ public record Amounts(int records, int partitions, int keys, Pipeline pipeline) 
         sink.write(encode(key(index)), Longs.toByteArray(amount(index)), timestampMs);
     }
 
-    private int key(long index) {
+    int key(long index) {
         long stride = pipeline == Pipeline.SCATTERED ? 1 : PRIME;
         return index < keys ? (int) (index * stride % keys) : Draws.below(keys, index);
     }
@@ -104,9 +104,7 @@ public record Amounts(int records, int partitions, int keys, Pipeline pipeline) 
             sums[key] = sum;
         }
         // Amounts are positive, so the total of a partition determines its prefix.
-        int[] partitionOf = IntStream.range(0, keys)
-                .map(key -> KeyPartitioner.partition(encode(key), partitions))
-                .toArray();
+        int[] partitionOf = partitionOfEachKey();
         long count = 0;
         for (long index = 0; index < records; index++) {
             int key = key(index);
@@ -120,5 +118,11 @@ public record Amounts(int records, int partitions, int keys, Pipeline pipeline) 
             verify(sums[key] == 0, "the sum of key %s is off by %s", key, sums[key]);
         }
         return count;
+    }
+
+    int[] partitionOfEachKey() {
+        return IntStream.range(0, keys)
+                .map(key -> KeyPartitioner.partition(encode(key), partitions))
+                .toArray();
     }
 }

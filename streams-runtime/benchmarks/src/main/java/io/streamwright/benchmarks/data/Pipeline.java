@@ -19,6 +19,8 @@ public enum Pipeline {
     LEDGER,
     /** Lookups in a restored store. Not implemented for Flink. */
     ROWS,
+    /** A copy of {@link Amounts} and their count by key, which {@link CopiesAndCounts} checks. Not implemented for Flink. */
+    COPY_AND_COUNT,
     SLOW_CALLS,
     FAST_CALLS,
     /** The auction with the most bids in each hopping window. */

@@ -65,6 +65,7 @@ public final class DslApplication {
             case SCATTERED -> sumInRows(builder, trial);
             case LEDGER -> ledger(builder, trial);
             case ROWS -> RowLookups.addTo(builder, trial);
+            case COPY_AND_COUNT -> throw new IllegalArgumentException("CopyAndCount starts this pipeline");
             case SLOW_CALLS, FAST_CALLS ->
                 throw new IllegalArgumentException("calls need an operator that Kafka Streams lacks");
         }
@@ -76,7 +77,7 @@ public final class DslApplication {
                 ? new StreamsApp(builder.build(settings), settings, new GatedClients(trial.inputTopic()))
                 : new StreamsApp(builder.build(settings), settings);
         app.setUncaughtExceptionHandler(failure -> {
-            if (trial.mode() != Trial.Mode.RECOVERY) {
+            if (!trial.failsTasks()) {
                 TrialMain.fail(failure);
             }
             return StreamThreadExceptionResponse.REPLACE_THREAD;

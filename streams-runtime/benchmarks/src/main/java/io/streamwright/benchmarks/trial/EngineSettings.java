@@ -1,5 +1,6 @@
 package io.streamwright.benchmarks.trial;
 
+import io.streamwright.benchmarks.data.FailureKind;
 import io.streamwright.benchmarks.data.Pipeline;
 import io.streamwright.store.rocksdb.RocksDbBudget;
 import java.util.Map;
@@ -14,6 +15,9 @@ public final class EngineSettings {
 
     /** Not an engine setting: whether calls read their idempotency key. With either value, the sum has a call before it. */
     public static final String KEYED_CALLS = "benchmark.keyed.calls";
+
+    /** Not an engine setting: the name of the trial's {@link FailureKind}. */
+    public static final String FAILURE_KIND = "benchmark.failure.kind";
 
     public static final Map<String, String> TUNED_PRODUCER = Map.of("batch.size", "262144", "linger.ms", "100");
     public static final Map<String, String> TUNED_CONSUMER = Map.of("max.poll.records", "5000");
@@ -49,7 +53,11 @@ public final class EngineSettings {
             settings.setProperty(RECORD_CACHE, Long.toString(stateBudgetBytes(trial)));
             settings.setProperty("rocksdb.config.setter", SharedRocksDbMemory.class.getName());
         }
+        if (trial.failureKind() == FailureKind.RECORD) {
+            settings.setProperty("errors.skip.scope", "record");
+        }
         settings.putAll(trial.settings());
+        settings.remove(FAILURE_KIND);
         settings.remove(REPARTITION);
         settings.remove(KEYED_CALLS);
         return settings;
@@ -72,7 +80,7 @@ public final class EngineSettings {
             // A write stall or a long flush of the caches must not time out a transaction, which would wipe the stores.
             settings.setProperty("transaction.timeout.ms", "60000");
         }
-        if (trial.mode() == Trial.Mode.RECOVERY || pipeline == Pipeline.SCATTERED) {
+        if (trial.failsTasks() || pipeline == Pipeline.SCATTERED) {
             settings.setProperty("session.timeout.ms", "6000"); // the broker's minimum
             settings.setProperty("heartbeat.interval.ms", "500");
         }

@@ -1,5 +1,6 @@
 package io.streamwright.benchmarks.trial;
 
+import io.streamwright.benchmarks.data.FailureKind;
 import io.streamwright.benchmarks.data.Input;
 import io.streamwright.benchmarks.data.Nexmark;
 import io.streamwright.log.TopicReader;
@@ -54,6 +55,19 @@ public record Trial(
         return id + "-output";
     }
 
+    public String copyTopic() {
+        return id + "-copy";
+    }
+
+    public FailureKind failureKind() {
+        return FailureKind.valueOf(settings.getOrDefault(EngineSettings.FAILURE_KIND, FailureKind.NONE.name()));
+    }
+
+    /** Returns whether user code fails a task on purpose. */
+    public boolean failsTasks() {
+        return mode == Mode.RECOVERY || failureKind() == FailureKind.TASK;
+    }
+
     public Duration warmUp() {
         return Duration.ofSeconds(2L * seconds);
     }
@@ -91,6 +105,8 @@ public record Trial(
         BACKLOG,
         /** Warms up on a backlog, then measures with and without requests to the inspector. */
         INSPECTED,
+        /** Warms up on a backlog, then measures while user code fails, with logging off. See {@link FailureCost}. */
+        FAILING,
         /** Feeds the input at a fixed rate and measures when its results become visible. */
         LATENCY,
         /** Runs until the driver, which feeds and reads, asks for the {@link Footprint}. */

@@ -1,5 +1,6 @@
 package io.streamwright.benchmarks.trial;
 
+import io.streamwright.benchmarks.data.FailingStep;
 import io.streamwright.benchmarks.data.Json;
 import io.streamwright.benchmarks.data.Probe;
 import java.io.IOException;
@@ -16,7 +17,12 @@ public final class TrialMain {
     private TrialMain() {}
 
     public static void main(String[] args) throws Exception {
-        Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> fail(failure));
+        Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> {
+            // Kafka Streams rethrows the exception for which it has replaced a thread.
+            if (!(failure.getCause() instanceof FailingStep.TaskFailure)) {
+                fail(failure);
+            }
+        });
         Semaphore requests = new Semaphore(0);
         Thread watchdog = new Thread(() -> followDriver(requests), "watchdog");
         watchdog.start();
@@ -30,6 +36,7 @@ public final class TrialMain {
             Object result = switch (trial.mode()) {
                 case LATENCY -> Latency.measure(trial);
                 case INSPECTED -> PageCost.measure(trial);
+                case FAILING -> FailureCost.measure(trial);
                 case DRIVEN, BACKLOG -> Footprint.measure(trial, requests);
                 case SUSTAINED -> SustainedRun.measure(trial);
                 default -> Throughput.measure(trial);

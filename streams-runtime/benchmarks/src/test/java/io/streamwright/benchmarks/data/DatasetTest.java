@@ -21,20 +21,20 @@ final class DatasetTest {
     private static final int PARTITIONS = 4;
 
     @ParameterizedTest
-    @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = "CDC|LEDGER|ROWS|UNIQUE_KEYS|LARGE_.*|Q\\d+")
+    @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = "CDC|COPY_AND_COUNT|LEDGER|ROWS|UNIQUE_KEYS|LARGE_.*|Q\\d+")
     void exactlyOnce_isAccepted(Pipeline pipeline) {
         assertThat(dataset(pipeline).check(process(pipeline, 1)))
                 .isEqualTo(dataset(pipeline).steps());
     }
 
     @ParameterizedTest
-    @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = "CDC|LEDGER|ROWS|UNIQUE_KEYS|LARGE_.*|Q\\d+")
+    @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = "CDC|COPY_AND_COUNT|LEDGER|ROWS|UNIQUE_KEYS|LARGE_.*|Q\\d+")
     void lostRecord_isRefused(Pipeline pipeline) {
         assertThatThrownBy(() -> dataset(pipeline).check(process(pipeline, 0))).isInstanceOf(VerifyException.class);
     }
 
     @ParameterizedTest
-    @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = "CDC|LEDGER|ROWS|UNIQUE_KEYS|LARGE_.*|Q\\d+")
+    @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = "CDC|COPY_AND_COUNT|LEDGER|ROWS|UNIQUE_KEYS|LARGE_.*|Q\\d+")
     void repeatedRecord_isRefused(Pipeline pipeline) {
         assertThatThrownBy(() -> dataset(pipeline).check(process(pipeline, 2))).isInstanceOf(VerifyException.class);
     }
@@ -95,6 +95,7 @@ final class DatasetTest {
                     throw new IllegalArgumentException("NexmarkTest checks the queries");
                 case LEDGER -> throw new IllegalArgumentException("PaymentsTest has the model of the ledger");
                 case CDC -> throw new IllegalArgumentException("ShopTest checks the joins");
+                case COPY_AND_COUNT -> throw new IllegalArgumentException("CopiesAndCountsTest checks both outputs");
                 case ROWS -> throw new IllegalArgumentException("rows are no input");
                 case JSON -> {
                     Orders.Order order = Json.read(row.value, Orders.Order.class);
