@@ -1,5 +1,8 @@
 package io.streamwright.log.embedded.execution;
 
+import io.streamwright.log.embedded.protocol.EndMarker;
+import io.streamwright.log.embedded.protocol.MarkerOutcome;
+
 /**
  * A hook for injecting faults at each critical step of a transaction.
  *
@@ -11,6 +14,14 @@ public interface FaultPoints {
 
     /** Called when the loop reaches a fault point. */
     void reached(FaultPoint point);
+
+    /**
+     * Returns whether a response to an end marker is lost on its way to the coordinator, which then resends the marker at
+     * once. A hook must therefore lose only a few responses in a row.
+     */
+    default boolean losesResponse(EndMarker marker, MarkerOutcome response) {
+        return false;
+    }
 
     /**
      * A point at which a test may crash the process. The stages of a transaction are listed first, in order. The points

@@ -25,6 +25,7 @@ import io.streamwright.log.embedded.protocol.ProducerIdentity;
 import io.streamwright.log.embedded.protocol.WriteMarkers;
 import io.streamwright.log.embedded.read.PublishedTopics;
 import io.streamwright.log.embedded.storage.StateTable;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -88,8 +89,12 @@ public record ProtocolExecutor(
 
     private void deliver(WriteMarkers markers) {
         int remaining = markers.participants().size();
+        List<Participant> responded = new ArrayList<>(remaining);
         for (Participant participant : markers.participants()) {
-            applyMarker(participant, markers.marker());
+            MarkerOutcome response = applyMarker(participant, markers.marker());
+            if (!faults.losesResponse(markers.marker(), response)) {
+                responded.add(participant);
+            }
             faults.reached(FaultPoint.MARKER_DECIDED);
             writeStep();
             remaining--;
@@ -99,14 +104,20 @@ public record ProtocolExecutor(
         }
         faults.reached(FaultPoint.BEFORE_COMPLETE);
         if (steps == WriteSteps.ONE_BY_ONE) {
-            markers.participants().forEach(participant -> acknowledge(markers.marker(), List.of(participant)));
+            responded.forEach(participant -> acknowledge(markers.marker(), List.of(participant)));
         } else {
-            acknowledge(markers.marker(), markers.participants());
+            acknowledge(markers.marker(), responded);
         }
-        faults.reached(FaultPoint.AFTER_COMPLETE);
+        if (responded.size() == markers.participants().size()) {
+            faults.reached(FaultPoint.AFTER_COMPLETE);
+        } else {
+            state.coordinator().undeliveredMarkers().stream()
+                    .filter(pending -> pending.marker().equals(markers.marker()))
+                    .forEach(this::deliver);
+        }
     }
 
-    private void applyMarker(Participant participant, EndMarker marker) {
+    private MarkerOutcome applyMarker(Participant participant, EndMarker marker) {
         MarkerOutcome outcome = participant.match(new Participant.Cases<MarkerOutcome>() {
             @Override
             public MarkerOutcome partition(PartitionId id) {
@@ -124,6 +135,7 @@ public record ProtocolExecutor(
             throw new IllegalStateException(
                     participant + " refused " + marker + " of the current coordinator: " + outcome);
         }
+        return outcome;
     }
 
     private void acknowledge(EndMarker marker, List<Participant> participants) {
