@@ -6,7 +6,10 @@ import com.sun.source.tree.ImportTree;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The examples and the harness use only the public API. Their imports are checked, because they are compiled after this module. */
+/**
+ * The examples and the harness use only the public API, except to inject faults into the embedded coordinator. Their
+ * imports are checked, because they are compiled after this module.
+ */
 final class ExamplesTest {
     @Test
     void examples_useOnlyThePublicApi() {

@@ -72,7 +72,8 @@ final class PackageMap {
             jdbc          : PUBLIC
             opentelemetry : PUBLIC topology
             s3            : . store
-            examples      : PUBLIC json jdbc log runtime reset testing cli replay
+            examples      : PUBLIC json jdbc log runtime reset testing cli replay examples.handlers.coordinator
+            examples.handlers.coordinator : loop log log.embedded
             harness       : PUBLIC jdbc log runtime replay shadow cli examples task.replay
             """;
 

@@ -1,72 +1,104 @@
 package io.streamwright.examples.handlers;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.streamwright.errors.StreamsException;
+import io.streamwright.log.KeyPartitioner;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.TopicReader;
 import io.streamwright.log.TopicWriter;
-import java.util.HashMap;
-import java.util.Map;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.LongDeserializer;
 import org.apache.kafka.common.serialization.LongSerializer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/** Produces sensor readings and verifies the resulting counts. Confined to the job's thread. */
+/** The application's input and committed output, with one sensor in each partition. Confined to the job's thread. */
 final class Readings implements AutoCloseable {
-    /** Enough that every partition has some. */
-    private static final int SENSORS = 60;
-
     private final LogClient log;
     private final TopicWriter<String, Long> writer;
-    private long rounds;
+    private final TopicReader<String, Long> output;
+    private final long[] written = new long[CountTopology.TASKS];
+    private final long[] lastCounts = new long[CountTopology.TASKS];
+    private long emitted;
+    private long inOrder;
 
     Readings(LogClient log) {
         this.log = log;
         this.writer =
                 TopicWriter.open(log, CountTopology.READINGS, new StringSerializer(), new LongSerializer(), "sensors");
+        this.output = TopicReader.open(log, CountTopology.COUNTS, new StringDeserializer(), new LongDeserializer());
     }
 
-    /** Writes and commits one reading per sensor. */
-    void write() {
-        rounds++;
-        for (int sensor = 0; sensor < SENSORS; sensor++) {
-            writer.write("sensor-" + sensor, rounds);
-        }
+    static String sensor(int partition) {
+        return IntStream.iterate(0, number -> number + 1)
+                .mapToObj(number -> "sensor-" + number)
+                .filter(key -> KeyPartitioner.partition(key.getBytes(UTF_8), CountTopology.TASKS) == partition)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** Writes and commits one reading. */
+    void write(int partition) {
+        writer.write(sensor(partition), ++written[partition]);
         writer.commit();
     }
 
-    long written() {
-        return rounds * SENSORS;
+    /** Waits until a partition's committed output accounts for all its readings, and returns its last count. */
+    long awaitCount(int partition, Duration timeout) {
+        long startNanos = System.nanoTime();
+        while (lastCounts[partition] < written[partition]) {
+            Duration left = timeout.minusNanos(System.nanoTime() - startNanos);
+            if (left.isNegative()) {
+                throw new StreamsException("task " + CountTopology.task(partition) + " has not committed in "
+                        + timeout.toSeconds() + " s");
+            }
+            output.poll(left).forEach(this::tally);
+        }
+        return lastCounts[partition];
     }
 
-    /** Returns the number of output records whose count is exactly one more than the sensor's previous count. */
-    long countedOnce() {
-        Map<String, Long> last = new HashMap<>();
-        long once = 0;
-        try (TopicReader<String, Long> reader =
-                TopicReader.open(log, CountTopology.COUNTS, new StringDeserializer(), new LongDeserializer())) {
-            for (ConsumerRecord<String, Long> record : reader.readAll()) {
-                Long before = last.put(record.key(), record.value());
-                once += record.value() == (before == null ? 1 : before + 1) ? 1 : 0;
-            }
-        }
-        return once;
+    private void tally(ConsumerRecord<String, Long> count) {
+        emitted++;
+        inOrder += count.value() == lastCounts[count.partition()] + 1 ? 1 : 0;
+        lastCounts[count.partition()] = count.value();
     }
 
-    /** Returns the number of output records. */
-    long counts() {
-        long counts = 0;
-        try (TopicReader<String, Long> reader =
-                TopicReader.open(log, CountTopology.COUNTS, new StringDeserializer(), new LongDeserializer())) {
-            for (ConsumerRecord<String, Long> ignored : reader.readAll()) {
-                counts++;
-            }
-        }
-        return counts;
+    long committedOffset(int partition) {
+        var input = new TopicPartition(CountTopology.READINGS, partition);
+        return Objects.requireNonNull(log.topics()
+                        .committedOffsets(CountTopology.APPLICATION_ID, List.of(input))
+                        .get(input))
+                .offset();
+    }
+
+    /** Reads the rest of the output. */
+    Audit audit() {
+        output.readAll().forEach(this::tally);
+        return new Audit(Arrays.stream(written).sum(), emitted, inOrder);
     }
 
     @Override
     public void close() {
-        writer.close();
+        try (writer) {
+            output.close();
+        }
+    }
+
+    /**
+     * Compares the output with the input.
+     *
+     * @param inOrder the number of counts that are exactly one more than their sensor's previous count
+     */
+    record Audit(long written, long emitted, long inOrder) {
+        boolean isExact() {
+            return emitted == written && inOrder == written;
+        }
     }
 }

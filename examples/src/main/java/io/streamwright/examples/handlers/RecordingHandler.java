@@ -1,46 +1,35 @@
 package io.streamwright.examples.handlers;
 
 import io.streamwright.errors.CategoryTransactionErrorHandler;
+import io.streamwright.errors.CategoryTransactionErrorHandler.Rule;
+import io.streamwright.errors.ErrorCategory;
 import io.streamwright.errors.TransactionErrorContext;
 import io.streamwright.errors.TransactionErrorHandler;
 import io.streamwright.errors.TransactionErrorResponse;
-import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 
-/**
- * An error handler that delegates to the default handler and records its responses. A real application could raise an
- * alert or choose a different response here.
- *
- * <p>Thread-safe, since all workers call it.
- */
+/** An error handler with a rule for each category, which reports its responses on the stream threads. */
 final class RecordingHandler implements TransactionErrorHandler {
-    private final TransactionErrorHandler delegate = new CategoryTransactionErrorHandler();
-    private final List<Handled> handled = new CopyOnWriteArrayList<>();
+    private final TransactionErrorHandler rules = CategoryTransactionErrorHandler.builder()
+            .on(ErrorCategory.PRODUCER_RETRIABLE, Rule.answer(TransactionErrorResponse.retry()))
+            .on(ErrorCategory.PRODUCER_REFRESH_RETRIABLE, Rule.answer(TransactionErrorResponse.retry()))
+            .on(ErrorCategory.ABORTABLE, Rule.answer(TransactionErrorResponse.abortAndRewind()))
+            .on(ErrorCategory.APPLICATION_RECOVERABLE, Rule.answer(TransactionErrorResponse.reinitialize()))
+            .on(ErrorCategory.INVALID_CONFIGURATION, Rule.answer(TransactionErrorResponse.shutdownClient()))
+            .build();
+    private final Consumer<Handled> observer;
+
+    RecordingHandler(Consumer<Handled> observer) {
+        this.observer = observer;
+    }
 
     @Override
     public TransactionErrorResponse handle(TransactionErrorContext context) {
-        TransactionErrorResponse response = delegate.handle(context);
-        handled.add(new Handled(context, response));
+        TransactionErrorResponse response = rules.handle(context);
+        observer.accept(new Handled(context, response));
         return response;
     }
 
-    /** Returns the recorded responses in order, starting at {@code index}. */
-    List<Handled> handledFrom(int index) {
-        List<Handled> given = List.copyOf(handled);
-        return given.subList(index, given.size());
-    }
-
-    int handledCount() {
-        return handled.size();
-    }
-
     /** An error and the handler's response to it. */
-    record Handled(TransactionErrorContext context, TransactionErrorResponse response) {
-        @Override
-        public String toString() {
-            return "task " + context.taskId() + " failed with "
-                    + context.cause().getClass().getSimpleName() + ": " + context.category() + ", attempt "
-                    + context.attempt() + " -> " + response.action();
-        }
-    }
+    record Handled(TransactionErrorContext context, TransactionErrorResponse response) {}
 }

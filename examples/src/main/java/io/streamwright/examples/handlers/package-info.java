@@ -1,6 +1,6 @@
 /**
- * Demonstrates each error category by injecting log failures into one task at a time while the others keep running. The
- * main thread produces the input and observes the application.
+ * Demonstrates each error category by failing the commits of one task while another keeps running. The main thread
+ * produces the input and observes the application.
  */
 @NullMarked
 package io.streamwright.examples.handlers;

@@ -111,11 +111,11 @@ final class InspectorPageTest {
 
             eventually(() -> assertThat(String.join("\n", browser.texts("#errors tbody tr")))
                     .contains(
-                            "0_1\tPRODUCER_RETRIABLE\tRETRY\t3\trecovered",
-                            "0_2\tPRODUCER_REFRESH_RETRIABLE\tRETRY\t2\trecovered",
-                            "0_3\tABORTABLE\tABORT_AND_REWIND\t1\trecovered",
-                            "0_4\tAPPLICATION_RECOVERABLE\tREINITIALIZE\t1\trecovered",
-                            "0_5\tINVALID_CONFIGURATION\tSHUTDOWN_CLIENT\t1"));
+                            "0_1\tPRODUCER_RETRIABLE\tRETRY\t1\trecovered",
+                            "0_1\tPRODUCER_REFRESH_RETRIABLE\tRETRY\t1\trecovered",
+                            "0_1\tABORTABLE\tABORT_AND_REWIND\t1\trecovered",
+                            "0_1\tAPPLICATION_RECOVERABLE\tREINITIALIZE\t1\trecovered",
+                            "0_1\tINVALID_CONFIGURATION\tSHUTDOWN_CLIENT\t1"));
             assertThat(browser.texts("#health .pill")).containsExactly("ERROR", "not live", "not ready");
             assertThat(browser.find("#banner").getText())
                     .matches("The application has failed\\. \\w+: .*INVALID_CONF.*");
