@@ -171,5 +171,8 @@ public interface OperatorWork {
         /** Returns the application's tracer; null if it has none. */
         @Nullable
         Tracer tracer();
+
+        /** Clears an interrupt that the user's function has left, before the operator calls it for another record. */
+        void clearInterrupt();
     }
 }

@@ -1,14 +1,25 @@
 package io.streamwright.loop;
 
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/**
- * Sets aside an interrupt that a caller brings along, and restores it afterwards. It was meant for earlier work, and
- * would close file channels and end every wait at once. An interrupt during the call still has its effect.
- */
+/** Keeps an interrupt that was meant for earlier work from closing file channels and ending every wait at once. */
 public final class Interrupts {
+    private static final Logger LOG = LoggerFactory.getLogger(Interrupts.class);
+
     private Interrupts() {}
 
+    /** Clears an interrupt that user code has left on a thread of the engine, which does not control them by interrupts. */
+    public static void clearLeftOver(Object task) {
+        if (Thread.interrupted()) {
+            LOG.warn(
+                    "task {}: user code left the thread interrupted, which is cleared; close the application instead",
+                    task);
+        }
+    }
+
+    /** Sets aside an interrupt that the caller brings along, and restores it. One during the call still has its effect. */
     public static <T> T callDespite(Supplier<T> call) {
         boolean wasInterrupted = Thread.interrupted();
         try {

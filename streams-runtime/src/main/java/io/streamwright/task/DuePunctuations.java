@@ -88,7 +88,6 @@ final class DuePunctuations {
             faults.unprocessed(context.faultContext(node), null, e);
         }
         faults.check();
-        context.clearInterrupt();
         context.cursor().moveTo(null);
     }
 }

@@ -257,7 +257,6 @@ final class RecordPipeline implements TransactionParticipant {
             budget.size.taken();
             queued.runNext(this::processReplayed);
             faults.check();
-            context.clearInterrupt();
             if (budget.isCacheFull()) {
                 flushCaches();
             }
@@ -289,7 +288,6 @@ final class RecordPipeline implements TransactionParticipant {
                 budget.size.taken();
                 faults.check();
                 context.setbacks().stepFinished();
-                context.clearInterrupt();
             } else if (steps.runNext()) { // a call has reached its limit
                 flushCaches();
             } else {
@@ -408,7 +406,6 @@ final class RecordPipeline implements TransactionParticipant {
         }
         isInRecord = true;
         delivery.deliver(queue, raw, next);
-        context.clearInterrupt();
         if (!context.clocks().isPaused()) {
             punctuations.byStreamTime();
         }
@@ -454,7 +451,6 @@ final class RecordPipeline implements TransactionParticipant {
         budget.flushed(updates, context.clock().monotonicMs() - startMs);
         context.clearCachedUpdates();
         faults.check();
-        context.clearInterrupt();
     }
 
     @Override

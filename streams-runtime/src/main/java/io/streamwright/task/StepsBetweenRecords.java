@@ -49,7 +49,6 @@ final class StepsBetweenRecords implements TransactionalState {
         budget.size.taken();
         faults.check();
         context.setbacks().stepFinished();
-        context.clearInterrupt();
         return true;
     }
 

@@ -5,6 +5,7 @@ import io.streamwright.errors.ErrorClassifier;
 import io.streamwright.errors.TransactionErrorContext;
 import io.streamwright.errors.TransactionErrorResponse;
 import io.streamwright.errors.TransactionErrorResponse.Action;
+import io.streamwright.loop.Interrupts;
 import io.streamwright.processor.TaskId;
 import io.streamwright.store.committed.StoreInvariantException;
 import io.streamwright.transaction.FailedWork.SearchStep;
@@ -59,6 +60,7 @@ final class RecoveryPolicy {
      */
     Recovery decide(TransactionError error, Map<TopicPartition, Long> offsets, long nowMs) {
         Failure failure = new Failure(error, ErrorCategory.INVALID_CONFIGURATION, 1, Optional.empty(), false, nowMs);
+        Interrupts.clearLeftOver(task);
         Recovery decided;
         try {
             failure = count(error, classify(error.cause(), error.call()), nowMs);

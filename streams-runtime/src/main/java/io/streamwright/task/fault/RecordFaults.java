@@ -15,6 +15,7 @@ import io.streamwright.errors.StreamsException;
 import io.streamwright.errors.UnusableSerdeException;
 import io.streamwright.loop.Causes;
 import io.streamwright.loop.Clock;
+import io.streamwright.loop.Interrupts;
 import io.streamwright.metrics.DropSite;
 import io.streamwright.processor.api.Record;
 import io.streamwright.sink.RecordRejectedBySinkException;
@@ -526,11 +527,14 @@ public final class RecordFaults implements TransactionalState {
     private <R> R callHandler(FaultKind kind, FaultContext at, Exception error, Supplier<@Nullable R> call) {
 
         requireOffsets(error);
+        Interrupts.clearLeftOver(at.taskId());
         R response;
         try {
             response = call.get();
         } catch (Throwable failure) {
             throw handlerThrew(kind, handlers.describe(kind), at, error, failure);
+        } finally {
+            Interrupts.clearLeftOver(at.taskId());
         }
 
         if (response == null) {

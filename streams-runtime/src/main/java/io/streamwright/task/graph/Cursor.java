@@ -1,6 +1,8 @@
 package io.streamwright.task.graph;
 
 import io.streamwright.log.LogRecord;
+import io.streamwright.loop.Interrupts;
+import io.streamwright.processor.TaskId;
 import io.streamwright.processor.api.Record;
 import io.streamwright.processor.api.RecordMetadata;
 import io.streamwright.store.view.CurrentRecord;
@@ -32,6 +34,8 @@ public final class Cursor implements CurrentRecord {
 
     private static final int RECORDS_PER_FRAME = 256;
 
+    private final TaskId task;
+
     /**
      * Holds the current record and topology node. The holder is replaced often so that it stays in the young generation:
      * storing a reference into an old object costs a memory fence with G1.
@@ -42,6 +46,10 @@ public final class Cursor implements CurrentRecord {
     private long effects;
     private @Nullable LargestWrite largestWrite;
     private @Nullable TaskTrace trace;
+
+    Cursor(TaskId task) {
+        this.task = task;
+    }
 
     /** Returns the task's spans; null if it is not traced. */
     public @Nullable TaskTrace trace() {
@@ -82,7 +90,9 @@ public final class Cursor implements CurrentRecord {
         return frame.node;
     }
 
+    /** Passes control to a node, or back to the task. An interrupt ends here, or it would fail the calls that follow. */
     public void moveTo(@Nullable GraphNode node) {
+        Interrupts.clearLeftOver(task);
         frame.node = node;
         if (hasDecoratedNodes) {
             DecoratedProcessors.collectIn(node == null ? null : node.decorated());

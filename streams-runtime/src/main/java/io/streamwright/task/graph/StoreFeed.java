@@ -26,8 +26,6 @@ import java.util.function.BiPredicate;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Passes records through the source and the processor that maintain a store, outside of any transaction. It feeds global
@@ -41,7 +39,6 @@ import org.slf4j.LoggerFactory;
  * <p>Owner: the thread that owns the store.
  */
 public final class StoreFeed {
-    private static final Logger LOG = LoggerFactory.getLogger(StoreFeed.class);
     private static final long NO_DEADLINE = Long.MAX_VALUE;
 
     private final String store;
@@ -243,11 +240,7 @@ public final class StoreFeed {
     private @Nullable Exception deliver(TopicPartition partition, LogRecord raw, Mode mode) {
         Record<@Nullable Object, @Nullable Object> next = Objects.requireNonNull(decoded);
         context.cursor().enterRecord(partition, raw, next.timestamp());
-        Exception held = handlers.run(mode, () -> source.process(next));
-        if (Thread.interrupted()) {
-            LOG.warn("the processor of partition {} left the thread interrupted, which is cleared", partition);
-        }
-        return held;
+        return handlers.run(mode, () -> source.process(next));
     }
 
     private void skipInSource(FetchedRecords batch, LogRecord raw, Exception error) {

@@ -39,8 +39,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The runtime state shared by the nodes of one task.
@@ -48,12 +46,10 @@ import org.slf4j.LoggerFactory;
  * <p>Confined to the task's thread.
  */
 public final class TaskContext implements TransactionalState {
-    private static final Logger LOG = LoggerFactory.getLogger(TaskContext.class);
-
     private final TaskEnvironment environment;
     private final Clock clock;
     private final RollbackRegistry rollback = new RollbackRegistry();
-    private final Cursor cursor = new Cursor();
+    private final Cursor cursor;
     private final @Nullable ShadowTopics shadowTopics;
     private final BackgroundWork work = new BackgroundWork();
     private final TaskStores stores;
@@ -91,6 +87,7 @@ public final class TaskContext implements TransactionalState {
             long memoryMaxBytes) {
         this.environment = environment;
         this.clock = environment.clock();
+        this.cursor = new Cursor(environment.taskId());
         this.subTopology = subTopology;
         this.shadowTopics = environment.configs().get(StreamsConfig.SHADOW_OF_CONFIG) == null
                 ? null
@@ -328,15 +325,6 @@ public final class TaskContext implements TransactionalState {
     /** Returns a node's name with its call site in user code. */
     String label(String node) {
         return subTopology.label(node);
-    }
-
-    /** Clears an interrupt left by a processor. The engine does not use interrupts to control workers. */
-    public void clearInterrupt() {
-        if (Thread.interrupted()) {
-            LOG.warn(
-                    "task {}: a processor left the thread interrupted, which is cleared; close the application instead",
-                    environment.taskId());
-        }
     }
 
     /** Describes the current record and node for error messages. */

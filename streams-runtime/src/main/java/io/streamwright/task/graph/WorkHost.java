@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.streamwright.StreamsConfig;
 import io.streamwright.errors.ErrorCategory;
 import io.streamwright.log.LogRecord;
+import io.streamwright.loop.Interrupts;
 import io.streamwright.loop.Nonces;
 import io.streamwright.processor.PunctuationType;
 import io.streamwright.sink.MirrorSink;
@@ -97,6 +98,11 @@ final class WorkHost implements SinkDelivery.Services, StoredTimers.Times {
             aware.useDefaults(task.environment().keySerde(), task.environment().valueSerde());
         }
         return deserializer;
+    }
+
+    @Override
+    public void clearInterrupt() {
+        Interrupts.clearLeftOver(task.environment().taskId());
     }
 
     @Override

@@ -195,6 +195,7 @@ final class CallScheduler<K extends @Nullable Object, V extends @Nullable Object
             throw e;
         }
         calls.running.start(batch, nowNanos, starter);
+        host.clearInterrupt();
     }
 
     /** A failure of the store or an outage of a serde is thrown: it concerns the task, and must not use up the call's attempts. */

@@ -1,0 +1,83 @@
+package io.streamwright.task.fault;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.streamwright.StreamsBuilder;
+import io.streamwright.kstream.Async;
+import io.streamwright.kstream.Consumed;
+import io.streamwright.kstream.KStream;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.serialization.Serdes;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** A call that fails and sets the interrupt flag in its catch block costs only its own record. */
+final class LeftInterruptTest {
+    private final StreamsBuilder builder = new StreamsBuilder();
+
+    @ParameterizedTest
+    @EnumSource
+    void callFailsForOneOfSeveralHeldResults_othersPass(Holder holder) {
+        holder.behind(input(), builder)
+                .filter((key, value) -> !key.equals("end"))
+                .mapValues(LeftInterruptTest::call)
+                .to("out");
+
+        assertOneIsSkipped("ann=1", "bob=2", "cat=3", "end=0@5000");
+    }
+
+    @Test
+    void callFailsForOnePartOfARecord_othersPass() {
+        input().flatMapValues(value -> List.of("1", "2", "3"))
+                .mapValues(LeftInterruptTest::call)
+                .to("out");
+
+        assertOneIsSkipped("ann=all");
+    }
+
+    @Test
+    void callFailsInADeserializer_nextRecordsPass() {
+        var values = Serdes.serdeFrom(Serdes.String().serializer(), (topic, bytes) -> call(new String(bytes, UTF_8)));
+        input().to("middle");
+        builder.stream("middle", Consumed.with(Serdes.String(), values)).to("out");
+
+        assertOneIsSkipped("ann=1", "bob=2", "cat=3");
+    }
+
+    @Test
+    void asynchronousCallFailsAsItStarts_nextCallsPass() {
+        input().mapValuesAsync(
+                        (key, value, call) -> CompletableFuture.completedFuture(call(value)),
+                        Async.with(Serdes.String(), Serdes.String()).withMaxAttempts(1))
+                .to("out");
+
+        assertOneIsSkipped("ann=1", "bob=2", "cat=3");
+    }
+
+    private KStream<String, String> input() {
+        return builder.stream("in");
+    }
+
+    /** Fails for 1, and like any blocking call on an interrupted thread. */
+    private static String call(String value) {
+        if (Thread.interrupted() || value.equals("1")) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("the call has failed");
+        }
+        return value;
+    }
+
+    private void assertOneIsSkipped(String... input) {
+        try (var app = new SkippingApp(builder, "step")) {
+            app.driver.commitByHand();
+            app.pipe(input);
+            app.driver.commit();
+
+            assertThat(app.deadLetters()).hasSize(1);
+            assertThat(app.records("out")).extracting(record -> record.value()).containsExactlyInAnyOrder("2", "3");
+        }
+    }
+}
