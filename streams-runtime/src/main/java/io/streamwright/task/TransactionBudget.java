@@ -65,7 +65,7 @@ final class TransactionBudget {
 
     /** Returns whether the transaction must commit before it takes another record. Checked between batches of records. */
     boolean isFull() {
-        return isFullAfterRecord() || context.uncommittedBytes() > maxBytes;
+        return isFullAfterRecord() || faults.isFull() || context.uncommittedBytes() > maxBytes;
     }
 
     /** Returns the part of {@link #isFull} that is cheap enough to check after every record. */

@@ -35,6 +35,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -85,6 +86,7 @@ public final class RecordFaults implements TransactionalState {
 
     private final DeadLetterOutput deadLetterOutput;
     private final Map<DropSite, Long> dropsBySite = new HashMap<>();
+    private final SkipDecisions decisions = new SkipDecisions();
     private FaultCounts counts = FaultCounts.NONE;
     private int failuresInARow;
     private @Nullable RecordFault fatal;
@@ -210,8 +212,12 @@ public final class RecordFaults implements TransactionalState {
         classify(at, error);
         checkSerde(FaultKind.DESERIALIZATION, at, error);
         DeserializationExceptionHandler handler = handlers.deserialization();
-        DeserializationExceptionHandler.Response response =
-                callHandler(FaultKind.DESERIALIZATION, at, error, () -> handler.handleError(at, record, error));
+        DeserializationExceptionHandler.Response response = ask(
+                FaultKind.DESERIALIZATION,
+                at,
+                error,
+                DeserializationExceptionHandler.Response::resume,
+                () -> handler.handleError(at, record, error));
         switch (response.result()) {
             case RESUME ->
                 write(decided(FaultKind.DESERIALIZATION, at, error, null, response.deadLetterQueueRecords()), false);
@@ -311,8 +317,12 @@ public final class RecordFaults implements TransactionalState {
 
     private void askProcessingHandler(FaultContext at, @Nullable Record<?, ?> record, Exception error, String reason) {
         ProcessingExceptionHandler handler = handlers.processing();
-        ProcessingExceptionHandler.Response response =
-                callHandler(FaultKind.PROCESSING, at, error, () -> handler.handleError(at, record, error));
+        ProcessingExceptionHandler.Response response = ask(
+                FaultKind.PROCESSING,
+                at,
+                error,
+                ProcessingExceptionHandler.Response::resume,
+                () -> handler.handleError(at, record, error));
         switch (response.result()) {
             case RESUME ->
                 skip(decided(
@@ -381,10 +391,11 @@ public final class RecordFaults implements TransactionalState {
         ProductionExceptionHandler handler = handlers.production();
         ProductionExceptionHandler.Response response = error instanceof ClassCastException
                 ? ProductionExceptionHandler.Response.fail()
-                : callHandler(
+                : ask(
                         FaultKind.PRODUCTION,
                         at,
                         error,
+                        ProductionExceptionHandler.Response::resume,
                         () -> handler.handleSerializationError(at, record, error, origin));
         switch (response.result()) {
             case RESUME ->
@@ -480,8 +491,12 @@ public final class RecordFaults implements TransactionalState {
         Exception shown = refusal instanceof UnknownTopicOrPartitionException && Dialect.CURRENT.wrapsLikeKafkaStreams()
                 ? new TimeoutException(refusal.getMessage(), refusal)
                 : refusal;
-        ProductionExceptionHandler.Response response =
-                callHandler(FaultKind.PRODUCTION, at, refusal, () -> handler.handleError(at, record, shown));
+        ProductionExceptionHandler.Response response = ask(
+                FaultKind.PRODUCTION,
+                at,
+                refusal,
+                ProductionExceptionHandler.Response::resume,
+                () -> handler.handleError(at, record, shown));
         String reason = what + ": " + refusal;
         return switch (response.result()) {
             case RESUME -> {
@@ -524,10 +539,20 @@ public final class RecordFaults implements TransactionalState {
                 : refusal;
     }
 
-    private <R> R callHandler(FaultKind kind, FaultContext at, Exception error, Supplier<@Nullable R> call) {
-
+    /** Calls a handler, unless it has skipped this failure before a rewind. {@code resume} then repeats that response. */
+    private <R> R ask(
+            FaultKind kind,
+            FaultContext at,
+            Exception error,
+            Function<List<ProducerRecord<byte[], byte[]>>, R> resume,
+            Supplier<@Nullable R> call) {
         requireOffsets(error);
         Interrupts.clearLeftOver(at.taskId());
+        Optional<R> repeated = decisions.take(kind, at, error).map(resume);
+        return repeated.isPresent() ? repeated.get() : callHandler(kind, at, error, call);
+    }
+
+    private <R> R callHandler(FaultKind kind, FaultContext at, Exception error, Supplier<@Nullable R> call) {
         R response;
         try {
             response = call.get();
@@ -609,7 +634,11 @@ public final class RecordFaults implements TransactionalState {
             @Nullable Object key,
             List<ProducerRecord<byte[], byte[]>> deadLetters) {
         announce(kind, at, error, 1, deadLetters.isEmpty() ? Fate.SKIPPED : Fate.DEAD_LETTERED);
-        return new Skip(kind, at, error, key, deadLetters);
+        var skip = new Skip(kind, at, error, key, deadLetters);
+        if (writesDeadLetters()) { // otherwise no commit would ever free it
+            decisions.add(skip);
+        }
+        return skip;
     }
 
     /**
@@ -642,6 +671,7 @@ public final class RecordFaults implements TransactionalState {
         requireOffsets(error);
         KafkaException refusal = deadLetterOutput.send(deadLetter, at.timestamp());
         if (refusal != null) {
+            decisions.forget();
             RecordFault fault = fail(
                     kind,
                     at,
@@ -745,6 +775,16 @@ public final class RecordFaults implements TransactionalState {
         return failuresInARow > 0;
     }
 
+    /** Returns whether the transaction has skipped so many records that it should commit. */
+    public boolean isFull() {
+        return decisions.isFull();
+    }
+
+    @Override
+    public void sealed() {
+        decisions.sealed();
+    }
+
     /**
      * Resets the count of consecutive record failures after a successful commit. If the next transaction already failed
      * while that commit was in flight, the count restarts at 1.
@@ -753,6 +793,7 @@ public final class RecordFaults implements TransactionalState {
     public void committed() {
 
         failuresInARow = fatal == null ? 0 : 1;
+        decisions.committed();
     }
 
     /** Clears the failure after a rollback. */
@@ -760,6 +801,7 @@ public final class RecordFaults implements TransactionalState {
     public void rewound() {
         unwinding = null;
         skips.clear();
+        decisions.rewound();
         fatal = null;
     }
 }
