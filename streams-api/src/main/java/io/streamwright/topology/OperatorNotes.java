@@ -68,8 +68,11 @@ public interface OperatorNotes extends ProcessingContext, OriginContext, CacheAc
     /** Notes that the current record may change an object on the heap, which only a rewind would undo. */
     void noteEffect();
 
-    /** Returns a number that grows with each change that only a rewind would undo, such as a write to a store. */
+    /** Returns a number that grows with each effect of a record, such as a write to a store. */
     long effects();
+
+    /** Returns the task's log, to which an {@link Undoable} operator adds its changes on the heap. */
+    UndoLog undoLog();
 
     /**
      * Runs {@code work} with a buffered record as the current record, so that a drop is attributed to it.

@@ -12,13 +12,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An operator that keeps the keys of its records. A task runs it as a {@link Processor}, which saves converting each record twice.
+ * A stateless operator that keeps the keys of its records. A task runs it as a {@link Processor}, which saves converting each record twice.
  * To a {@code ProcessorWrapper} it is a {@link FixedKeyProcessor}, as in Kafka Streams.
  *
  * <p>Confined to the task's thread.
  */
 public abstract class ValueStep<K extends @Nullable Object, V extends @Nullable Object, VOut extends @Nullable Object>
-        implements Processor<K, V, K, VOut>, FixedKeyProcessor<K, V, VOut> {
+        implements Processor<K, V, K, VOut>, FixedKeyProcessor<K, V, VOut>, Undoable {
     /** Forwards a record. Pass a copy of the input, since the children may change its headers. */
     protected Consumer<Record<K, VOut>> children = record -> {
         throw new IllegalStateException("the processor is not initialized");

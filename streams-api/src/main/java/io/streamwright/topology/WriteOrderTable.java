@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A hash table for the serialized keys that one transaction writes, which lists its entries in the order of their last writes.
- * Entries are never removed.
+ * Only an {@link UndoLog} removes entries.
  *
  * <p>The hash index and the order are kept in arrays of numbers. A linked hash map would cost a cache miss for each
  * neighbour that a write relinks, and one more for each colliding entry, even when the key is absent.
@@ -37,6 +37,9 @@ public final class WriteOrderTable<E extends WriteOrderTable.Entry> {
 
     private int historyLength;
     private int size;
+
+    /** The last recording of an {@link UndoLog} that has written to the table. */
+    private long lastRecording;
 
     /** Keeps the compiler from removing the reads of a {@link Prefetch}. */
     @SuppressWarnings("UnusedVariable")
@@ -157,6 +160,47 @@ public final class WriteOrderTable<E extends WriteOrderTable.Entry> {
         }
         lastWrites[entry.id()] = historyLength;
         history[historyLength++] = entry.id();
+    }
+
+    /**
+     * Lets a recording log undo the call of {@link #add} or {@link #written} that follows, including its change of the order.
+     *
+     * @param present the entry that will be written; null if one with this hash will be added
+     */
+    public void prepareUndo(@Nullable E present, int hash, UndoLog undo) {
+        // The steps refer to positions in the history, so it may be compacted only before a recording's first write.
+        if (lastRecording != undo.recording() && historyLength > 2 * size + MIN_ENTRIES) {
+            dropSupersededWrites();
+        }
+        lastRecording = undo.recording();
+        if (historyLength == history.length) {
+            history = Arrays.copyOf(history, 2 * history.length);
+        }
+        int earlierWrite = present == null ? -1 : lastWrites[present.id()];
+        undo.add(() -> {
+            historyLength--;
+            if (present == null) {
+                removeLast(hash);
+            } else {
+                lastWrites[present.id()] = earlierWrite;
+            }
+        });
+    }
+
+    private void removeLast(int hash) {
+        size--;
+        int mask = slots.length - 1;
+        int slot = hash & mask;
+        while (idIn(slots[slot]) != size) {
+            slot = (slot + 1) & mask;
+        }
+        slots[slot] = 0;
+        // A search stops at the gap, so the entries behind it are placed again.
+        for (slot = (slot + 1) & mask; slots[slot] != 0; slot = (slot + 1) & mask) {
+            long moved = slots[slot];
+            slots[slot] = 0;
+            occupy(moved);
+        }
     }
 
     /** Leaves at least half of the history free, so that the cost per write is constant. */

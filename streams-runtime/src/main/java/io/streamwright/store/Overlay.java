@@ -8,6 +8,7 @@ import io.streamwright.store.committed.KeyRange;
 import io.streamwright.store.committed.StoreUpdate;
 import io.streamwright.store.memory.KeyOrder;
 import io.streamwright.topology.Prefetch;
+import io.streamwright.topology.UndoLog;
 import io.streamwright.topology.WriteOrderTable;
 import java.util.ArrayList;
 import java.util.List;
@@ -92,15 +93,56 @@ public final class Overlay implements StoreUpdate.Changes {
             bytes += key.get().length + BYTES_PER_WRITE;
         } else {
             writes.written(write);
-            if (write.isHidden) {
-                write.isHidden = false;
-                order().insert(write.key(), write.id());
-            }
+            setHidden(write, false);
         }
+        set(write, value, timestamp, headersOfDeletion);
+    }
+
+    private void set(Write write, byte @Nullable [] value, long timestamp, Header[] headersOfDeletion) {
         bytes += length(value) - length(write.value);
         write.value = value;
         write.timestamp = timestamp;
         write.headersOfDeletion = headersOfDeletion;
+    }
+
+    /** Lets a recording log undo the {@link #put} of a key that follows, and its {@link #hideDeletion}. */
+    void prepareUndo(Bytes key, UndoLog undo) {
+        int hash = KeyBytes.hash(key.get());
+        Write present = writes.find(key.get(), hash);
+        writes.prepareUndo(present, hash, undo);
+        undo.add(present == null ? this::forgetLastAdded : undoOfOverwriting(present));
+    }
+
+    private void forgetLastAdded() {
+        Write added = writes.get(writes.size() - 1);
+        bytes -= added.key().length + BYTES_PER_WRITE + length(added.value);
+        if (order != null) {
+            setHidden(added, true);
+            orderedKeys.remove(added.id());
+        }
+    }
+
+    private Runnable undoOfOverwriting(Write write) {
+        byte[] value = write.value;
+        long timestamp = write.timestamp;
+        Header[] headers = write.headersOfDeletion;
+        boolean wasHidden = write.isHidden;
+        return () -> {
+            set(write, value, timestamp, headers);
+            setHidden(write, wasHidden);
+        };
+    }
+
+    private void setHidden(Write write, boolean isHidden) {
+        if (write.isHidden == isHidden) {
+            return;
+        }
+        write.isHidden = isHidden;
+        if (isHidden) {
+            order().remove(write.key());
+        } else {
+            order().insert(write.key(), write.id());
+        }
     }
 
     /** Returns whether range scans have begun, and visit a write of this key. */
@@ -114,8 +156,7 @@ public final class Overlay implements StoreUpdate.Changes {
      * moves to a new key with each record, as a session does, would leave a trail that every search has to pass.
      */
     void hideDeletion(Bytes key) {
-        requireNonNull(find(key)).isHidden = true;
-        order().remove(key.get());
+        setHidden(requireNonNull(find(key)), true);
     }
 
     private static int length(byte @Nullable [] value) {

@@ -105,6 +105,11 @@ final class TimedRows extends TransactionalStore {
     }
 
     @Override
+    boolean keepsDerivedData() {
+        return true;
+    }
+
+    @Override
     public void put(Bytes key, byte @Nullable [] value, Header[] headersOfDeletion) {
         byte[] before = get(key);
         super.put(key, value, headersOfDeletion);

@@ -15,6 +15,7 @@ import io.streamwright.store.committed.StoreUpdate;
 import io.streamwright.store.view.CurrentRecord;
 import io.streamwright.store.view.StoreBytes;
 import io.streamwright.store.view.TaskView;
+import io.streamwright.topology.UndoLog;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -40,6 +41,7 @@ public class TransactionalStore implements StoreBytes {
     private final CommittedStore committed;
 
     private final CurrentRecord current;
+    private final UndoLog undo;
     private final Supplier<Map<TopicPartition, Long>> consumed;
     private final OpenIterators iterators;
 
@@ -86,6 +88,7 @@ public class TransactionalStore implements StoreBytes {
         this.committed = committed;
 
         this.current = current;
+        this.undo = current.undoLog();
     }
 
     @Override
@@ -177,6 +180,9 @@ public class TransactionalStore implements StoreBytes {
                             + "changelog: the write would be lost on restore");
         }
         boolean undoesInsert = value == null && open.scansVisit(key) && valueBeforeOpen(key) == null;
+        if (undo.isRecording()) {
+            prepareUndo(key);
+        }
         open.put(key, value, current.timestamp(), headersOfDeletion);
         current.noteWrite(key.get().length + (value == null ? 0 : value.length));
         if (view != null) {
@@ -188,6 +194,20 @@ public class TransactionalStore implements StoreBytes {
         if (undoesInsert) {
             open.hideDeletion(key);
         }
+    }
+
+    private void prepareUndo(Bytes key) {
+        if (keepsDerivedData()) {
+            undo.giveUp();
+        } else {
+            open.prepareUndo(key, undo);
+            undo.add(() -> oftenKey = null);
+        }
+    }
+
+    /** Returns whether a write also changes data outside the overlay, which only a rollback restores. */
+    boolean keepsDerivedData() {
+        return follower != null;
     }
 
     @Override
@@ -517,6 +537,11 @@ public class TransactionalStore implements StoreBytes {
             StoreUpdate.Changes kept = receiver -> changes.forEach(receiver::accept);
             return List.of(
                     new StoreUpdate(update.store(), update.position(), update.dropped(), kept, update.checkpoint()));
+        }
+
+        @Override
+        boolean keepsDerivedData() {
+            return true;
         }
 
         @Override

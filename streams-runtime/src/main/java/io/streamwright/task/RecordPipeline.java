@@ -416,16 +416,19 @@ final class RecordPipeline implements TransactionParticipant {
 
     private void deliver(InputQueue queue, LogRecord raw, Record<@Nullable Object, @Nullable Object> record) {
         EarlierEffects earlier = steps == null ? EarlierEffects.NONE : steps.effectsOf(queue, raw.offset());
-        if (!units.run(
+        units.run(
                 () -> Verdicts.idOf(queue.partition(), raw.offset()),
                 earlier,
                 faults.skipsWholeRecords(),
-                () -> queue.source().process(record))) {
-            if (!context.isReplaying()) {
-                time.resetToMark(queue);
-            }
-            context.cursor().moveTo(null);
+                () -> queue.source().process(record),
+                () -> resetTime(queue));
+    }
+
+    private void resetTime(InputQueue queue) {
+        if (!context.isReplaying()) {
+            time.resetToMark(queue);
         }
+        context.cursor().moveTo(null);
     }
 
     // ---- commit

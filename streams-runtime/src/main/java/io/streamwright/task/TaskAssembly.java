@@ -58,6 +58,7 @@ public record TaskAssembly(
                 settings.stateMemoryMaxBytes());
         try {
             Optional<TaskTrace> trace = instance.tracing().map(context::trace);
+            resources.writer().undoWith(context.cursor().undoLog());
             Appending buffer = resources.writer()::append;
             Output output = outputTo(trace.map(spans -> spans.sendingTo(buffer)).orElse(buffer));
             RecordHandlers handlers = trace.map(spans -> settings.handlers().reportingTo(spans::failed))

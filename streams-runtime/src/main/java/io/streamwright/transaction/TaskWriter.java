@@ -1,6 +1,7 @@
 package io.streamwright.transaction;
 
 import io.streamwright.log.CommitResult;
+import io.streamwright.topology.UndoLog;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -30,6 +31,9 @@ public interface TaskWriter {
 
     /** Sets whether {@link #append} may be called, which requires an open transaction. */
     void takeRecords(boolean takes);
+
+    /** Lets a log undo the records that are appended while it is recording. */
+    void undoWith(UndoLog undo);
 
     /** Offers further records to a picker, which delivers its choice when a transaction is sealed. */
     void offerRowsTo(RowPicker picker);

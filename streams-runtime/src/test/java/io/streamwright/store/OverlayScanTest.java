@@ -7,7 +7,6 @@ import com.google.common.reflect.Reflection;
 import io.streamwright.loop.Owner;
 import io.streamwright.store.committed.CommittedStore;
 import io.streamwright.store.committed.KeyRange;
-import io.streamwright.store.view.CurrentRecord;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.utils.Bytes;
@@ -27,7 +26,7 @@ final class OverlayScanTest {
                 }
                 return method.getReturnType() == boolean.class ? false : null;
             }),
-            Reflection.newProxy(CurrentRecord.class, (proxy, method, arguments) -> 0L),
+            () -> 0,
             Map::of);
 
     @Test

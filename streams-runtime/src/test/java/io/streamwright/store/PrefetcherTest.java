@@ -6,7 +6,6 @@ import com.google.common.reflect.Reflection;
 import io.streamwright.loop.Owner;
 import io.streamwright.store.committed.CommittedStore;
 import io.streamwright.store.committed.KeyBytes;
-import io.streamwright.store.view.CurrentRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +27,7 @@ final class PrefetcherTest {
                 }
                 return method.getReturnType() == boolean.class ? true : null;
             }),
-            Reflection.newProxy(CurrentRecord.class, (proxy, method, arguments) -> 0L),
+            () -> 0,
             Map::of);
 
     @Test

@@ -63,6 +63,22 @@ final class HeldUpdate<K, V> extends WriteOrderTable.Entry implements Supplier<H
         origin = context.recordMetadata().orElse(null);
     }
 
+    /** Returns the step that undoes the next {@link #set}. */
+    Runnable undoOfSet() {
+        StoredRow<K, V> oldRow = after;
+        Window oldWindow = window;
+        long oldTimestamp = timestamp;
+        Headers oldHeaders = headers;
+        RecordMetadata oldOrigin = origin;
+        return () -> {
+            after = oldRow;
+            window = oldWindow;
+            timestamp = oldTimestamp;
+            headers = oldHeaders;
+            origin = oldOrigin;
+        };
+    }
+
     /** Replaces the row by another form of the same value. */
     void stored(StoredRow<K, V> row) {
         after = row;

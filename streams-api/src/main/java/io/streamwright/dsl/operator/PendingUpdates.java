@@ -5,6 +5,7 @@ import io.streamwright.processor.api.Record;
 import io.streamwright.topology.OperatorNotes;
 import io.streamwright.topology.RowChange;
 import io.streamwright.topology.StoredRow;
+import io.streamwright.topology.UndoLog;
 import io.streamwright.topology.WriteOrderTable;
 import java.util.Objects;
 import java.util.Set;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PendingUpdates<K, V> extends TableUpdates<K, V> {
     private final OperatorNotes context;
+    private final UndoLog undo;
     private final boolean sendsOldValues;
 
     /** During {@link #emitPending}, also holds the updates already forwarded. */
@@ -36,6 +38,7 @@ final class PendingUpdates<K, V> extends TableUpdates<K, V> {
 
     PendingUpdates(ProcessorContext<K, Change<V>> context, boolean sendsOldValues) {
         this.context = OperatorNotes.of(context);
+        this.undo = this.context.undoLog();
         this.sendsOldValues = sendsOldValues;
         this.context.prefetchWith(hashes -> byKey.prefetch(hashes));
     }
@@ -66,6 +69,9 @@ final class PendingUpdates<K, V> extends TableUpdates<K, V> {
         byte[] id = after.id();
         int hash = after.idHash();
         HeldUpdate<K, V> pending = byKey.find(id, hash);
+        if (undo.isRecording()) {
+            prepareUndo(pending, hash);
+        }
         if (pending == null) {
             pending = new HeldUpdate<>(id, Objects.requireNonNull(before));
             byKey.add(pending, hash);
@@ -79,6 +85,17 @@ final class PendingUpdates<K, V> extends TableUpdates<K, V> {
         }
         // A deletion has no row to take its time from.
         pending.set(after, cause, after.exists() ? timestamp : cause.timestamp(), context);
+    }
+
+    private void prepareUndo(@Nullable HeldUpdate<K, V> pending, int hash) {
+        byKey.prepareUndo(pending, hash, undo);
+        if (pending == null) {
+            undo.add(() -> unforwarded--);
+        } else if (pending.isForwarded()) {
+            undo.giveUp(); // it is written during its own emission
+        } else {
+            undo.add(pending.undoOfSet());
+        }
     }
 
     void noteEffect() {

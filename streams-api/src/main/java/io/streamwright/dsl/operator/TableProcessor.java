@@ -3,12 +3,13 @@ package io.streamwright.dsl.operator;
 import io.streamwright.processor.api.ContextualProcessor;
 import io.streamwright.processor.api.EmitOnCommit;
 import io.streamwright.processor.api.ProcessorContext;
+import io.streamwright.topology.Undoable;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** An operator whose result is a table, which it keeps in a store if its role has one. Confined to the task's thread. */
 public abstract class TableProcessor<KIn extends @Nullable Object, VIn extends @Nullable Object, K, V>
-        extends ContextualProcessor<KIn, VIn, K, Change<V>> implements EmitOnCommit {
+        extends ContextualProcessor<KIn, VIn, K, Change<V>> implements EmitOnCommit, Undoable {
     protected final TableRole role;
 
     /** Null if the table is not materialized. */
@@ -34,5 +35,10 @@ public abstract class TableProcessor<KIn extends @Nullable Object, VIn extends @
         if (table != null) {
             table.emitPending();
         }
+    }
+
+    @Override
+    public boolean isUndoable() {
+        return role.timeToLiveMs().isEmpty();
     }
 }

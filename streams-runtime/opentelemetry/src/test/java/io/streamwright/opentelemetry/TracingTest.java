@@ -440,6 +440,18 @@ class TracingTest {
     }
 
     @Test
+    void recordIsSkippedAfterItsOutput_sendSpanIsAborted() {
+        input.to("out");
+        input.foreach((key, value) -> Span.current().setAttribute("number", Long.parseLong(value)));
+        settings.put("errors.skip.scope", "record");
+        startWithDeadLetters();
+
+        pipe("key", "no number", FIRST);
+
+        assertThat(names()).containsExactlyInAnyOrder("aborted send out", "process in", "send dead");
+    }
+
+    @Test
     void recordThatFailsTheTask_itsDeadLetterKeepsTheContextOfTheInput() {
         input.foreach((key, value) -> Span.current().setAttribute("number", Long.parseLong(value)));
         settings.put("errors.dead.letter.queue.topic.name", "dead");

@@ -1,5 +1,6 @@
 package io.streamwright.store.view;
 
+import io.streamwright.topology.UndoLog;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 
@@ -18,8 +19,13 @@ public interface CurrentRecord {
     /** Notes that the record has changed something that only a rewind would undo. */
     default void noteEffect() {}
 
-    /** Notes that the record has written a key and value of this size, which is an effect. */
+    /** Notes that the record has written a key and value of this size, which is an effect that the {@link #undoLog} has. */
     default void noteWrite(int sizeBytes) {}
+
+    /** Returns the log that undoes the record's writes. By default it never records. */
+    default UndoLog undoLog() {
+        return new UndoLog();
+    }
 
     /** Returns the time beyond which a store must not advance when it expires state that lagging inputs may need. */
     default long expiryLimitMs() {

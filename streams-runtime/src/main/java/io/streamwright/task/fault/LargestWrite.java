@@ -5,8 +5,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The largest store write since the last commit. Changelogs are written at the commit, when no unit of work is running, so
- * this tells whose record was too large for one.
+ * The largest store write or output since the last commit. Both reach the log at the commit, when no unit of work is running,
+ * so this tells whose record was too large.
  *
  * <p>Confined to the task's thread.
  */

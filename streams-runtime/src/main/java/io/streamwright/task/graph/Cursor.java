@@ -10,6 +10,7 @@ import io.streamwright.task.fault.LargestWrite;
 import io.streamwright.topology.DecoratedProcessors;
 import io.streamwright.topology.Derivation;
 import io.streamwright.topology.HeldResult;
+import io.streamwright.topology.UndoLog;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -35,6 +36,7 @@ public final class Cursor implements CurrentRecord {
     private static final int RECORDS_PER_FRAME = 256;
 
     private final TaskId task;
+    private final UndoLog undo = new UndoLog();
 
     /**
      * Holds the current record and topology node. The holder is replaced often so that it stays in the young generation:
@@ -82,6 +84,17 @@ public final class Cursor implements CurrentRecord {
         frame = new Frame();
         frame.inputTimestamp = timestamp;
         frame.timestamp = timestamp;
+    }
+
+    /** Runs work that is not for the current record, and returns to that record. */
+    void withoutRecord(long timestamp, Runnable work) {
+        Frame ofRecord = frame;
+        enterWithoutRecord(timestamp);
+        try {
+            work.run();
+        } finally {
+            frame = ofRecord;
+        }
     }
 
     /** Returns the source, processor or sink that is running; null if none is. */
@@ -173,6 +186,17 @@ public final class Cursor implements CurrentRecord {
     @Override
     public void noteEffect() {
         effects++;
+        undo.giveUp();
+    }
+
+    /** Notes an effect for which the {@link #undoLog} has a step. */
+    void noteUndoableEffect() {
+        effects++;
+    }
+
+    @Override
+    public UndoLog undoLog() {
+        return undo;
     }
 
     @Override
@@ -188,7 +212,7 @@ public final class Cursor implements CurrentRecord {
     }
 
     /**
-     * Counts the changes that only a rewind undoes: store writes, output, emitted results, schedules, and the records
+     * Counts the changes that the skip of a whole record must undo: store writes, output, emitted results, schedules, and the records
      * given to processors that keep state on the heap.
      */
     public long effects() {

@@ -109,6 +109,11 @@ public abstract class GraphNode {
         return false;
     }
 
+    /** Returns whether the node runs an {@link io.streamwright.topology.Undoable} operator. */
+    boolean isUndoable() {
+        return false;
+    }
+
     /** Counts a record that has reached this node. */
     final void receive(Record<?, ?> record) {
         if (followsTime) {
@@ -138,6 +143,7 @@ public abstract class GraphNode {
             cursor.moveTo(children[index]);
             GraphNode child = children[index];
             if (child.router != null) {
+                cursor.undoLog().giveUp(); // a fill keeps track of the rows that pass
                 child.router.deliver(child.name, own, child::processTimed);
             } else if (child.busy == null) {
                 child.process(own);

@@ -34,6 +34,7 @@ import io.streamwright.topology.OriginContext;
 import io.streamwright.topology.RawInput;
 import io.streamwright.topology.SerializedOrigin;
 import io.streamwright.topology.TableOutlet;
+import io.streamwright.topology.UndoLog;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -76,6 +77,7 @@ public final class NodeContext extends TaskWideContext
 
     private long forwarded;
     private boolean hasCache;
+    private boolean followsTransactions;
     private Consumer<int[]> cachePrefetch = hashes -> {};
 
     private TableWrites.@Nullable Declared table;
@@ -326,7 +328,19 @@ public final class NodeContext extends TaskWideContext
     }
 
     @Override
+    public void commit() {
+        followsTransactions = true;
+        super.commit();
+    }
+
+    /** Returns whether a processor of this node has asked for a commit or its transaction's id, to which its fields may be tied. */
+    boolean followsTransactions() {
+        return followsTransactions;
+    }
+
+    @Override
     public TransactionId transactionId() {
+        followsTransactions = true;
         return task.transactionId();
     }
 
@@ -376,6 +390,11 @@ public final class NodeContext extends TaskWideContext
     @Override
     public long effects() {
         return task.cursor().effects();
+    }
+
+    @Override
+    public UndoLog undoLog() {
+        return task.cursor().undoLog();
     }
 
     @Override

@@ -14,6 +14,8 @@ import io.streamwright.task.fault.RecordFaults;
 import io.streamwright.task.fault.RecordSkippedException;
 import io.streamwright.topology.DelaysRecords;
 import io.streamwright.topology.ProcessorNode;
+import io.streamwright.topology.UndoLog;
+import io.streamwright.topology.Undoable;
 import io.streamwright.topology.ValueStep;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The graph node that runs one processor. A processor instance lives from {@link #init} to {@link #close}: its fields
- * are not transactional, so it is recreated whenever the task rolls back to its last commit.
+ * are not transactional, so it is recreated whenever work that has reached it is rolled back.
  *
  * <p>Confined to the task's thread.
  */
@@ -34,6 +36,7 @@ final class ProcessorStep extends GraphNode {
     private final NodeContext context;
     private final TaskContext task;
     private final RecordFaults faults;
+    private final UndoLog undo;
     private final boolean followsSource;
     private @Nullable Processor<@Nullable Object, @Nullable Object, Object, Object> running;
 
@@ -42,6 +45,8 @@ final class ProcessorStep extends GraphNode {
 
     /** Whether that is user code, which may have kept the record although it fails. */
     private boolean hasUnseenWrites;
+
+    private boolean isUndoable;
 
     /** The running processor, if it emits at commits. */
     private @Nullable EmitOnCommit holder;
@@ -58,6 +63,7 @@ final class ProcessorStep extends GraphNode {
         this.definition = definition;
         this.task = task;
         this.faults = faults;
+        this.undo = task.cursor().undoLog();
         this.followsSource =
                 definition.parents().stream().map(earlierNodes::get).anyMatch(SourceStep.class::isInstance);
         this.context = new NodeContext(task, this, faults, definition.stores(), earlierNodes);
@@ -127,6 +133,7 @@ final class ProcessorStep extends GraphNode {
         }
         holder = instance instanceof EmitOnCommit emitter ? emitter : null;
         boolean emitsOnCommit = holder != null || !decorated.isEmpty();
+        isUndoable = instance instanceof Undoable operator && operator.isUndoable();
         holdsRecords = emitsOnCommit || (time().isBuiltIn() && !stores().isEmpty());
         hasUnseenWrites =
                 (emitsOnCommit && !time().isBuiltIn()) || stores().stream().anyMatch(task.stores()::isCustom);
@@ -152,10 +159,13 @@ final class ProcessorStep extends GraphNode {
         if (hasUnseenWrites) {
             context.noteEffect();
         }
+        if (!isUndoable && undo.isRecording()) {
+            prepareUndo();
+        }
         try {
             current.process(record);
             if (holdsRecords) {
-                context.noteEffect();
+                task.cursor().noteUndoableEffect();
             }
         } catch (RecordSkippedException skipped) {
             throw skipped;
@@ -170,6 +180,20 @@ final class ProcessorStep extends GraphNode {
             task.cursor().moveTo(this);
             task.cursor().timestamp(record.timestamp());
         }
+    }
+
+    /** The undo log does not cover this processor's fields. A plain processor of the user can be recreated alone. */
+    private void prepareUndo() {
+        if (time().isBuiltIn() || time().hasScheduledWork() || context.followsTransactions()) {
+            undo.giveUp();
+        } else {
+            task.undo().reached(this);
+        }
+    }
+
+    @Override
+    boolean isUndoable() {
+        return isUndoable;
     }
 
     @Override

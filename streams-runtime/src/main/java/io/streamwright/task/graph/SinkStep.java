@@ -1,5 +1,6 @@
 package io.streamwright.task.graph;
 
+import com.google.common.primitives.Ints;
 import io.streamwright.Strictness;
 import io.streamwright.metrics.MetricGroup;
 import io.streamwright.processor.StreamPartitioner;
@@ -195,10 +196,11 @@ final class SinkStep extends GraphNode {
             var refused = new OutputRecord(to.name, partition, record.timestamp(), key, value, headers);
             isWritten = faults.refused(task.faultContext(name(), label), record.key(), refused, refusal);
         }
+        long bytes = isWritten ? RecordBytes.payload(key, value, headers) : 0;
         if (isWritten) {
-            to.count(RecordBytes.payload(key, value, headers));
+            to.count(bytes);
         }
-        task.cursor().noteEffect();
+        task.cursor().noteWrite(Ints.saturatedCast(bytes));
     }
 
     private byte @Nullable [] serialize(

@@ -71,6 +71,7 @@ public final class SkipRecorder implements InputSource, OffsetKeeper {
     @Override
     public void process(Record<@Nullable Object, @Nullable Object> record) {
         long effects = context.cursor().effects();
+        context.cursor().undoLog().giveUp(); // the skipped offsets depend on the effects
         try {
             source.process(record);
         } finally { // a record that is skipped whole ends with an exception

@@ -303,6 +303,7 @@ public final class TableWrites {
         @SuppressWarnings("unchecked") // as above
         void take(RowChange<?, ?> change, Set<String> excluded) {
             Cursor cursor = task.cursor();
+            cursor.undoLog().giveUp();
             long timestamp = timestampOf(change);
             outlet.changed(
                     new Record<Object, @Nullable Object>(change.key(), null, timestamp, cursor.headers()),

@@ -51,6 +51,7 @@ public final class TaskContext implements TransactionalState {
     private final RollbackRegistry rollback = new RollbackRegistry();
     private final Cursor cursor;
     private final @Nullable ShadowTopics shadowTopics;
+    private final UnitUndo undo = new UnitUndo(this);
     private final BackgroundWork work = new BackgroundWork();
     private final TaskStores stores;
     private final OperatorClocks clocks;
@@ -127,6 +128,10 @@ public final class TaskContext implements TransactionalState {
         return cursor;
     }
 
+    UnitUndo undo() {
+        return undo;
+    }
+
     /** Sets where processors get the task's sink, if they write to one. */
     public void connectSink(Supplier<TaskSink> source) {
         sink = source;
@@ -134,7 +139,8 @@ public final class TaskContext implements TransactionalState {
 
     /** Traces the task from now on. */
     public TaskTrace trace(Tracing tracing) {
-        TaskTrace trace = rollback.register(new TaskTrace(tracing, environment.taskId(), this::requestCommit));
+        TaskTrace trace =
+                rollback.register(new TaskTrace(tracing, environment.taskId(), this::requestCommit, cursor.undoLog()));
         cursor.trace(trace);
         return trace;
     }

@@ -9,6 +9,7 @@ import io.streamwright.topology.RawInput;
 import io.streamwright.topology.Tracer;
 import io.streamwright.topology.Tracer.Outcome;
 import io.streamwright.topology.Tracer.Span;
+import io.streamwright.topology.UndoLog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -42,13 +43,15 @@ public final class TaskTrace implements TransactionalState {
     private final AtomicInteger heldSpans;
     private final TaskId task;
     private final Runnable requestCommit;
+    private final UndoLog undo;
 
     private List<Span> open = new ArrayList<>();
     private List<Span> sealed = List.of();
     private @Nullable Span running;
     private BooleanSupplier omitsSends = () -> false;
 
-    TaskTrace(Tracing tracing, TaskId task, Runnable requestCommit) {
+    TaskTrace(Tracing tracing, TaskId task, Runnable requestCommit, UndoLog undo) {
+        this.undo = undo;
         this.tracer = tracing.tracer();
         this.heldSpans = tracing.heldSpans();
         this.task = task;
@@ -151,7 +154,16 @@ public final class TaskTrace implements TransactionalState {
                 throw refusal;
             }
             hold(span);
+            if (undo.isRecording() && span.isRecording()) {
+                undo.add(() -> abortSend(span));
+            }
         };
+    }
+
+    private void abortSend(Span span) {
+        open.remove(open.lastIndexOf(span));
+        heldSpans.decrementAndGet();
+        span.end(Outcome.ABORTED);
     }
 
     /** Notes an error in the running span, although an exception handler may let the task continue. */

@@ -17,9 +17,9 @@ import org.slf4j.LoggerFactory;
  * Runs a task's units of work: input records, results of calls, timers, and results that an operator has held back. The last
  * kind can run within another unit. A failure belongs to the innermost one.
  *
- * <p><b>Invariant with {@code errors.skip.scope=record}: no transaction commits an effect of a skipped unit.</b> If the unit
- * has had none, only its advance of time is undone. Otherwise the task rewinds, and leaves the unit out when it comes again.
- * So no operator needs an undo of its own. {@link Cursor#effects} says what counts as an effect. A result that
+ * <p><b>Invariant with {@code errors.skip.scope=record}: no transaction commits an effect of a skipped unit.</b> The task returns
+ * to the {@linkplain UnitUndo mark} before the unit if it can. Otherwise it rewinds, and leaves the unit out when it comes again.
+ * So an operator needs no undo of its own to be correct. {@link Cursor#effects} says what counts as an effect. A result that
  * {@linkplain Setbacks#canUndoResults never comes again} cannot be left out, so only its failing step is skipped. The same
  * holds for any unit while a rewind would lose the punctuations that earlier units have scheduled.
  *
@@ -38,29 +38,44 @@ public final class WorkUnits {
     }
 
     /**
-     * Runs a unit, and returns false if it was skipped whole.
+     * Runs a unit.
      *
      * @param wantsWhole whether a skip should end the unit, and not only the failing step
+     * @param resetTime undoes what the unit's input has done to the task's times, if it is skipped whole
      */
-    public boolean run(Supplier<Object> id, EarlierEffects earlier, boolean wantsWhole, Runnable work) {
+    public void run(
+            Supplier<Object> id, EarlierEffects earlier, boolean wantsWhole, Runnable work, Runnable resetTime) {
         boolean isWhole = wantsWhole && task.punctuations().wouldSurviveRewind();
         long effectsBefore = task.cursor().effects();
         if (isWhole) {
-            task.clocks().mark();
-            task.time().markClosings();
+            task.undo().mark();
         }
-        List<Skip> skips = attempt(id, isWhole, work);
-        if (skips.isEmpty()) {
-            return true;
+        try {
+            List<Skip> skips = attempt(id, isWhole, work);
+            if (skips.isEmpty()) {
+                return;
+            }
+            boolean hasEffects = task.cursor().effects() != effectsBefore;
+            if (isWhole) {
+                resetTime.run();
+                undo(id, skips, earlier, hasEffects);
+            } else if (wantsWhole) {
+                warnOfPunctuations();
+            }
+            skips.forEach(skip -> faults.write(skip, (hasEffects && !isWhole) || earlier != EarlierEffects.NONE));
+        } finally {
+            task.cursor().undoLog().giveUp();
         }
-        if (wantsWhole && !isWhole && !hasWarned) {
+    }
+
+    private void warnOfPunctuations() {
+        if (!hasWarned) {
             hasWarned = true;
             LOG.warn(
                     "task {} skips only the failing step, because a rewind would lose punctuations that were scheduled"
                             + " outside init. Schedule them in init, or use timers (logged once)",
                     task.environment().taskId());
         }
-        return settle(id, skips, earlier, isWhole, task.cursor().effects() != effectsBefore);
     }
 
     private List<Skip> attempt(Supplier<Object> id, boolean isWhole, Runnable work) {
@@ -85,20 +100,13 @@ public final class WorkUnits {
         return skips;
     }
 
-    private boolean settle(
-            Supplier<Object> id, List<Skip> skips, EarlierEffects earlier, boolean isWhole, boolean hasEffects) {
-        if (isWhole && (hasEffects || earlier == EarlierEffects.UNCOMMITTED)) {
+    private void undo(Supplier<Object> id, List<Skip> skips, EarlierEffects earlier, boolean hasEffects) {
+        if (earlier == EarlierEffects.UNCOMMITTED || !task.undo().resetToMark(hasEffects)) {
             task.setbacks()
                     .verdicts()
                     .add(new Verdict(id.get(), skips.get(0).error(), skips, earlier == EarlierEffects.LASTING));
             throw faults.rewindToSkip();
         }
-        if (isWhole) {
-            task.clocks().resetToMark();
-            task.time().resetClosingsToMark();
-        }
-        skips.forEach(skip -> faults.write(skip, hasEffects || earlier != EarlierEffects.NONE));
-        return !isWhole;
     }
 
     /** Runs a unit that an operator starts, or leaves it out if it has a verdict. Its input has been processed before. */
@@ -115,17 +123,22 @@ public final class WorkUnits {
         }
         int largestBefore = setbacks == null ? 0 : setbacks.largestWrite().sizeBytes();
         boolean isWhole = maySkipWhole && faults.skipsWholeRecords() && (setbacks == null || setbacks.canUndoResults());
-        run(id, EarlierEffects.LASTING, isWhole, () -> {
-            try {
-                work.run();
-            } catch (Exception e) { // also checked ones, which other languages throw undeclared
-                faults.unprocessed(task.faultContext(node), record, e);
-            }
-        });
+        run(id, EarlierEffects.LASTING, isWhole, () -> runIn(node, record, work), () -> {});
         if (setbacks != null
                 && setbacks.search().isActive()
                 && setbacks.largestWrite().sizeBytes() > largestBefore) {
             setbacks.largestWrite().madeIn(id.get());
+        }
+    }
+
+    private void runIn(GraphNode node, @Nullable Record<?, ?> record, Runnable work) {
+        if (!node.isUndoable()) {
+            task.cursor().undoLog().giveUp();
+        }
+        try {
+            work.run();
+        } catch (Exception e) { // also checked ones, which other languages throw undeclared
+            faults.unprocessed(task.faultContext(node), record, e);
         }
     }
 

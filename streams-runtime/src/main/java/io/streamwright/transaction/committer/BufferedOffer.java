@@ -40,6 +40,10 @@ final class BufferedOffer implements Offer {
         size++;
     }
 
+    void removeLast() {
+        size--;
+    }
+
     void seal(List<byte[]> ofBuffer, long writtenOffset) {
         chunks = ofBuffer;
         afterOffset = writtenOffset;

@@ -3,6 +3,7 @@ package io.streamwright.transaction.committer;
 import io.streamwright.errors.UnknownOutcomeException;
 import io.streamwright.log.CommitResult;
 import io.streamwright.processor.TaskId;
+import io.streamwright.topology.UndoLog;
 import io.streamwright.transaction.LogCallFailedException;
 import io.streamwright.transaction.RowPicker;
 import io.streamwright.transaction.TaskWriter;
@@ -31,6 +32,7 @@ class BufferingWriter<B extends RecordBuffer> implements TaskWriter {
     B records;
 
     private boolean takesRecords = true;
+    private UndoLog undo = new UndoLog();
     private RowPicker picker = new RowPicker(Map.of());
 
     /** From the seal of a transaction that has anything to write, until it has committed or is withdrawn. */
@@ -71,6 +73,11 @@ class BufferingWriter<B extends RecordBuffer> implements TaskWriter {
     }
 
     @Override
+    public void undoWith(UndoLog log) {
+        undo = log;
+    }
+
+    @Override
     public void offerRowsTo(RowPicker next) {
         picker = next;
     }
@@ -85,10 +92,16 @@ class BufferingWriter<B extends RecordBuffer> implements TaskWriter {
         if (!takesRecords) {
             throw new IllegalStateException("task " + task + " takes no output, because it has no open transaction");
         }
+        if (undo.isRecording()) {
+            undo.add(records.undoOfAppend(partition));
+        }
         try {
             int unused = records.append(partition, timestamp, key, value, headers);
         } catch (RuntimeException e) {
             throw LogCallFailedException.beforeWriting(e);
+        }
+        if (records.isLarge()) {
+            undo.giveUp();
         }
         picker.offer(partition.topic(), timestamp, key, value, headers);
     }

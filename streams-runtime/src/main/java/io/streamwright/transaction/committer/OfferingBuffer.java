@@ -1,5 +1,7 @@
 package io.streamwright.transaction.committer;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
 import io.streamwright.log.GroupCommitSupport.RecordCheck;
@@ -48,6 +50,23 @@ final class OfferingBuffer extends RecordBuffer {
             offeredRecords++;
         }
         return position;
+    }
+
+    @Override
+    Runnable undoOfAppend(TopicPartition partition) {
+        Runnable ofBuffer = super.undoOfAppend(partition);
+        int offeredBefore = offeredRecords;
+        return () -> {
+            ofBuffer.run();
+            if (offeredRecords > offeredBefore) {
+                offeredRecords--;
+                BufferedOffer offer = requireNonNull(offers.get(partition));
+                offer.removeLast();
+                if (offer.size() == 0) {
+                    offers.remove(partition);
+                }
+            }
+        };
     }
 
     @Override

@@ -90,6 +90,26 @@ class RecordBuffer {
         return position;
     }
 
+    /**
+     * Returns the step that undoes the next {@link #append}, unless that makes the buffer {@linkplain #isLarge large}. A chunk that
+     * it drops counts against the budget until the buffer is released.
+     */
+    Runnable undoOfAppend(TopicPartition partition) {
+        ByteBuffer oldChunk = chunk;
+        int position = chunk.position();
+        int endedChunks = chunks.size();
+        int knownPartitions = partitions.size();
+        return () -> {
+            chunk = oldChunk.position(position);
+            chunks.subList(endedChunks, chunks.size()).clear();
+            if (partitions.size() > knownPartitions) {
+                partitions.remove(knownPartitions);
+                checksByNumber.remove(knownPartitions);
+                numbers.remove(partition);
+            }
+        };
+    }
+
     private void startChunk(int minBytes) {
         int bytes = Math.max(minBytes, Ints.constrainToRange(2 * chunk.capacity(), FIRST_CHUNK_BYTES, MAX_CHUNK_BYTES));
         endChunk(heapBytes > MAX_CHUNK_BYTES && budget.mustOverflow(heapBytes));

@@ -42,7 +42,7 @@ final class AskedOnceTest {
         KStream<String, String> checked = in.peek((key, value) -> failIf(value.equals("early")));
         checked.mapValues(value -> value.equals("large") ? "x".repeat(5_000_000) : value)
                 .to("out");
-        Holder.DELAY.behind(checked, builder); // only a rewind undoes its timers
+        SkippingApp.needingRewinds(checked);
         checked.foreach((key, value) -> failIf(value.equals("late")));
         checked.filter((key, value) -> value.equals("good")).foreach((key, value) -> runs++);
         try (var app = start("record")) {

@@ -160,7 +160,7 @@ final class CallsDuringSkipsTest {
     }
 
     private static KStream<String, String> failAfterOutput(KStream<String, String> stream, String topic) {
-        stream.to(topic);
+        SkippingApp.needingRewinds(stream).to(topic);
         return stream.peek((key, value) -> failIf(value.equals("bad")));
     }
 

@@ -168,7 +168,7 @@ final class DerivedResultsTest {
     void halfOfManyResultsFailAfterTheirOutput_costIsLinear(Holder holder) {
         List<String> runs = new ArrayList<>();
         KStream<String, String> results = holder.behind(in, builder).filter((key, value) -> !key.equals("end"));
-        results.peek((key, value) -> runs.add(key)).to("out");
+        SkippingApp.needingRewinds(results).peek((key, value) -> runs.add(key)).to("out");
         results.foreach((key, value) -> failIf(value.equals("1")));
         try (var app = new SkippingApp(builder, "record")) {
             app.driver.commitByHand();

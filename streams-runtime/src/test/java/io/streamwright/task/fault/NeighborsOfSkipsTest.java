@@ -303,7 +303,7 @@ class NeighborsOfSkipsTest {
     }
 
     private static void failAfterOutput(KStream<String, String> stream) {
-        stream.to("out");
+        SkippingApp.needingRewinds(stream).to("out");
         stream.foreach((key, value) -> failIf(value.startsWith("bad")));
     }
 

@@ -40,30 +40,30 @@ final class SkipWholeRecordTest {
         return builder.<String, String>stream("in").peek((key, value) -> runs.add(key));
     }
 
-    private void addTransfers() {
+    private void addTransfers(KStream<String, String> transfers) {
         builder.addStateStore(
                 Stores.keyValueStoreBuilder(Stores.inMemoryKeyValueStore("balances"), Serdes.String(), Serdes.Long()));
-        input().process(
-                        () -> new ContextualProcessor<String, String, Void, Void>() {
-                            @Override
-                            public void process(Record<String, String> transfer) {
-                                add("ann", -Long.parseLong(transfer.value()));
-                                failIf(transfer.key().equals("zoe") && !isFixed);
-                                add(transfer.key(), Long.parseLong(transfer.value()));
-                            }
+        transfers.process(
+                () -> new ContextualProcessor<String, String, Void, Void>() {
+                    @Override
+                    public void process(Record<String, String> transfer) {
+                        add("ann", -Long.parseLong(transfer.value()));
+                        failIf(transfer.key().equals("zoe") && !isFixed);
+                        add(transfer.key(), Long.parseLong(transfer.value()));
+                    }
 
-                            private void add(String account, long amount) {
-                                KeyValueStore<String, Long> balances = context().getStateStore("balances");
-                                balances.put(account, Objects.requireNonNullElse(balances.get(account), 0L) + amount);
-                            }
-                        },
-                        "balances");
+                    private void add(String account, long amount) {
+                        KeyValueStore<String, Long> balances = context().getStateStore("balances");
+                        balances.put(account, Objects.requireNonNullElse(balances.get(account), 0L) + amount);
+                    }
+                },
+                "balances");
     }
 
     @ParameterizedTest
     @CsvSource({"record, -15, none", "step, -35, kept"})
     void transferFailsAfterItsDebit_scopeDecidesWhetherTheDebitStays(String scope, long ofAnn, String effects) {
-        addTransfers();
+        addTransfers(input());
         try (var app = new SkippingApp(builder, scope)) {
             KeyValueStore<String, Long> balances = app.driver.getKeyValueStore("balances");
             app.pipe("bob=10", "zoe=20", "bob=5");
@@ -81,7 +81,7 @@ final class SkipWholeRecordTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void rowsThatATestHasPutIntoAStore_surviveTheRewind(boolean commitsByHand) {
-        addTransfers();
+        addTransfers(SkippingApp.needingRewinds(input()));
         try (var app = new SkippingApp(builder, "record")) {
             if (commitsByHand) {
                 app.driver.commitByHand();
@@ -98,7 +98,7 @@ final class SkipWholeRecordTest {
 
     @Test
     void manyRecordsFailAfterAWrite_noneRunsMoreThanTwice_andTheHandlerIsAskedOnce() {
-        addTransfers();
+        addTransfers(SkippingApp.needingRewinds(input()));
         try (var app = new SkippingApp(builder, "record")) {
             app.driver.commitByHand();
             IntStream.range(0, 100).forEach(index -> app.pipe(index % 10 > 7 ? "zoe=1" : index + "=1"));

@@ -8,6 +8,9 @@ import io.streamwright.errors.LogAndContinueExceptionHandler;
 import io.streamwright.errors.LogAndContinueProcessingExceptionHandler;
 import io.streamwright.errors.LogAndContinueProductionExceptionHandler;
 import io.streamwright.errors.ProcessingExceptionHandler;
+import io.streamwright.kstream.KStream;
+import io.streamwright.processor.api.ContextualProcessor;
+import io.streamwright.processor.api.EmitOnCommit;
 import io.streamwright.processor.api.Record;
 import io.streamwright.state.BuiltInDslStoreSuppliers;
 import io.streamwright.testing.TestRecord;
@@ -85,6 +88,12 @@ final class SkippingApp implements AutoCloseable {
         return Long.toString(Long.parseLong(one) + Long.parseLong(other));
     }
 
+    /** Makes each record of a stream have an effect that only a rewind undoes. */
+    static <K, V> KStream<K, V> needingRewinds(KStream<K, V> stream) {
+        stream.process(Unseen::new);
+        return stream;
+    }
+
     static void failIf(boolean condition) {
         if (condition) {
             throw new IllegalArgumentException("a bad record");
@@ -108,5 +117,13 @@ final class SkippingApp implements AutoCloseable {
             handlerCalls++;
             return next.handleError(context, record, exception);
         }
+    }
+
+    private static final class Unseen<K, V> extends ContextualProcessor<K, V, Void, Void> implements EmitOnCommit {
+        @Override
+        public void process(Record<K, V> record) {}
+
+        @Override
+        public void emitPending() {}
     }
 }

@@ -11,6 +11,7 @@ import io.streamwright.processor.api.Record;
 import io.streamwright.state.TimestampedKeyValueStore;
 import io.streamwright.state.ValueAndTimestamp;
 import io.streamwright.topology.DropReason;
+import io.streamwright.topology.Undoable;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * <p>Confined to the task's thread.
  */
 public final class JoinStreamGlobalTable<K extends @Nullable Object, V, KTable, VTable, VOut extends @Nullable Object>
-        extends ContextualProcessor<K, @Nullable V, K, VOut> {
+        extends ContextualProcessor<K, @Nullable V, K, VOut> implements Undoable {
     private static final Logger logger = LoggerFactory.getLogger(JoinStreamGlobalTable.class);
 
     private final String storeName;

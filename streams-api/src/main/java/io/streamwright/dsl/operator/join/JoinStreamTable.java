@@ -11,6 +11,7 @@ import io.streamwright.state.ValueAndTimestamp;
 import io.streamwright.topology.HeldResult;
 import io.streamwright.topology.OperatorNotes;
 import io.streamwright.topology.RecordBuffer.Waited;
+import io.streamwright.topology.Undoable;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * <p>Confined to the task's thread.
  */
 public final class JoinStreamTable<K extends @Nullable Object, V, VTable, VOut extends @Nullable Object>
-        extends ContextualProcessor<K, @Nullable V, K, VOut> implements EmitOnCommit {
+        extends ContextualProcessor<K, @Nullable V, K, VOut> implements EmitOnCommit, Undoable {
     private static final Logger logger = LoggerFactory.getLogger(JoinStreamTable.class);
 
     private final ValueJoinerWithKey<K, V, @Nullable VTable, VOut> joiner;
@@ -84,6 +85,11 @@ public final class JoinStreamTable<K extends @Nullable Object, V, VTable, VOut e
                         replayed.origin(),
                         replayed.timestamp(),
                         () -> join(Objects.requireNonNull(waiting).read(replayed)));
+    }
+
+    @Override
+    public boolean isUndoable() {
+        return grace.isEmpty();
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.streamwright.processor.api.ContextualProcessor;
 import io.streamwright.processor.api.FixedKeyProcessorSupplier;
 import io.streamwright.processor.api.ProcessorSupplier;
 import io.streamwright.processor.api.Record;
+import io.streamwright.topology.Undoable;
 import io.streamwright.topology.ValueStep;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +20,7 @@ public final class RecordSteps {
 
     /** Forwards records unchanged, at a merge or at the start of a branch. */
     public static <K extends @Nullable Object, V extends @Nullable Object> ProcessorSupplier<K, V, K, V> pass() {
-        return () -> new ContextualProcessor<K, V, K, V>() {
+        return () -> new Step<K, V, K, V>() {
             @Override
             public void process(Record<K, V> record) {
                 context().forward(record);
@@ -42,7 +43,7 @@ public final class RecordSteps {
     /** Implements the terminal operations {@code KStream.foreach} and {@code print}. */
     public static <K extends @Nullable Object, V extends @Nullable Object> ProcessorSupplier<K, V, Void, Void> visit(
             ForeachAction<? super K, ? super V> action) {
-        return () -> new ContextualProcessor<K, V, Void, Void>() {
+        return () -> new Step<K, V, Void, Void>() {
             @Override
             public void process(Record<K, V> record) {
                 action.apply(record.key(), record.value());
@@ -53,7 +54,7 @@ public final class RecordSteps {
     /** Gives each record the key that the selector returns. */
     public static <K extends @Nullable Object, V extends @Nullable Object, KOut extends @Nullable Object>
             ProcessorSupplier<K, V, KOut, V> selectKey(KeyValueMapper<? super K, ? super V, ? extends KOut> selector) {
-        return () -> new ContextualProcessor<K, V, KOut, V>() {
+        return () -> new Step<K, V, KOut, V>() {
             @Override
             public void process(Record<K, V> record) {
                 KOut key = selector.apply(record.key(), record.value());
@@ -94,7 +95,7 @@ public final class RecordSteps {
                     VOut extends @Nullable Object>
             ProcessorSupplier<K, V, KOut, VOut> map(
                     KeyValueMapper<? super K, ? super V, ? extends KeyValue<? extends KOut, ? extends VOut>> mapper) {
-        return () -> new ContextualProcessor<K, V, KOut, VOut>() {
+        return () -> new Step<K, V, KOut, VOut>() {
             @Override
             public void process(Record<K, V> record) {
                 KeyValue<? extends KOut, ? extends VOut> made = Objects.requireNonNull(
@@ -134,7 +135,7 @@ public final class RecordSteps {
                                     ? super V,
                                     ? extends Iterable<? extends KeyValue<? extends KOut, ? extends VOut>>>
                             mapper) {
-        return () -> new ContextualProcessor<K, V, KOut, VOut>() {
+        return () -> new Step<K, V, KOut, VOut>() {
             @Override
             public void process(Record<K, V> record) {
                 Iterable<? extends KeyValue<? extends KOut, ? extends VOut>> made = Objects.requireNonNull(
@@ -148,4 +149,11 @@ public final class RecordSteps {
             }
         };
     }
+
+    private abstract static class Step<
+                    K extends @Nullable Object,
+                    V extends @Nullable Object,
+                    KOut extends @Nullable Object,
+                    VOut extends @Nullable Object>
+            extends ContextualProcessor<K, V, KOut, VOut> implements Undoable {}
 }

@@ -6,13 +6,14 @@ import io.streamwright.processor.api.ContextualProcessor;
 import io.streamwright.processor.api.ProcessorSupplier;
 import io.streamwright.processor.api.Record;
 import io.streamwright.topology.DropReason;
+import io.streamwright.topology.Undoable;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Forwards each record to the first branch whose predicate matches. */
 public final class SplitRecords<K extends @Nullable Object, V extends @Nullable Object>
-        extends ContextualProcessor<K, V, K, V> {
+        extends ContextualProcessor<K, V, K, V> implements Undoable {
 
     /** The name of a branch's first node, and its predicate. */
     public record Branch<K extends @Nullable Object, V extends @Nullable Object>(

@@ -74,6 +74,11 @@ public final class TransformTableValues<K, V, VOut> extends TableProcessor<K, Ch
     }
 
     @Override
+    public boolean isUndoable() {
+        return false;
+    }
+
+    @Override
     public void process(Record<K, Change<V>> record) {
         Change<V> change = record.value();
         if (table != null) {

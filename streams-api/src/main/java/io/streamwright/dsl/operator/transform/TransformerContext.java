@@ -13,6 +13,7 @@ import io.streamwright.processor.TaskId;
 import io.streamwright.processor.To;
 import io.streamwright.processor.api.ProcessingContext;
 import io.streamwright.processor.api.RecordMetadata;
+import io.streamwright.topology.OperatorNotes;
 import java.io.File;
 import java.time.Duration;
 import java.time.Instant;
@@ -53,6 +54,7 @@ public final class TransformerContext implements ProcessorContext {
             CurrentRecord work,
             K key,
             @Nullable V value) {
+        OperatorNotes.of(processor).undoLog().giveUp(); // its fields may change, also in the lookup of a join
         CurrentRecord before = currentRecord;
         currentRecord = work;
         try {

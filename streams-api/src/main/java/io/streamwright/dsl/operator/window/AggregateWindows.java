@@ -18,6 +18,7 @@ import io.streamwright.topology.ExpiringStore;
 import io.streamwright.topology.FormerProgress;
 import io.streamwright.topology.OperatorClock;
 import io.streamwright.topology.OperatorNotes;
+import io.streamwright.topology.Undoable;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -29,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * <p>Confined to the task's thread.
  */
 public final class AggregateWindows<K, V extends @Nullable Object, A>
-        extends ContextualProcessor<@Nullable K, V, Windowed<K>, Change<A>> implements EmitOnCommit {
+        extends ContextualProcessor<@Nullable K, V, Windowed<K>, Change<A>> implements EmitOnCommit, Undoable {
     private static final Logger logger = LoggerFactory.getLogger(AggregateWindows.class);
 
     private final Windowing windowing;
@@ -92,6 +93,11 @@ public final class AggregateWindows<K, V extends @Nullable Object, A>
                 .map(hopping -> new SliceCounts<>(
                         hopping, (WindowRows<K, V, Long>) all, ((AggregateStep.Counting<K, V>) adding).weight(), notes))
                 .orElse(null);
+    }
+
+    @Override
+    public boolean isUndoable() {
+        return slices == null && finals == null && windowing.isUniform();
     }
 
     @Override

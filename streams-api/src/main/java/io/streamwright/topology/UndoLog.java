@@ -1,0 +1,62 @@
+package io.streamwright.topology;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The steps that undo the effects of the running unit of work, so that skipping it needs no rewind.
+ *
+ * <p><b>Invariant: while the log is recording, it has a step for every effect of the unit.</b> Code that has an effect either
+ * adds its step or gives the log up. A unit that starts within another ends the recording of the outer one.
+ *
+ * <p>Confined to the task's thread.
+ */
+public final class UndoLog {
+    /** The steps retain the values that a unit has overwritten. */
+    private static final int MAX_STEPS = 4_096;
+
+    private final List<Runnable> steps = new ArrayList<>();
+    private boolean isRecording;
+    private long recordings;
+
+    /** Starts to record a unit. */
+    public void start() {
+        steps.clear();
+        isRecording = true;
+        recordings++;
+    }
+
+    public boolean isRecording() {
+        return isRecording;
+    }
+
+    /** Returns a number that identifies the current recording. */
+    long recording() {
+        return recordings;
+    }
+
+    /** Adds the step that undoes an effect. Check {@link #isRecording} first, so that other tasks allocate nothing. */
+    public void add(Runnable step) {
+        if (steps.size() == MAX_STEPS) {
+            giveUp();
+        } else if (isRecording) {
+            steps.add(step);
+        }
+    }
+
+    /** Ends the recording. From now on, only a rewind undoes the unit's effects. */
+    public void giveUp() {
+        if (isRecording) {
+            isRecording = false;
+            steps.clear();
+        }
+    }
+
+    /** Undoes the recorded effects, newest first, and goes on recording. Returns false if the log was given up. */
+    public boolean rollBack() {
+        while (!steps.isEmpty()) {
+            steps.remove(steps.size() - 1).run();
+        }
+        return isRecording;
+    }
+}

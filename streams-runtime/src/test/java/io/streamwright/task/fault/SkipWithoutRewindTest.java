@@ -1,0 +1,265 @@
+package io.streamwright.task.fault;
+
+import static io.streamwright.task.fault.SkippingApp.failIf;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.common.collect.ImmutableList;
+import io.streamwright.KeyValue;
+import io.streamwright.StreamsBuilder;
+import io.streamwright.kstream.KStream;
+import io.streamwright.kstream.KTable;
+import io.streamwright.kstream.Materialized;
+import io.streamwright.kstream.SessionWindow;
+import io.streamwright.kstream.SlidingWindows;
+import io.streamwright.kstream.TimeWindows;
+import io.streamwright.kstream.Windowed;
+import io.streamwright.processor.api.ContextualProcessor;
+import io.streamwright.processor.api.ProcessorContext;
+import io.streamwright.processor.api.Record;
+import io.streamwright.state.KeyValueStore;
+import io.streamwright.state.SessionStore;
+import io.streamwright.state.Stores;
+import io.streamwright.state.VersionedKeyValueStore;
+import io.streamwright.state.WindowStore;
+import io.streamwright.testing.LongRuns;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.serialization.Serdes;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** A record that is undone within its transaction leaves no trace, and no other record runs again. */
+final class SkipWithoutRewindTest {
+    private static final String COMMIT = "commit";
+
+    enum Work {
+        COPY,
+        REPARTITION,
+        CACHED_SUM,
+        UNCACHED_TABLE,
+        REGROUPED_TABLE,
+        TABLE_LOOKUP,
+        HOPPING_WINDOWS,
+        SLIDING_WINDOWS,
+        PROCESSOR;
+
+        KStream<?, String> on(KStream<String, String> in, StreamsBuilder builder) {
+            return switch (this) {
+                case COPY -> in.mapValues(value -> value.repeat(value.endsWith("0") ? 9_000 : 1));
+                case REPARTITION -> in.selectKey((key, value) -> value).repartition();
+                case CACHED_SUM -> sums(in).toStream();
+                case UNCACHED_TABLE ->
+                    rows(in).filter((key, value) -> !value.endsWith("1")).toStream();
+                case REGROUPED_TABLE ->
+                    rows(in).groupBy((key, value) -> KeyValue.pair("all", value))
+                            .count()
+                            .mapValues(Object::toString)
+                            .toStream();
+                case TABLE_LOOKUP -> in.leftJoin(sums(in), (value, sum) -> value + "/" + sum);
+                case HOPPING_WINDOWS ->
+                    in.groupByKey()
+                            .windowedBy(
+                                    TimeWindows.ofSizeWithNoGrace(ofSeconds(2)).advanceBy(ofSeconds(1)))
+                            .reduce(SkippingApp::sum)
+                            .toStream();
+                case SLIDING_WINDOWS ->
+                    in.groupByKey()
+                            .windowedBy(SlidingWindows.ofTimeDifferenceWithNoGrace(ofSeconds(1)))
+                            .reduce(SkippingApp::sum)
+                            .toStream();
+                case PROCESSOR -> in.process(EveryStore::new, EveryStore.addTo(builder));
+            };
+        }
+
+        private static KTable<String, String> sums(KStream<String, String> in) {
+            return in.groupByKey().reduce(SkippingApp::sum);
+        }
+
+        private static KTable<String, String> rows(KStream<String, String> in) {
+            return in.mapValues(value -> value.endsWith("3") ? null : value)
+                    .toTable(Materialized.<String, String>as(Stores.inMemoryKeyValueStore("rows"))
+                            .withCachingDisabled());
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void recordsFailAfterTheirEffects_allTopicsAreAsWithoutThem(Work work) {
+        LongRuns.seeds(2, 200).forEach(seed -> {
+            var random = new SplittableRandom(seed);
+            int keys = random.nextInt(1, 40);
+            List<String> all = IntStream.range(1, 120)
+                    .mapToObj(index -> random.nextInt(30) == 0
+                            ? COMMIT
+                            : "k" + random.nextInt(keys)
+                                    + (random.nextInt(3) == 0
+                                            ? "=-" + index + "@" + (50 * index + random.nextInt(9_000))
+                                            : "=" + index + "@" + 50 * index))
+                    .toList();
+            List<String> good =
+                    all.stream().filter(record -> !record.contains("-")).toList();
+
+            assertThat(topicsAfter(work, all))
+                    .as("-Dseed=%d", seed)
+                    .containsKey("out")
+                    .isEqualTo(topicsAfter(work, good));
+        });
+    }
+
+    /** Returns the outputs and changelogs, with their order and timestamps. Each record does its work up to three times. */
+    private static Map<String, List<String>> topicsAfter(Work work, List<String> input) {
+        var builder = new StreamsBuilder();
+        List<String> runs = new ArrayList<>();
+        KStream<String, String> in = builder.<String, String>stream("in").peek((key, value) -> runs.add(value));
+        work.on(
+                        in.flatMapValues(value -> List.of(value, value + "3", value + "7")
+                                .subList(0, 1 + Math.floorMod(value.hashCode(), 3))),
+                        builder)
+                .selectKey((key, value) -> key.toString())
+                .to("out");
+        in.foreach((key, value) -> failIf(value.startsWith("-")));
+        try (var app = new SkippingApp(builder, "record", Map.of("application.id", "app"))) {
+            app.driver.commitByHand();
+            for (String record : input) {
+                if (record.equals(COMMIT)) {
+                    app.driver.commit();
+                } else {
+                    app.pipe(record);
+                }
+            }
+            app.driver.commit();
+
+            assertThat(runs).doesNotHaveDuplicates();
+            assertThat(app.deadLetters())
+                    .containsExactlyElementsOf(input.stream()
+                            .filter(record -> record.contains("-"))
+                            .map(record -> record.replaceAll("@.*", " input none in"))
+                            .toList());
+            Map<String, List<String>> topics = new TreeMap<>();
+            app.driver
+                    .producedTopicNames()
+                    .forEach(topic -> topics.put(
+                            topic,
+                            app.records(topic).stream()
+                                    .map(record -> record.key() + "=" + record.value() + "@" + record.timestamp())
+                                    .toList()));
+            topics.remove("dead");
+            return topics;
+        }
+    }
+
+    @Test
+    void processorNumbersTheRecordsOfItsTransaction_noNumberIsRepeated() {
+        var builder = new StreamsBuilder();
+        builder.<String, String>stream("in")
+                .process(() -> new ContextualProcessor<String, String, String, String>() {
+                    private int number;
+
+                    @Override
+                    public void process(Record<String, String> record) {
+                        context().forward(record.withValue(context().transactionId() + "/" + number++));
+                        failIf(record.value().equals("bad"));
+                    }
+                })
+                .to("out");
+        try (var app = new SkippingApp(builder, "record")) {
+            app.driver.commitByHand();
+            app.pipe("k=1", "k=bad", "k=2");
+            app.driver.commit();
+
+            assertThat(app.read("out")).hasSize(2).doesNotHaveDuplicates();
+        }
+    }
+
+    @Test
+    void processorCannotBeRecreated_taskFailsAndSkipsNoOtherRecord() {
+        var builder = new StreamsBuilder();
+        List<String> seen = new ArrayList<>();
+        builder.<String, String>stream("in")
+                .process(() -> new ContextualProcessor<String, String, String, String>() {
+                    @Override
+                    public void init(ProcessorContext<String, String> context) {
+                        super.init(context);
+                        if (!seen.isEmpty()) {
+                            throw new IllegalStateException("no connection");
+                        }
+                    }
+
+                    @Override
+                    public void process(Record<String, String> record) {
+                        seen.add(record.value());
+                        context().forward(record);
+                        failIf(true);
+                    }
+                })
+                .to("out");
+        try (var app = new SkippingApp(builder, "record")) {
+            assertThatThrownBy(() -> app.pipe("k=bad")).hasRootCauseMessage("no connection");
+
+            assertThat(app.handlerCalls).isEqualTo(1);
+        }
+    }
+
+    /** Writes, deletes and scans each kind of store, and mirrors a row in a field. */
+    private static final class EveryStore extends ContextualProcessor<String, String, String, String> {
+        private KeyValueStore<String, String> rows;
+        private String total;
+
+        static String[] addTo(StreamsBuilder builder) {
+            var text = Serdes.String();
+            builder.addStateStore(Stores.keyValueStoreBuilder(Stores.inMemoryKeyValueStore("rows"), text, text));
+            builder.addStateStore(Stores.windowStoreBuilder(
+                    Stores.inMemoryWindowStore("windows", ofSeconds(2), ofSeconds(1), true), text, text));
+            builder.addStateStore(
+                    Stores.sessionStoreBuilder(Stores.inMemorySessionStore("sessions", ofSeconds(2)), text, text));
+            builder.addStateStore(Stores.versionedKeyValueStoreBuilder(
+                    Stores.persistentVersionedKeyValueStore("versions", ofSeconds(2)), text, text));
+            return new String[] {"rows", "windows", "sessions", "versions"};
+        }
+
+        @Override
+        public void init(ProcessorContext<String, String> context) {
+            super.init(context);
+            rows = context.getStateStore("rows");
+            total = Objects.requireNonNullElse(rows.get("total"), "0");
+        }
+
+        @Override
+        public void process(Record<String, String> record) {
+            WindowStore<String, String> windows = context().getStateStore("windows");
+            SessionStore<String, String> sessions = context().getStateStore("sessions");
+            VersionedKeyValueStore<String, String> versions = context().getStateStore("versions");
+            long timeMs = record.timestamp();
+            total = SkippingApp.sum(total, record.value());
+            rows.put("total", total);
+            rows.put(record.key(), record.value().endsWith("3") ? null : record.value());
+            windows.put(record.key(), record.value(), timeMs);
+            sessions.put(new Windowed<>(record.key(), new SessionWindow(timeMs, timeMs)), record.value());
+            versions.put(record.key(), record.value(), timeMs);
+            try (var allRows = rows.all();
+                    var allWindows = windows.all();
+                    var ownSessions = sessions.fetch(record.key())) {
+                context()
+                        .forward(record.withValue(
+                                ImmutableList.builder()
+                                                .addAll(allRows)
+                                                .addAll(allWindows)
+                                                .addAll(ownSessions)
+                                                .build() + " " + versions.get(record.key(), timeMs - 1)));
+            }
+        }
+
+        @Override
+        public void close() {
+            rows.put("total", "-1");
+        }
+    }
+}
