@@ -14,7 +14,7 @@ final class RecordingHandler implements TransactionErrorHandler {
             .on(ErrorCategory.PRODUCER_RETRIABLE, Rule.answer(TransactionErrorResponse.retry()))
             .on(ErrorCategory.PRODUCER_REFRESH_RETRIABLE, Rule.answer(TransactionErrorResponse.retry()))
             .on(ErrorCategory.ABORTABLE, Rule.answer(TransactionErrorResponse.abortAndRewind()))
-            .on(ErrorCategory.APPLICATION_RECOVERABLE, Rule.answer(TransactionErrorResponse.reinitialize()))
+            .on(ErrorCategory.APPLICATION_RECOVERABLE, Rule.answer(TransactionErrorResponse.abortAndRewind()))
             .on(ErrorCategory.INVALID_CONFIGURATION, Rule.answer(TransactionErrorResponse.shutdownClient()))
             .build();
     private final Consumer<Handled> observer;

@@ -36,7 +36,7 @@ final class HandlersJobTest {
                         "PRODUCER_RETRIABLE | RETRY | 2 / 1 | 3 / 2 | no rewind | 4 / 2 | 1 -> 2",
                         "PRODUCER_REFRESH_RETRIABLE | RETRY | 4 / 2 | 5 / 3 | no rewind | 6 / 3 | 2 -> 3",
                         "ABORTABLE | ABORT_AND_REWIND | 6 / 3 | 7 / 4 | 6 / 3 | 8 / 4 | 3 -> 4",
-                        "APPLICATION_RECOVERABLE | REINITIALIZE | 8 / 4 | 9 / 5 | 8 / 4 | 10 / 5 | 4 -> 5",
+                        "APPLICATION_RECOVERABLE | ABORT_AND_REWIND | 8 / 4 | 9 / 5 | 8 / 4 | 10 / 5 | 4 -> 5",
                         "INVALID_CONFIGURATION | SHUTDOWN_CLIENT | 10 / 5 | 11 / 6 | 10 / 5 | 12 / 6 | stops too");
     }
 
