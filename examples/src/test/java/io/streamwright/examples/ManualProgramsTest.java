@@ -47,10 +47,14 @@ final class ManualProgramsTest {
 
     /** The code of these pages is compiled and run as the runtime's recipes, which leaves only their imports. */
     private static final Set<String> RECIPE_PAGES =
-            Set.of("error-recipes.md", "testing.md", "dsl.md", "calls.md", "processors.md");
+            Set.of("errors.md", "error-recipes.md", "testing.md", "dsl.md", "calls.md", "processors.md");
 
     private static final String IMPLIED_IMPORTS = """
+            import static io.streamwright.errors.ErrorCategory.*;
+            import static io.streamwright.errors.TransactionErrorResponse.*;
             import io.streamwright.*;
+            import io.streamwright.errors.CategoryTransactionErrorHandler;
+            import io.streamwright.errors.CategoryTransactionErrorHandler.Rule;
             import io.streamwright.json.*;
             import io.streamwright.kstream.*;
             import io.streamwright.micrometer.*;

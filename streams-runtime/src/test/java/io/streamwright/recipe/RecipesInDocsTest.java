@@ -25,6 +25,7 @@ class RecipesInDocsTest {
 
     @ParameterizedTest(name = "{0}")
     @CsvSource({
+        "errors.md, errors",
         "error-recipes.md, .",
         "testing.md, testing",
         "dsl.md, dsl",
@@ -40,6 +41,7 @@ class RecipesInDocsTest {
 
     @ParameterizedTest(name = "{0}")
     @CsvSource({
+        "errors.md, errors",
         "error-recipes.md, .",
         "testing.md, testing",
         "dsl.md, dsl",
