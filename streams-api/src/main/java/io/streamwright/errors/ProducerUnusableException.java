@@ -1,6 +1,7 @@
 package io.streamwright.errors;
 
 import org.apache.kafka.common.errors.ProducerFencedException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A producer can neither continue nor end its transaction. A new one with the same transactional id ends it.
@@ -16,8 +17,8 @@ public final class ProducerUnusableException extends ProducerFencedException {
         super(message);
     }
 
-    /** Creates an exception for the error that led to it. */
-    public ProducerUnusableException(String message, Throwable cause) {
+    /** Creates an exception for the error that led to it, if that is known. */
+    public ProducerUnusableException(String message, @Nullable Throwable cause) {
         super(message);
         initCause(cause);
     }

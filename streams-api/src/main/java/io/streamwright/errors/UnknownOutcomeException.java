@@ -1,6 +1,7 @@
 package io.streamwright.errors;
 
 import org.apache.kafka.common.errors.ProducerFencedException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A commit may or may not have taken effect. The task reopens, and learns the outcome from its committed offsets.
@@ -16,8 +17,8 @@ public final class UnknownOutcomeException extends ProducerFencedException {
         super(message);
     }
 
-    /** Creates an exception for the error that led to it. */
-    public UnknownOutcomeException(String message, Throwable cause) {
+    /** Creates an exception for the error that led to it, if that is known. */
+    public UnknownOutcomeException(String message, @Nullable Throwable cause) {
         super(message);
         initCause(cause);
     }

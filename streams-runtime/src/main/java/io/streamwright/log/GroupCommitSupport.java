@@ -115,7 +115,7 @@ public interface GroupCommitSupport {
             return false;
         }
 
-        /** Returns false if a part of the transaction that was just aborted could get into the next one. */
+        /** Returns false if a part of the transaction that was just aborted, or has failed to begin, could get into the next one. */
         default boolean isReusable() {
             return true;
         }

@@ -39,6 +39,9 @@ final class FaultyWriter implements GroupCommitSupport.Writer {
     private Status status = Status.UNAFFECTED;
     /** The injected failure that requires an abort, if any. */
     private @Nullable KafkaException failure;
+
+    /** The injected failure that took the place of the response to a commit or abort, if any. */
+    private @Nullable RuntimeException lostReply;
     /**
      * The latest commit or abort request; null once {@link #settle} has applied its outcome to this writer's status.
      */
@@ -72,7 +75,8 @@ final class FaultyWriter implements GroupCommitSupport.Writer {
 
     @Override
     public boolean isReusable() {
-        return !(writer instanceof GroupCommitSupport.Writer ofCommitter) || ofCommitter.isReusable();
+        boolean awaitsAbort = failure != null && ending == null;
+        return !awaitsAbort && (!(writer instanceof GroupCommitSupport.Writer ofCommitter) || ofCommitter.isReusable());
     }
 
     @Override
@@ -98,7 +102,8 @@ final class FaultyWriter implements GroupCommitSupport.Writer {
             throw WriterCallOrder.endInFlight(transactionalId());
         }
         ending = null;
-        if (last.replyLost) {
+        if (last.lostReply != null) {
+            lostReply = last.lostReply;
             status = last.call == LogCall.COMMIT ? Status.COMMITTED_UNSEEN : Status.ABORT_TRIED;
         } else if (!last.future.isCompletedExceptionally()) {
             status = Status.UNAFFECTED;
@@ -247,8 +252,10 @@ final class FaultyWriter implements GroupCommitSupport.Writer {
     }
 
     private ProducerUnusableException unusable() {
-        return new ProducerUnusableException("the transaction of " + transactionalId()
-                + " was committed, and the response was lost: reopen the transactional id");
+        return new ProducerUnusableException(
+                "the transaction of " + transactionalId()
+                        + " was committed, and the response was lost: reopen the transactional id",
+                lostReply);
     }
 
     private <T extends @Nullable Object> CompletableFuture<T> end(
@@ -273,7 +280,7 @@ final class FaultyWriter implements GroupCommitSupport.Writer {
             if (broken != null) {
                 future.completeExceptionally(broken);
             } else if (injected.isPresent()) {
-                requested.replyLost = true;
+                requested.lostReply = injected.get();
                 future.completeExceptionally(injected.get());
             } else {
                 future.complete(result);
@@ -291,7 +298,7 @@ final class FaultyWriter implements GroupCommitSupport.Writer {
         private final LogCall call;
         private final CompletableFuture<?> future;
         // Volatile: set by a thread of the log before the future is completed, read by the owner after that.
-        private volatile boolean replyLost;
+        private volatile @Nullable RuntimeException lostReply;
 
         Ending(LogCall call, CompletableFuture<?> future) {
             this.call = call;

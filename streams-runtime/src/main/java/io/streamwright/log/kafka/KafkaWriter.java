@@ -465,7 +465,7 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
         try {
             producer.commitTransaction();
         } catch (TimeoutException | InterruptException noResponse) {
-            open.markOutcomeUnknown();
+            open.commitUnanswered(noResponse);
             throw noResponse;
         } catch (RuntimeException failure) {
             throwFailureOf(open); // a send failure is more informative
@@ -505,9 +505,11 @@ final class KafkaWriter implements GroupCommitSupport.Writer {
             order.endEmpty();
             return CompletableFuture.completedFuture(null);
         }
-        if (open.outcomeIsUnknown()) {
-            return CompletableFuture.failedFuture(new UnknownOutcomeException("whether the transaction of "
-                    + transactionalId + " is committed is not known: reopen the transactional id, which decides it"));
+        if (open.unansweredCommit() != null) {
+            return CompletableFuture.failedFuture(new UnknownOutcomeException(
+                    "whether the transaction of " + transactionalId
+                            + " is committed is not known: reopen the transactional id, which decides it",
+                    open.unansweredCommit()));
         }
         return order.end(false, this.<@Nullable Void>call(() -> abortWithProducer(open)));
     }

@@ -19,14 +19,14 @@ import org.jspecify.annotations.Nullable;
  * The writer-side state of one transaction.
  *
  * <p>Confined to the writer, except that {@link Destination#onCompletion}, {@link #fail}, {@link #validation} and {@link
- * #outcomeIsUnknown} may be called from producer and blocking-call threads.
+ * #commitUnanswered} may be called from producer and blocking-call threads.
  */
 final class OpenTransaction {
     private final TransactionTargets targets = new TransactionTargets();
     private final Map<TopicPartition, Destination> destinations = new ConcurrentHashMap<>();
     private final AtomicReference<@Nullable RuntimeException> failure = new AtomicReference<>();
     // Volatile: set by the committing thread, read by the owner.
-    private volatile boolean outcomeUnknown;
+    private volatile @Nullable RuntimeException unansweredCommit;
 
     private @Nullable Long startNanos;
     private @Nullable RecordValidation validation;
@@ -86,12 +86,14 @@ final class OpenTransaction {
         return failure.get();
     }
 
-    void markOutcomeUnknown() {
-        outcomeUnknown = true;
+    void commitUnanswered(RuntimeException error) {
+        unansweredCommit = error;
     }
 
-    boolean outcomeIsUnknown() {
-        return outcomeUnknown;
+    /** Returns the error that has left the outcome of the commit unknown, if any. */
+    @Nullable
+    RuntimeException unansweredCommit() {
+        return unansweredCommit;
     }
 
     /**

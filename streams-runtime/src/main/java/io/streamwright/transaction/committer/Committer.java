@@ -7,6 +7,7 @@ import io.streamwright.log.BatchRejectedException;
 import io.streamwright.log.CommitResult;
 import io.streamwright.log.GroupCommitSupport.Writer;
 import io.streamwright.log.LogErrors;
+import io.streamwright.loop.Causes;
 import io.streamwright.transaction.LogCallFailedException;
 import io.streamwright.transaction.committer.Affected.Stage;
 import java.util.ArrayList;
@@ -18,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -386,7 +388,8 @@ final class Committer implements SteppedLoop {
         } else if (nowMs < current.commitDeadlineMs) {
             dueMs = current.commitDeadlineMs;
         } else {
-            throw new TimeoutException("no response to a commit within request.timeout.ms=" + requestTimeoutMs);
+            throw new TimeoutException(
+                    "no response to a commit within request.timeout.ms=" + requestTimeoutMs, current.lastError);
         }
     }
 
@@ -424,6 +427,8 @@ final class Committer implements SteppedLoop {
         current.endRebalanceDelay.run();
         RuntimeException error = thrown instanceof LogCallFailedException tagged ? tagged.failure() : thrown;
         LOG.debug("{} has failed to commit {} in state {}", this, current.bundle, state, error);
+        current.lastError = error;
+        current.bundle.commits.forEach(commit -> commit.met(error));
         switch (Affected.by(error, current.stage(shared.nowMs()))) {
             case NOBODY -> abort(this::sendAgain);
             case ONE_COMMIT -> abort(() -> isolate(thrown));
@@ -449,6 +454,9 @@ final class Committer implements SteppedLoop {
     /** Aborts the transaction, and runs {@code next} once it is certain not to commit. */
     private void abort(Runnable next) {
         if (!attempt().isBegun) {
+            if (!writer().isReusable()) {
+                closeWriter();
+            }
             next.run();
             return;
         }
@@ -479,17 +487,24 @@ final class Committer implements SteppedLoop {
             LOG.warn("{} reopens its transactional id, because it cannot abort: {}", this, error.toString());
             closeWriter();
             if (current.commitDeadlineMs != NEVER) {
-                // The error must not tell the tasks that the transaction is aborted.
-                failAll(
-                        Affected.by(error, Stage.OVERDUE) == Affected.ALL
-                                ? error
-                                : new UnknownOutcomeException(
-                                        this + " cannot abort after a failed commit: " + error, error));
+                failAll(ofFailedAbort(error, requireNonNull(current.lastError)));
                 return;
             }
         }
         current.bundle.commits.forEach(TaskCommit::aborted);
         current.afterAbort.run();
+    }
+
+    /** Returns an error that keeps both failures, and does not tell the tasks that the transaction is aborted. */
+    private RuntimeException ofFailedAbort(RuntimeException ofAbort, RuntimeException ofCommit) {
+        RuntimeException reported = Affected.by(ofAbort, Stage.OVERDUE) == Affected.ALL
+                ? ofAbort
+                : new UnknownOutcomeException(this + " cannot abort after a failed commit: " + ofAbort, ofAbort);
+        if (Stream.concat(Causes.of(reported), Stream.of(reported.getSuppressed()))
+                .noneMatch(ofCommit::equals)) {
+            reported.addSuppressed(ofCommit);
+        }
+        return reported;
     }
 
     /** A task takes an abortable error with a retriable cause as the sign to make its transaction smaller. */
@@ -622,6 +637,7 @@ final class Committer implements SteppedLoop {
         private long silentSinceMs;
         private @Nullable Map<TopicPartition, Long> unacknowledged;
         private int commitFailures;
+        private @Nullable RuntimeException lastError;
         private Runnable afterAbort = () -> {};
         private Runnable endRebalanceDelay = () -> {};
 

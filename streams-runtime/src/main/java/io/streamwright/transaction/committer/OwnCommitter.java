@@ -178,7 +178,8 @@ final class OwnCommitter implements CommitRoute, SteppedLoop {
                 }
                 current = ids.get(0); // ACLs may name each task's id, and the doubt will pass
                 throw new TimeoutException(
-                        "transactional id " + current + " is in doubt, and has no spare: " + denied.getMessage());
+                        "transactional id " + current + " is in doubt, and has no spare: " + denied.getMessage(),
+                        denied);
             }
         }
 

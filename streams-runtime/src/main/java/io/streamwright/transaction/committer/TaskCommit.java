@@ -1,7 +1,9 @@
 package io.streamwright.transaction.committer;
 
+import io.streamwright.errors.UnknownOutcomeException;
 import io.streamwright.log.CommitResult;
 import io.streamwright.processor.TaskId;
+import io.streamwright.transaction.LogCallFailedException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -9,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TransactionAbortableException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The sealed work of one transaction of a task. It can be sent again, without running user code, until it has an outcome.
@@ -37,6 +40,9 @@ final class TaskCommit {
     private boolean claimed;
 
     private int stalls;
+
+    // Volatile: set by committers, read by the task's thread too.
+    private volatile @Nullable RuntimeException lastError;
 
     // Volatile: replaced by the task's thread, completed by a committer.
     private volatile CompletableFuture<CommitResult> reply = new CompletableFuture<>();
@@ -95,6 +101,21 @@ final class TaskCommit {
         return claimed;
     }
 
+    /** Returns the last error that this commit has met. It is the cause of a later timeout or unknown outcome. */
+    @Nullable
+    RuntimeException lastError() {
+        return lastError;
+    }
+
+    /** Returns the error for a commit that has ended while it was claimed. */
+    UnknownOutcomeException unknownOutcome() {
+        RuntimeException cause = lastError;
+        return new UnknownOutcomeException(
+                "the commit of task " + task + " may have taken effect" + (cause == null ? "" : " despite " + cause)
+                        + ": reopen the task, whose committed offsets show the outcome",
+                cause);
+    }
+
     // ---- for committers
 
     synchronized boolean isWithdrawn() {
@@ -118,6 +139,11 @@ final class TaskCommit {
         failed(new TransactionAbortableException("task " + task + " has withdrawn its commit"));
     }
 
+    /** Notes an error, whether or not the task is told of it. */
+    void met(RuntimeException error) {
+        lastError = error instanceof LogCallFailedException tagged ? tagged.failure() : error;
+    }
+
     /** Notes that its transaction was given up for a lack of acknowledgements. */
     synchronized void stalled() {
         stalls++;
@@ -133,6 +159,7 @@ final class TaskCommit {
      * @return completes when the task has asked for the outcome again, or has withdrawn the commit
      */
     CompletableFuture<?> delay(RuntimeException error) {
+        met(error);
         CompletableFuture<Boolean> next = new CompletableFuture<>();
         reaction = next;
         reply.completeExceptionally(error);
@@ -161,6 +188,7 @@ final class TaskCommit {
 
     /** Ends the attempts. Unless {@link #aborted} has followed the last {@link #claim}, the outcome is unknown. */
     void failed(RuntimeException error) {
+        met(error);
         outcome.completeExceptionally(error);
     }
 }

@@ -49,6 +49,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.ConcurrentTransactionsException;
+import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TransactionAbortableException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
@@ -58,6 +60,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Single situations of the committers, on a simulated cluster. */
 class CommitterTest {
@@ -489,6 +492,36 @@ class CommitterTest {
         assertThat(failureOf(sealed(instance, 0).commit(), instance))
                 .isInstanceOf(UnknownOutcomeException.class)
                 .hasRootCauseMessage("abort");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void commitAndThenAbortFail_theErrorOfTheCommitIsKept(boolean isFenced) {
+        var ofCommit = new TransactionAbortableException("commit");
+        RuntimeException ofAbort =
+                isFenced ? new ProducerFencedException("abort") : new TransactionAbortableException("abort");
+        SteppedCommitters instance = joinWithWriters((method, arguments, call) -> switch (method) {
+            case "commit" -> CompletableFuture.failedFuture(ofCommit);
+            case "abort" -> CompletableFuture.failedFuture(ofAbort);
+            default -> call.get();
+        });
+
+        assertThat(failureOf(sealed(instance, 0).commit(), instance)).hasSuppressedException(ofCommit);
+    }
+
+    @Test
+    void repeatedCommitGetsNoResponse_theTimeoutHasTheFirstErrorAsItsCause() {
+        var first = new ConcurrentTransactionsException("busy");
+        var replies = List.of(CompletableFuture.failedFuture(first), new CompletableFuture<>())
+                .iterator();
+        SteppedCommitters instance =
+                joinWithWriters((method, arguments, call) -> method.equals("commit") ? replies.next() : call.get());
+        TaskWriter writer = sealed(instance, 0);
+
+        assertThat(failureOf(writer.commit(), instance)).isSameAs(first);
+        assertThat(failureOf(writer.commit(), instance))
+                .isInstanceOf(TimeoutException.class)
+                .hasCause(first);
     }
 
     @Test

@@ -156,8 +156,10 @@ final class SpoolingWriter implements TransactionalWriter {
     private CompletableFuture<@Nullable Void> abort(Transaction open) {
         try {
             if (open.commitEpoch.isPresent() && link.run(connection -> resume(connection, open))) {
-                throw new ProducerUnusableException("the transaction of " + transactionalId()
-                        + " was committed, although the commit reported a failure; reopen the writer");
+                throw new ProducerUnusableException(
+                        "the transaction of " + transactionalId()
+                                + " was committed, although the commit reported a failure; reopen the writer",
+                        open.failure);
             }
         } catch (RuntimeException failure) {
             return CompletableFuture.failedFuture(failure);
