@@ -339,6 +339,7 @@ final class DriverApp implements AutoCloseable {
     @Override
     public void close() {
         faults.clear();
+        faults.warnOfUnfired();
         try {
             if (app.isRunning()) {
                 app.stop();

@@ -22,6 +22,7 @@ public final class Fault {
     private final @Nullable Supplier<? extends RuntimeException> failure;
     private final CompletableFuture<@Nullable Void> released = new CompletableFuture<>();
     // Guarded by this.
+    private final SeenCalls seen;
     private int skipped;
     private int fired;
     private boolean disarmed;
@@ -38,6 +39,7 @@ public final class Fault {
      */
     Fault(FaultPoint point, boolean holds, Runnable action, @Nullable Supplier<? extends RuntimeException> failure) {
         this.point = point;
+        this.seen = new SeenCalls(point);
         this.action = action;
         this.failure = failure;
         if (!holds) {
@@ -48,6 +50,17 @@ public final class Fault {
     /** Returns the number of calls that have triggered this fault. */
     public synchronized int fired() {
         return fired;
+    }
+
+    /**
+     * Asserts that a call has triggered this fault. It does not wait, unlike {@link #awaitFired}.
+     *
+     * @throws AssertionError if none has, with the calls that were made instead
+     */
+    public synchronized void assertFired() {
+        if (fired == 0) {
+            throw new AssertionError(neverFired());
+        }
     }
 
     /**
@@ -69,8 +82,8 @@ public final class Fault {
         while (fired < times) {
             long leftNanos = deadlineNanos - Clock.system().nanoTime();
             if (leftNanos <= 0) {
-                throw new AssertionError(
-                        "fault at " + point + " fired " + fired + " times in " + timeout + ", not " + times + " times");
+                throw new AssertionError("fault at " + point + " fired " + fired + " times in " + timeout + ", not "
+                        + times + " times. " + seenCalls());
             }
             TimeUnit.NANOSECONDS.timedWait(this, leftNanos);
         }
@@ -101,6 +114,22 @@ public final class Fault {
         }
         upcoming = upcoming == null ? failure.get() : upcoming;
         return LogErrors.rejectsOneRecord(upcoming);
+    }
+
+    /** Notes any call of the log, matching or not. */
+    synchronized void see(Invocation call) {
+        if (!disarmed) {
+            seen.add(call);
+        }
+    }
+
+    String neverFired() {
+        return "fault at " + point + " never fired. " + seenCalls();
+    }
+
+    private synchronized String seenCalls() {
+        return "While it was armed, the log saw " + seen
+                + (skipped == 0 ? "" : ", and skip(" + point.skip() + ") let " + skipped + " pass");
     }
 
     /** Counts a matching call and returns whether it triggers the fault. */

@@ -1,11 +1,15 @@
 package io.streamwright.testing;
 
+import io.streamwright.log.LogClient;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -15,6 +19,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The armed faults of a log. Thread-safe.
@@ -22,10 +28,38 @@ import org.jspecify.annotations.Nullable;
  * <p>Faults that match the same call apply in the order they were armed, up to the first that fails it.
  */
 final class Faults {
+    private static final Logger LOG = LoggerFactory.getLogger(FaultyLog.class);
+
     private final List<Fault> armed = new CopyOnWriteArrayList<>();
 
+    /** The faults that no close has checked yet, also those that were cleared. */
+    private final Queue<Fault> unchecked = new ConcurrentLinkedQueue<>();
+
+    private final Set<LogClient> openClients = ConcurrentHashMap.newKeySet();
+
     void arm(Fault fault) {
+        unchecked.add(fault);
         armed.add(fault);
+    }
+
+    void opened(LogClient client) {
+        openClients.add(client);
+    }
+
+    /** Warns once of each fault that has never fired, unless another client could still trigger it. */
+    void closed(LogClient client) {
+        openClients.remove(client);
+        if (openClients.isEmpty()) {
+            warnOfUnfired();
+        }
+    }
+
+    void warnOfUnfired() {
+        for (Fault fault = unchecked.poll(); fault != null; fault = unchecked.poll()) {
+            if (fault.fired() == 0) {
+                LOG.warn("{}", fault.neverFired());
+            }
+        }
     }
 
     /** Disarms all faults and releases all held calls. */
@@ -112,6 +146,7 @@ final class Faults {
     }
 
     private List<Fault> striking(Invocation call, Predicate<Fault> isDue) {
+        armed.forEach(fault -> fault.see(call));
         List<Fault> striking = new ArrayList<>();
         for (Fault fault : armed) {
             if (fault.point().isAt(call, fault) && isDue.test(fault) && fault.strikes()) {

@@ -30,7 +30,8 @@ import java.util.Map;
  * such as a {@code RecordTooLargeException}, which fires when the task produces that record.
  *
  * <p>Faults apply to all clients opened or wrapped by this object, including those opened before the fault was armed.
- * Thread-safe.
+ * When the last open client closes, each fault that has never fired is logged as a warning; {@link Fault#assertFired} fails
+ * the test instead. Thread-safe.
  */
 public final class FaultyLog implements LogProvider {
     private final LogProvider log;
@@ -62,7 +63,14 @@ public final class FaultyLog implements LogProvider {
 
     /** Wraps an open client so that faults apply to it. Closing the wrapper closes the client. */
     public LogClient wrap(LogClient client) {
-        return new FaultyLogClient(client, faults);
+        var wrapper = new FaultyLogClient(client, faults);
+        faults.opened(wrapper);
+        return wrapper;
+    }
+
+    /** For the test driver, which closes its log without the wrapper. */
+    void warnOfUnfired() {
+        faults.warnOfUnfired();
     }
 
     @Override

@@ -130,7 +130,11 @@ final class FaultyLogClient implements LogClient {
 
     @Override
     public void close() {
-        faults.run(Invocation.of(LogCall.CLOSE_LOG), log::close);
+        try {
+            faults.run(Invocation.of(LogCall.CLOSE_LOG), log::close);
+        } finally {
+            faults.closed(this);
+        }
     }
 
     /** Gives each task a transactional id of its own, by which a fault can select it. */

@@ -498,7 +498,8 @@ public class TopologyTestDriver implements Closeable {
     }
 
     /**
-     * Closes processors and stores, discards uncommitted work and deletes the local state.
+     * Closes processors and stores, discards uncommitted work and deletes the local state. Warns of each injected fault that
+     * has never fired.
      *
      * @throws RuntimeException the first failure, thrown after everything has been closed
      */

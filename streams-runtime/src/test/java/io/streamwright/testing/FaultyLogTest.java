@@ -293,7 +293,7 @@ class FaultyLogTest {
         assertThatThrownBy(() -> fault.awaitFired(Duration.ofMillis(1)))
                 .isInstanceOf(AssertionError.class)
                 .hasMessage("fault at COMMIT of writer app-0_1, after it took effect fired 0 times in PT0.001S,"
-                        + " not 1 times");
+                        + " not 1 times. While it was armed, the log saw no call at all");
     }
 
     // ---- what cannot be

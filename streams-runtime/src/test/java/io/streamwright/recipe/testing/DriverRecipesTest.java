@@ -8,12 +8,18 @@ import io.streamwright.Topology;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Produced;
+import io.streamwright.log.LogClient;
+import io.streamwright.log.Logs;
+import io.streamwright.log.TopicSpec;
+import io.streamwright.log.TopicWriter;
 import io.streamwright.processor.PunctuationType;
 import io.streamwright.processor.api.ContextualProcessor;
 import io.streamwright.processor.api.ProcessorContext;
 import io.streamwright.processor.api.Record;
+import io.streamwright.runtime.StreamsApp;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.testing.Fault;
+import io.streamwright.testing.FaultyLog;
 import io.streamwright.testing.LogCall;
 import io.streamwright.testing.TestInputTopic;
 import io.streamwright.testing.TestOutputTopic;
@@ -164,6 +170,7 @@ class DriverRecipesTest {
 
         orders.pipeInput("ann", "book");
 
+        lost.assertFired();
         assertThat(lost.fired()).isEqualTo(1);
         assertThat(totals.readValuesToList()).containsExactly(1L);
     }
@@ -187,6 +194,27 @@ class DriverRecipesTest {
                 }
             }
             assertThat(customers).containsExactlyInAnyOrder("ann", "bob", "eve", "joe");
+        }
+    }
+    // recipe: end
+
+    // recipe: begin
+    @Test
+    void anApplicationOutlastsThreeFailedCommits() throws InterruptedException {
+        Properties settings = settings();
+        settings.setProperty("bootstrap.servers", "memory:faults");
+        FaultyLog log = new FaultyLog();
+        Fault outage = log.at(LogCall.COMMIT).times(3).fail(() -> new TimeoutException("no response"));
+        try (LogClient plain = Logs.open("memory:faults", Map.of());
+                StreamsApp app = new StreamsApp(countsOfOrders(), settings, log)) {
+            plain.topics().create(new TopicSpec("orders", 1, Map.of()));
+            plain.topics().create(new TopicSpec("totals", 1, Map.of()));
+            try (var in = TopicWriter.open(plain, "orders", new StringSerializer(), new StringSerializer(), "till")) {
+                in.write("ann", "book");
+            }
+            app.start();
+            outage.awaitFired(3, Duration.ofSeconds(30));
+            assertThat(app.awaitCaughtUp(Duration.ofSeconds(30))).isTrue();
         }
     }
     // recipe: end
