@@ -9,8 +9,11 @@ import io.streamwright.harness.broker.KafkaBroker;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.log.Logs;
 import io.streamwright.testing.LongRuns;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,6 +31,46 @@ final class SharedTasksOnKafkaTest extends SharedTasksFixture {
     @Test
     void instancesShareTheTasks_andThoseThatStayAreNotOpenedAgain() throws Exception {
         checkThatASecondInstanceTakesItsShare();
+    }
+
+    @Test
+    void instanceStartsOnACopyOfAStateDirectory_bothRun() throws Exception {
+        StreamsApp earlier = start("first");
+        write();
+        awaitCaughtUp(earlier);
+        earlier.close();
+        Path original = directory.resolve("first");
+        try (Stream<Path> files = Files.walk(original)) {
+            for (Path file : files.toList()) {
+                Files.copy(file, directory.resolve("second").resolve(original.relativize(file)));
+            }
+        }
+
+        assertBothRun(start("first"), start("second"));
+    }
+
+    @Test
+    void copyIsNotRecognized_failureNamesTheDirectory_andBothRunAfterARestart() throws Exception {
+        StreamsApp first = start("first");
+        awaitShare(first, PARTITIONS);
+        Path original = directory.resolve("first").resolve(id);
+        Path copy = Files.createDirectories(directory.resolve("second").resolve(id));
+        Files.copy(original.resolve("group.instance.id"), copy.resolve("group.instance.id"));
+
+        StreamsApp second = start("second");
+
+        assertThat(AppHarness.awaitFailure(first))
+                .hasMessageContainingAll(original.toString(), "Start this instance again");
+        first.close();
+        assertBothRun(start("first"), second);
+    }
+
+    private void assertBothRun(StreamsApp first, StreamsApp second) throws InterruptedException {
+        awaitShare(first, 2);
+        awaitShare(second, 2);
+        write();
+        awaitCaughtUp(first, second);
+        assertCountedOnce();
     }
 
     @Test

@@ -93,6 +93,7 @@ final class GroupMemberships implements AutoCloseable {
                     this::confirmer,
                     options,
                     instanceId,
+                    entry.identity.filter(stored -> instanceId.equals(Optional.of(stored.instanceId()))),
                     rebalances,
                     others,
                     () -> leave(groupId, entry));

@@ -41,6 +41,7 @@ import org.apache.kafka.common.errors.RebalanceInProgressException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.WakeupException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -76,6 +77,7 @@ final class KafkaMembership implements GroupMembership {
     private final Supplier<Admin> confirmer;
 
     private final MemberOptions options;
+    private final Optional<MemberIdentity> identity;
     private final MemberRebalances rebalances;
     private final OtherMembers others;
     private final Consumer<byte[], byte[]> consumer;
@@ -87,6 +89,7 @@ final class KafkaMembership implements GroupMembership {
     private int soleInGeneration = Integer.MIN_VALUE;
     // Volatile: written by the membership thread.
     private volatile boolean ended;
+    private volatile @Nullable Throwable endedBy;
     // Volatile: written by the closing thread, read by the membership thread.
     private volatile boolean closing;
     private volatile boolean keepsPlace;
@@ -98,6 +101,7 @@ final class KafkaMembership implements GroupMembership {
             Admin admin,
             Supplier<Admin> confirmer,
             MemberOptions options,
+            Optional<MemberIdentity> identity,
             MemberRebalances rebalances,
             OtherMembers others,
             Runnable onClose,
@@ -105,6 +109,7 @@ final class KafkaMembership implements GroupMembership {
         this.admin = admin;
         this.confirmer = confirmer;
         this.options = options;
+        this.identity = identity;
         this.rebalances = rebalances;
         this.others = others;
         this.onClose = onClose;
@@ -120,6 +125,7 @@ final class KafkaMembership implements GroupMembership {
      * Joins a group and waits for the first rebalance to complete.
      *
      * @param instanceId the {@code group.instance.id}; empty for a dynamic member
+     * @param identity where that id is stored; empty if it is configured
      * @param others tracks incompatible members, which may delay the join
      * @param onClose called once when the membership is closed
      * @throws TimeoutException if the join timed out; the membership is closed
@@ -131,6 +137,7 @@ final class KafkaMembership implements GroupMembership {
             Supplier<Admin> confirmer,
             MemberOptions options,
             Optional<String> instanceId,
+            Optional<MemberIdentity> identity,
             MemberRebalances rebalances,
             OtherMembers others,
             Runnable onClose) {
@@ -141,6 +148,7 @@ final class KafkaMembership implements GroupMembership {
                 admin,
                 confirmer,
                 options,
+                identity,
                 rebalances,
                 others,
                 onClose,
@@ -191,7 +199,11 @@ final class KafkaMembership implements GroupMembership {
                 }
             }
             leaves = !(keepsPlace && rebalances.place().groupInstanceId().isPresent());
-        } catch (Throwable failure) {
+        } catch (Throwable thrown) {
+            Throwable failure = thrown instanceof FencedInstanceIdException fenced && identity.isPresent()
+                    ? identity.get().fenced(fenced)
+                    : thrown;
+            endedBy = failure;
             leaves = !(failure instanceof FencedInstanceIdException);
             LOG.error(
                     "membership of group {} has ended, transactions with its offsets are refused from now on",
@@ -388,8 +400,10 @@ final class KafkaMembership implements GroupMembership {
     @Override
     public void confirm(int usedGeneration) {
         if (ended) {
-            throw new CommitFailedException("this instance is not a member of group " + groupId()
+            var refused = new CommitFailedException("this instance is not a member of group " + groupId()
                     + " any more: its tasks may have been reassigned");
+            refused.initCause(endedBy);
+            throw refused;
         }
         // The member's own view may be stale after a pause, so the coordinator is asked.
         String memberId = memberId();

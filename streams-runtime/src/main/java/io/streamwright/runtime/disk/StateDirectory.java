@@ -44,7 +44,7 @@ public record StateDirectory(Path path) {
     private static final String GLOBAL = "global";
     private static final String IDENTITY_LOCK = "group.instance.lock";
     private static final List<String> IDENTITY_FILES =
-            List.of("group.instance.id", "group.instance.id.new", IDENTITY_LOCK);
+            List.of("group.instance.id", "group.instance.id.new", "group.instance.origin", IDENTITY_LOCK);
     private static final List<String> OFFSET_FILES = List.of("committed-offsets", "committed-offsets.tmp");
     private static final Pattern TASK_ID = Pattern.compile("(0|[1-9]\\d{0,8})_(0|[1-9]\\d{0,8})");
 
