@@ -2,6 +2,7 @@ package io.streamwright.rows;
 
 import static io.streamwright.rows.SchemaObjects.call;
 
+import com.google.common.primitives.Bytes;
 import io.streamwright.kstream.Windowed;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -37,7 +38,7 @@ public record KeySchema(String name, Set<String> fields) {
         return start >= 0 && start < prefixLength && Arrays.equals(bytes, start, bytes.length, end, 0, end.length);
     }
 
-    private static Object withoutWindow(Object key) {
+    static Object withoutWindow(Object key) {
         return key instanceof Windowed<?> windowed && windowed.key() != null ? windowed.key() : key;
     }
 
@@ -63,13 +64,21 @@ public record KeySchema(String name, Set<String> fields) {
         }
     }
 
-    /** Returns whether two schemas seem to be versions of one, also under another name. A store can have keys of several types. */
-    public boolean isVersionOf(KeySchema other) {
-        return name.equals(other.name) || fields.equals(other.fields);
+    /** Returns whether the bytes behind a prefix hold a key in Avro's or Protobuf's own encoding, as a registry's serde writes it. */
+    static boolean followsPrefix(Object windowedOrNot, byte[] bytes) {
+        Object key = withoutWindow(windowedOrNot);
+        try {
+            byte[] own = SchemaObjects.isProtobuf(key)
+                    ? (byte[]) call(key, "toByteArray")
+                    : SchemaObjects.encode(key, false);
+            return Bytes.indexOf(RegistryPrefix.bodyOf(bytes), own) >= 0;
+        } catch (ReflectiveOperationException hasNoEncoding) {
+            return false;
+        }
     }
 
-    /** Like {@link #isVersionOf}, for the schema of a key; false if that has none. */
-    public boolean isVersionOfKey(Object key) {
-        return of(key).filter(this::isVersionOf).isPresent();
+    /** Returns whether two schemas may be versions of one, also under another name. A store can have keys of several types. */
+    public boolean resembles(KeySchema other) {
+        return name.equals(other.name) || fields.equals(other.fields);
     }
 }

@@ -7,6 +7,8 @@ import io.streamwright.log.LogRecord;
 import io.streamwright.rows.KeySchema;
 import io.streamwright.rows.RegistryPrefix;
 import io.streamwright.rows.StoredSerde;
+import io.streamwright.rows.WrittenKey;
+import io.streamwright.rows.WrittenKey.Evidence;
 import io.streamwright.savepoint.KeySample.Verdict;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -54,13 +56,16 @@ final class NewKeys<K> {
         isFirst = false;
         byte[] bytes = requireNonNull(serde.write(key, headers), "the key serializer returned null");
         if (checkedIds.size() < KeySample.MAX_KEYS && checkedIds.add(RegistryPrefix.of(bytes))) {
-            KeySchema.withId(key, bytes).ifPresent(schema -> requireStoredId(schema, RegistryPrefix.of(bytes)));
+            var written = new WrittenKey(
+                    key, bytes, serde.serde().serializer(), serde.topic(), serde.keepsHeaders(), () -> false);
+            KeySchema.withId(key, bytes)
+                    .ifPresent(schema -> requireStoredId(written, schema, RegistryPrefix.of(bytes)));
         }
         sample.addNew(requireNonNull(image.recordKeyOf(rowOf(bytes))), serde);
         return bytes;
     }
 
-    private void requireStoredId(KeySchema schema, Bytes id) {
+    private void requireStoredId(WrittenKey written, KeySchema schema, Bytes id) {
         Map<Bytes, LogRecord> oneOfEachId = new HashMap<>();
         image.forEachRow((row, partition) -> {
             if (image.mayHaveSchemaId(row)) {
@@ -70,7 +75,7 @@ final class NewKeys<K> {
         if (!oneOfEachId.containsKey(id)
                 && oneOfEachId.values().stream()
                         .map(row -> image.reading(row, () -> serde.read(requireNonNull(row.key()), row.headers())))
-                        .anyMatch(stored -> stored != null && schema.isVersionOfKey(stored))) {
+                        .anyMatch(stored -> written.replacesIdOf(Optional.ofNullable(stored)) == Evidence.PROOF)) {
             throw new SavepointException(
                     "the keys of type " + schema.name() + " in store " + image.name()
                             + " have another schema id than the new one. Use the schema and the serde settings of the application, or rekey the store first");

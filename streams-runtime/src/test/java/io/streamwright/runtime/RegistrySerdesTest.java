@@ -2,6 +2,7 @@ package io.streamwright.runtime;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.collect.Lists;
@@ -35,6 +36,7 @@ import io.streamwright.savepoint.Savepoints;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.testing.SchemaIds;
 import io.streamwright.testing.SchemaIds.Style;
+import io.streamwright.testing.Warnings;
 import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.nio.ByteBuffer;
@@ -207,21 +209,25 @@ final class RegistrySerdesTest {
     }
 
     @Test
-    void globalTableHasKeysOfAnIdThatIsNoLongerKnown_stops() throws InterruptedException {
+    void globalTableHasKeysOfAnIdThatIsNoLongerKnown_warns() throws InterruptedException {
         harness.createTopic("orders", 1);
         harness.runToEnd(joinOfOrders(idOnlyInStores("v1")));
         harness.write("orders", "ann", "tea");
         Serde<String> now = idOnlyInStores("v2");
         byte[] id = Arrays.copyOf(now.serializer().serialize("in", "ann"), 5);
 
-        assertStops(
-                joinOfOrders(Serdes.serdeFrom(now.serializer(), (topic, bytes) -> {
-                    if (bytes[0] == 0 && !Arrays.equals(Arrays.copyOf(bytes, id.length), id)) {
-                        throw new SerializationException("unknown id");
-                    }
-                    return now.deserializer().deserialize(topic, bytes);
-                })),
-                "schema id");
+        Topology join = joinOfOrders(Serdes.serdeFrom(now.serializer(), (topic, bytes) -> {
+            if (bytes[0] == 0 && !Arrays.equals(Arrays.copyOf(bytes, id.length), id)) {
+                throw new SerializationException("unknown id");
+            }
+            return now.deserializer().deserialize(topic, bytes);
+        }));
+
+        List<String> warnings = Warnings.of(
+                "io.streamwright.runtime.deployment.KeyChange",
+                () -> assertThatNoException().isThrownBy(() -> harness.runToEnd(join)));
+
+        assertThat(warnings).singleElement().asString().contains("store totals", "schema id");
     }
 
     private static Topology joinOfOrders(Serde<String> keys) {

@@ -4,9 +4,6 @@ import io.streamwright.StreamsConfig;
 import io.streamwright.errors.IncompatibleDeploymentException;
 import io.streamwright.errors.UnusableSerdeException;
 import java.math.BigInteger;
-import java.util.Arrays;
-import org.apache.kafka.common.header.internals.RecordHeaders;
-import org.apache.kafka.common.serialization.Serializer;
 import org.apache.kafka.common.utils.Bytes;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,18 +21,13 @@ record KeyChange(String store, boolean stops) {
                 + new BigInteger(former.get());
     }
 
-    /** Returns whether a serializer writes a key as it just did. Otherwise, other bytes show no change. */
-    @SuppressWarnings("unchecked") // it has just written this key
-    static boolean isRepeatable(Object key, byte[] bytes, Serializer<?> serializer, String topic, boolean hasHeaders) {
-        var writer = (Serializer<Object>) serializer;
-        try {
-            return Arrays.equals(
-                    bytes.clone(),
-                    hasHeaders ? writer.serialize(topic, new RecordHeaders(), key) : writer.serialize(topic, key));
-        } catch (RuntimeException e) {
-            LOG.warn("a key of {} cannot be written for comparison: {}", topic, e.toString());
-            return false;
-        }
+    /** Warns of a change that is not proven. */
+    void suspect(String change, String remedy) {
+        LOG.warn(
+                "store {}: it seems that its key serde {}. If its keys have changed, stored rows are not found. {}",
+                store,
+                change,
+                remedy);
     }
 
     /** Throws or warns. The duration tells for how long the change would have to be accepted. */

@@ -5,15 +5,14 @@ import static java.util.Objects.requireNonNull;
 
 import io.streamwright.log.LogRecord;
 import io.streamwright.rows.KeySchema;
-import io.streamwright.rows.ObjectFields;
 import io.streamwright.rows.RegistryPrefix;
 import io.streamwright.rows.StoredSerde;
+import io.streamwright.rows.WrittenKey;
 import io.streamwright.store.KeyWatch;
 import io.streamwright.store.committed.KeyRange;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import org.apache.kafka.common.serialization.Serializer;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +25,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p><b>Rule:</b> a key that is written or looked up has the only id under which the store has its schema. A key that brings no schema
  * must not be stored under another id, if its serde can read it. A restore is exempt, because the past of a topic may have rows that were
- * deleted since.
+ * deleted since. Only the proof of a {@link WrittenKey} stops a task.
  *
  * <p>The store is read once for each new id, and for the first keys without a schema. Thread-safe: one lock,
  * which a known id does not take.
@@ -35,11 +34,16 @@ final class LocalKeys implements KeyWatch {
     private static final Logger LOG = LoggerFactory.getLogger(LocalKeys.class);
     private static final int WATCHED_KEYS = 100;
     private static final int MAX_IDS = 32;
+    private static final String REMEDY =
+            "Give all of its keys and lookups one schema, and delete the rows with the other id."
+                    + " If only the local state has those, delete that";
 
     private final KeyChange change;
     private final KeyIds ids;
     private final Optional<LocalRows> rows;
     private int keysLeft = WATCHED_KEYS;
+    private boolean isLossy;
+    private boolean hasWarned;
 
     LocalKeys(KeyChange change) {
         this(change, new KeyIds(), Optional.empty());
@@ -69,49 +73,47 @@ final class LocalKeys implements KeyWatch {
 
     private synchronized boolean compare(Object key, byte[] bytes, Serializer<?> serializer) {
         Bytes id = RegistryPrefix.of(bytes);
-        Optional<KeySchema> schema = KeySchema.withId(key, bytes);
-        Optional<Bytes> former = schema.isPresent()
-                ? storedId(bytes, Bytes.EMPTY, schema.get()::isVersionOfKey).or(() -> ids.claim(id, schema.get()))
-                : storedId(bytes, RegistryPrefix.bodyOf(bytes), stored -> ObjectFields.haveSameContent(key, stored))
-                        .filter(any -> KeyChange.isRepeatable(
-                                key,
-                                bytes,
-                                serializer,
-                                rows.orElseThrow().topic(),
-                                rows.orElseThrow().hasHeaders()));
-        former.ifPresent(other -> change.report(
-                KeyChange.ofId(id, other),
-                "Give all of its keys and lookups one schema, and delete the rows with the other id."
-                        + " If only the local state has those, delete that",
-                "while the store has them"));
-        return former.isEmpty() && (schema.isPresent() || --keysLeft > 0);
-    }
-
-    private boolean isReadable(byte[] key) {
-        return read(rows.orElseThrow(), new LogRecord(-1, -1, key, null, LogRecord.NO_HEADERS))
-                .isPresent();
-    }
-
-    /** Returns another id behind which a key that begins with some bytes passes a test. */
-    private Optional<Bytes> storedId(byte[] key, byte[] start, Predicate<Object> isSame) {
-        Bytes id = RegistryPrefix.of(key);
-        if (rows.isEmpty() || id.get().length == 0) {
-            return Optional.empty();
+        if (id.get().length == 0) {
+            return --keysLeft > 0;
         }
-        LocalRows local = rows.get();
+        // Without rows no key is read, and so none is written again.
+        var written = new WrittenKey(
+                key,
+                bytes,
+                serializer,
+                rows.map(LocalRows::topic).orElse(""),
+                rows.map(LocalRows::hasHeaders).orElse(false),
+                () -> isLossy);
+        Optional<Object> readBack = read(bytes);
+        isLossy |= readBack.filter(read -> !written.isSameAs(read)).isPresent();
+        boolean hasSchema = KeySchema.withId(key, bytes).isPresent();
+        Optional<FormerId> former = rows.flatMap(local -> storedId(
+                local, written, id, hasSchema ? Bytes.EMPTY : RegistryPrefix.bodyOf(bytes), readBack.isPresent()));
+        if (hasSchema) {
+            former = ids.claim(written, bytes, former, this::read);
+        }
+        boolean isProven = former.filter(FormerId::isProven).isPresent();
+        if (isProven) {
+            change.report(KeyChange.ofId(id, former.orElseThrow().id()), REMEDY, "while the store has them");
+        } else if (former.isPresent() && !hasWarned) {
+            change.suspect(KeyChange.ofId(id, former.get().id()), REMEDY);
+            hasWarned = true;
+        }
+        return !isProven && (hasSchema ? !ids.isFull() : --keysLeft > 0);
+    }
+
+    /** Compares a key with the first one that begins with some bytes behind each other id. */
+    private Optional<FormerId> storedId(
+            LocalRows local, WrittenKey written, Bytes id, byte[] start, boolean isReadable) {
         Set<Bytes> stored = idsIn(local);
-        return stored.stream()
+        return FormerId.likeliest(stored.stream()
                 .filter(other -> !other.equals(id))
-                .filter(other -> local.first()
-                        .apply(KeyRange.ofPrefix(Bytes.wrap(concat(other.get(), start))))
-                        // A key that cannot be read, before and after the new one can, may be of any schema.
-                        .filter(row -> read(local, row)
-                                .map(isSame::test)
-                                .orElseGet(() -> !stored.contains(id)
-                                        && isReadable(key)
-                                        && read(local, row).isEmpty()))
-                        .isPresent())
-                .findFirst();
+                .flatMap(other ->
+                        local.first().apply(KeyRange.ofPrefix(Bytes.wrap(concat(other.get(), start)))).stream()
+                                .map(row -> read(local, row))
+                                // A key that cannot be read, while one with a new id can, may be of any schema.
+                                .filter(key -> key.isPresent() || (isReadable && !stored.contains(id)))
+                                .map(key -> new FormerId(other, written.replacesIdOf(key)))));
     }
 
     /** Keys are ordered by their ids, so it takes one step for each. */
@@ -132,6 +134,10 @@ final class LocalKeys implements KeyWatch {
             }
         }
         return found;
+    }
+
+    private Optional<Object> read(byte[] key) {
+        return rows.flatMap(local -> read(local, new LogRecord(-1, -1, key, null, LogRecord.NO_HEADERS)));
     }
 
     private Optional<Object> read(LocalRows local, LogRecord row) {

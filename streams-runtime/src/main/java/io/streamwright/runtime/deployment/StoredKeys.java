@@ -1,5 +1,7 @@
 package io.streamwright.runtime.deployment;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.base.Throwables;
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.Iterables;
@@ -7,10 +9,12 @@ import com.google.common.collect.ListMultimap;
 import io.streamwright.DslStoreFormat;
 import io.streamwright.log.KeyPartitioner;
 import io.streamwright.rows.KeySchema;
+import io.streamwright.rows.KeyType;
 import io.streamwright.rows.ObjectFields;
 import io.streamwright.rows.RegistryPrefix;
 import io.streamwright.rows.RowFormat;
 import io.streamwright.rows.StoredSerde;
+import io.streamwright.rows.WrittenKey;
 import io.streamwright.runtime.deployment.RowSample.Row;
 import io.streamwright.store.KeyWatch;
 import io.streamwright.topology.WindowSuffix;
@@ -42,8 +46,9 @@ import org.slf4j.LoggerFactory;
  *       class, and never for a key that brings its own schema.
  * </ul>
  *
- * <p>The last two also hold for unchanged code whose serde loses information or encrypts at random. So each run records whether its
- * first keys come back from their bytes. Unless they did, or only an id differs, the change is a warning.
+ * <p>These also hold for unchanged code whose serde loses information or encrypts at random. So each run records whether its
+ * first keys come back from their bytes. If they did not, only a new version of a schema stops a task. If that is unknown, any new id does.
+ * {@link WrittenKey} decides which keys are equal, and which ids are new.
  *
  * <p>After the first keys, only ids are compared. Thread-safe: one lock, which a task then takes only for a new id.
  */
@@ -73,6 +78,7 @@ final class StoredKeys<K> {
     private final Map<Stored, K> objects = new LinkedHashMap<>();
     private boolean isRead;
     private boolean triesKeys = true;
+    private boolean isLossy;
     private final Set<String> rewrittenFor = new HashSet<>();
 
     private record Stored(Bytes bytes, int partition, List<Header> headers) {}
@@ -88,6 +94,7 @@ final class StoredKeys<K> {
             Set<String> former,
             @Nullable Readings readings) {
         this.former = former;
+        this.isLossy = former.contains(LOSSY);
         this.readings = readings;
         this.store = store;
         this.serde = serde;
@@ -128,7 +135,7 @@ final class StoredKeys<K> {
                         new Watch(
                                 topic,
                                 hasStoredBytes,
-                                (key, bytes, serializer) -> changeOfPartition(key, bytes, partitions)
+                                (written, key, bytes, serializer) -> changeOfPartition(written, key, bytes, partitions)
                                         .or(() -> hasStoredBytes
                                                 ? changeOfAll(key, bytes, serializer, topic)
                                                 : Optional.empty())));
@@ -137,38 +144,41 @@ final class StoredKeys<K> {
         return all;
     }
 
-    private Optional<Change> changeInStore(Object key, byte[] bytes, Serializer<?> serializer) {
+    private Optional<Change> changeInStore(WrittenKey written, Object key, byte[] bytes, Serializer<?> serializer) {
         if (readings != null && triesKeys) {
-            Optional<Boolean> comesBack = read(bytes, List.of()).map(read -> ObjectFields.haveSameContent(key, read));
+            Optional<Boolean> comesBack = read(bytes, List.of()).map(written::isSameAs);
             comesBack.ifPresent(is -> readings.learn(
                     store.topic(), Set.of(is ? FAITHFUL : LOSSY), is ? Set.of() : Set.of(FAITHFUL), Integer.MAX_VALUE));
             triesKeys = comesBack.orElse(false);
+            isLossy |= !comesBack.orElse(true);
         }
         if (keys.isEmpty() || keys.containsKey(Bytes.wrap(bytes))) {
             return Optional.empty();
         }
         // With a known id, an equal key under another one is left from an earlier change.
         Bytes prefix = RegistryPrefix.of(bytes);
-        return equalTo(key)
+        return equalTo(written, key)
                 .filter(stored -> !prefixes.contains(prefix) || prefix.equals(RegistryPrefix.of(stored.bytes.get())))
                 .map(stored -> describe(bytes, stored.bytes.get()))
                 .or(() -> changeOfAll(key, bytes, serializer, serde.topic()));
     }
 
-    private Optional<Change> changeOfPartition(Object key, byte[] bytes, int partitions) {
+    private Optional<Change> changeOfPartition(WrittenKey written, Object key, byte[] bytes, int partitions) {
         int partition = KeyPartitioner.partition(bytes, partitions);
-        return equalTo(key)
+        return equalTo(written, key)
                 .filter(any -> byContent.get(ObjectFields.of(key).content().orElseThrow()).stream()
                         .noneMatch(stored -> stored.partition == partition))
                 .map(stored -> new Change(
                         "sends a stored key to another partition", describe(bytes, stored.bytes.get()).isOfId));
     }
 
-    private Optional<Stored> equalTo(Object key) {
+    private Optional<Stored> equalTo(WrittenKey written, Object key) {
         readAll();
         return ObjectFields.of(key)
                 .content()
-                .flatMap(content -> byContent.get(content).stream().findFirst());
+                .flatMap(content -> byContent.get(content).stream()
+                        .filter(stored -> written.isSameAs(requireNonNull(objects.get(stored))))
+                        .findFirst());
     }
 
     private void readAll() {
@@ -189,21 +199,25 @@ final class StoredKeys<K> {
     }
 
     /** Returns the id with which a version of a schema is stored. Keys that cannot be read, while a new one can, may be of any schema. */
-    private Optional<Bytes> storedIdOf(KeySchema schema, byte[] newKey) {
+    private Optional<FormerId> storedIdOf(WrittenKey written, KeySchema schema, byte[] newKey) {
         boolean isRegistryUp = !keys.isEmpty() && read(newKey, List.of()).isPresent();
         isRead &= !objects.isEmpty();
         readAll();
-        List<Stored> withIds = keys.values().stream()
-                .filter(stored -> RegistryPrefix.lengthIn(stored.bytes.get()) > 0)
-                .toList();
-        Optional<Bytes> id = withIds.stream()
-                .filter(stored -> (objects.isEmpty() && isRegistryUp)
-                        || Optional.<Object>ofNullable(objects.get(stored))
-                                .filter(schema::isVersionOfKey)
-                                .isPresent())
-                .map(stored -> RegistryPrefix.of(stored.bytes.get()))
-                .findFirst();
-        if (id.isEmpty() && !withIds.isEmpty()) {
+        Map<Bytes, Optional<K>> oneOfEachId = new LinkedHashMap<>();
+        keys.values()
+                .forEach(stored -> oneOfEachId.putIfAbsent(
+                        RegistryPrefix.of(stored.bytes.get()), Optional.ofNullable(objects.get(stored))));
+        oneOfEachId.remove(Bytes.wrap(Bytes.EMPTY));
+        Optional<FormerId> id = FormerId.likeliest(oneOfEachId.entrySet().stream()
+                .filter(stored -> stored.getValue().isPresent() || isRegistryUp)
+                .limit(KeyIds.MAX_IDS)
+                .map(stored -> new FormerId(stored.getKey(), written.replacesIdOf(stored.getValue()))));
+        if (id.isEmpty()
+                && !oneOfEachId.isEmpty()
+                && oneOfEachId.values().stream()
+                        .flatMap(Optional::stream)
+                        .map(KeyType::of)
+                        .noneMatch(written.type()::equals)) {
             LOG.warn(
                     "store {} gets keys of type {}, unlike its latest rows. If that type replaces theirs, they will not be found. {}",
                     store.spec().name(),
@@ -275,7 +289,7 @@ final class StoredKeys<K> {
     }
 
     private interface Comparison {
-        Optional<Change> change(Object key, byte[] bytes, Serializer<?> serializer);
+        Optional<Change> change(WrittenKey written, Object key, byte[] bytes, Serializer<?> serializer);
     }
 
     private final class Watch implements KeyWatch {
@@ -285,6 +299,7 @@ final class StoredKeys<K> {
         private final KeyIds ids = new KeyIds();
         private Optional<String> change = Optional.empty();
         private boolean hasWarned;
+        private boolean hasSuspected;
 
         // Volatile: tasks read it without the lock. Of a windowed key, only the id is compared.
         private volatile int keysLeft = WindowSuffix.of(serde.serde().serializer()) > 0 ? 0 : WATCHED_KEYS;
@@ -306,17 +321,21 @@ final class StoredKeys<K> {
                     return false;
                 }
                 int left = keysLeft;
-                change = change.or(() -> newId(key, bytes));
-                Optional<Change> found =
-                        change.isEmpty() && left > 0 ? comparison.change(key, bytes, serializer) : Optional.empty();
-                if (found.isPresent() && isProven(found.get(), key, bytes, serializer)) {
+                var written = new WrittenKey(
+                        key,
+                        bytes,
+                        serializer,
+                        topic,
+                        serde.hasHeaders() || !topic.equals(serde.topic()),
+                        () -> isLossy);
+                change = change.or(() -> newId(written, key, bytes));
+                Optional<Change> found = change.isEmpty() && left > 0
+                        ? comparison.change(written, key, bytes, serializer)
+                        : Optional.empty();
+                if (found.isPresent() && isProven(found.get(), written)) {
                     change = found.map(Change::text);
                 } else if (found.isPresent()) {
-                    LOG.warn(
-                            "store {}: its key serde {}. If that serde has changed, stored rows are not found. {}",
-                            store.spec().name(),
-                            found.get().text,
-                            REMEDY);
+                    suspect(found.get().text);
                     left = 0;
                 }
                 if (change.isEmpty()) {
@@ -329,26 +348,38 @@ final class StoredKeys<K> {
             }
         }
 
-        private boolean isProven(Change found, Object key, byte[] bytes, Serializer<?> serializer) {
-            return (found.isOfId || (former.contains(FAITHFUL) && !former.contains(LOSSY)))
-                    && KeyChange.isRepeatable(
-                            key, bytes, serializer, topic, serde.hasHeaders() || !topic.equals(serde.topic()));
+        private boolean isProven(Change found, WrittenKey written) {
+            return !former.contains(LOSSY)
+                    && (former.contains(FAITHFUL) || (found.isOfId && !isLossy))
+                    && written.isRepeatable();
         }
 
-        private Optional<String> newId(Object key, byte[] bytes) {
-            Optional<KeySchema> schema = ids.contains(bytes) ? Optional.empty() : KeySchema.withId(key, bytes);
+        private Optional<String> newId(WrittenKey written, Object key, byte[] bytes) {
+            Optional<KeySchema> schema =
+                    ids.contains(bytes) || ids.isFull() ? Optional.empty() : KeySchema.withId(key, bytes);
             if (schema.isEmpty()) {
                 return Optional.empty();
             }
             Bytes id = RegistryPrefix.of(bytes);
             if (prefixes.contains(id)) {
-                ids.add(id, schema.get());
+                ids.add(written, bytes);
                 return Optional.empty();
             }
-            return schema.filter(any -> hasStoredBytes)
-                    .flatMap(known -> storedIdOf(known, bytes))
-                    .or(() -> ids.claim(id, schema.get()))
-                    .map(other -> KeyChange.ofId(id, other));
+            Optional<FormerId> stored = hasStoredBytes ? storedIdOf(written, schema.get(), bytes) : Optional.empty();
+            Optional<FormerId> replaced = ids.claim(written, bytes, stored, claimed -> read(claimed, List.of()));
+            Optional<String> text = replaced.map(other -> KeyChange.ofId(id, other.id()));
+            if (replaced.filter(FormerId::isProven).isPresent()) {
+                return text;
+            }
+            text.ifPresent(this::suspect);
+            return Optional.empty();
+        }
+
+        private void suspect(String text) {
+            if (!hasSuspected) {
+                hasSuspected = true;
+                reporting.suspect(text, REMEDY);
+            }
         }
     }
 }

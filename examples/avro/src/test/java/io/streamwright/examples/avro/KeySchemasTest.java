@@ -1,11 +1,14 @@
 package io.streamwright.examples.avro;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.streamwright.StreamsBuilder;
+import io.streamwright.Topology;
 import io.streamwright.kstream.Consumed;
+import io.streamwright.kstream.Grouped;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Produced;
 import io.streamwright.log.LogClient;
@@ -18,7 +21,9 @@ import io.streamwright.runtime.StreamsApp;
 import io.streamwright.savepoint.SavedStore;
 import io.streamwright.savepoint.SavepointEdit;
 import io.streamwright.savepoint.Savepoints;
+import io.streamwright.state.KeyValueStore;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -32,8 +37,10 @@ import org.apache.avro.generic.GenericRecord;
 import org.apache.avro.generic.GenericRecordBuilder;
 import org.apache.kafka.common.serialization.LongDeserializer;
 import org.apache.kafka.common.serialization.LongSerializer;
+import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.utils.Bytes;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -87,14 +94,56 @@ final class KeySchemasTest {
     }
 
     @Test
-    void schemaIsRenamed_stopsWithTheTotalUntouched() throws InterruptedException {
+    void twoTypesHaveTheSameFields_keepATotalEach() throws InterruptedException {
         pay(HourlyTotals.CUSTOMER, "name", 1, 500);
         runToEnd();
-        pay(SchemaBuilder.record("Client").fields().requiredString("name").endRecord(), "name", 1, 20);
+        pay(SchemaBuilder.record("Supplier").fields().requiredString("name").endRecord(), "name", 1, 20);
+        runToEnd();
+        assertThat(totals()).isEqualTo(Map.of("name", 20L));
 
-        try (StreamsApp app = start()) {
-            assertStopsWith(app, Map.of("name", 500L));
+        pay(HourlyTotals.CUSTOMER, "name", 1, 3);
+        runToEnd();
+
+        assertThat(totals()).isEqualTo(Map.of("name", 503L));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void ownSerdeWritesALengthWhereAnIdWouldBe_keepsRunning(boolean isLogged) throws InterruptedException {
+        Serde<GenericRecord> framed = Serdes.serdeFrom(
+                (topic, key) -> {
+                    byte[] name = key.get(0).toString().getBytes(UTF_8);
+                    // A zero and a length, followed by Avro's encoding of the key.
+                    return ByteBuffer.allocate(6 + name.length)
+                            .put((byte) 0)
+                            .putInt(1 + name.length)
+                            .put((byte) (2 * name.length))
+                            .put(name)
+                            .array();
+                },
+                (topic, bytes) -> HourlyTotals.record(
+                        HourlyTotals.CUSTOMER, "name", new String(bytes, 6, bytes.length - 6, UTF_8)));
+        Materialized<GenericRecord, Long, KeyValueStore<Bytes, byte[]>> store = Materialized.as("totals");
+        var builder = new StreamsBuilder();
+        builder.stream("payments", Consumed.with(Serdes.ByteArray(), Serdes.Long()))
+                .groupBy(
+                        (any, cents) -> HourlyTotals.record(HourlyTotals.CUSTOMER, "name", "of " + cents),
+                        Grouped.with(framed, Serdes.Long()))
+                .reduce(Long::sum, isLogged ? store : store.withLoggingDisabled())
+                .toStream((key, total) -> key.get(0).toString())
+                .to("totals", Produced.with(Serdes.String(), Serdes.Long()));
+        Topology topology = builder.build();
+
+        for (long cents : List.of(10L, 100L)) {
+            pay(HourlyTotals.CUSTOMER, "name", 1, 1);
+            pay(HourlyTotals.CUSTOMER, "name", 1, cents);
+            try (var app = new StreamsApp(topology, settings())) {
+                app.start();
+                assertThat(app.awaitCaughtUp(PATIENCE)).isTrue();
+            }
         }
+
+        assertThat(totals()).isEqualTo(Map.of("of 1", 2L, "of 10", 10L, "of 100", 100L));
     }
 
     @Test
