@@ -3,6 +3,7 @@ package io.streamwright.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.StreamsBuilder;
+import io.streamwright.errors.AbortableTransactionException;
 import io.streamwright.errors.DefaultProductionExceptionHandler;
 import io.streamwright.errors.ErrorCategory;
 import io.streamwright.errors.ErrorClassifier;
@@ -140,6 +141,25 @@ final class InvalidOutputOnKafkaTest {
         settings.put("processing.exception.handler", LogAndContinueProcessingExceptionHandler.class);
 
         assertOnlyTheInvalidRecordIsDropped();
+    }
+
+    @Test
+    void userCodeKeepsAbortingForOneRecord_isSkippedAfterTheLimitAndAProbe() throws InterruptedException {
+        copyTo(ANY_TIME);
+        builder.stream(id + "-in")
+                .filter((key, value) -> value.equals("invalid"))
+                .foreach((key, value) -> {
+                    throw new AbortableTransactionException("never");
+                });
+        writeBetweenValidRecords("b", nowMs);
+        settings.put("processing.exception.handler", LogAndContinueProcessingExceptionHandler.class);
+        settings.put("retry.backoff.ms", "1");
+
+        assertOnlyTheInvalidRecordIsDropped();
+
+        assertThat(transactionErrors.told())
+                .extracting(TransactionErrorContext::attempt)
+                .endsWith(10, 11, 12);
     }
 
     private void copyTo(Map<String, String> topicSettings) {
