@@ -429,7 +429,8 @@ public final class TaskTransaction {
 
     private void responseTimedOut(LogCall call, long nowMs) {
         awaited = null;
-        var timeout = new TimeoutException("no response within request.timeout.ms=" + requestTimeoutMs);
+        var timeout = new TimeoutException(
+                "no response within request.timeout.ms=" + requestTimeoutMs, writer.lastCommitError());
         recover(new TransactionError(timeout, call), nowMs);
         if (state == COMMIT_BACKOFF) {
             replaceProducer(notBeforeMs); // the commit may still be in flight, and only opening finds out its outcome

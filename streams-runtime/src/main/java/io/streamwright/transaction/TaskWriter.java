@@ -56,6 +56,10 @@ public interface TaskWriter {
     /** Starts the commit. If the future fails, call this again, or {@link #abort}, or {@link #abandon}. */
     CompletableFuture<CommitResult> commit();
 
+    /** Returns the last error that the pending commit has met, even if a committer has dealt with it; null if there is none. */
+    @Nullable
+    RuntimeException lastCommitError();
+
     /** Releases what was kept in order to repeat the commit, which has succeeded. */
     void committed(CommitResult result);
 

@@ -1,6 +1,5 @@
 package io.streamwright.transaction.committer;
 
-import io.streamwright.errors.UnknownOutcomeException;
 import io.streamwright.log.CommitResult;
 import io.streamwright.processor.TaskId;
 import io.streamwright.topology.UndoLog;
@@ -129,7 +128,7 @@ class BufferingWriter<B extends RecordBuffer> implements TaskWriter {
             }
             suspect = true;
             if (commit.isClaimed()) {
-                return CompletableFuture.failedFuture(unknownOutcome());
+                return CompletableFuture.failedFuture(commit.unknownOutcome());
             }
             commit = new TaskCommit(task, commit.records, commit.offsets, memberSince);
             pending = commit;
@@ -140,9 +139,9 @@ class BufferingWriter<B extends RecordBuffer> implements TaskWriter {
         return reply;
     }
 
-    private UnknownOutcomeException unknownOutcome() {
-        return new UnknownOutcomeException("the commit of task " + task
-                + " may have taken effect: reopen the task, whose committed offsets show the outcome");
+    @Override
+    public @Nullable RuntimeException lastCommitError() {
+        return pending == null ? null : pending.lastError();
     }
 
     @Override
@@ -156,10 +155,11 @@ class BufferingWriter<B extends RecordBuffer> implements TaskWriter {
 
     @Override
     public CompletableFuture<@Nullable Void> abort() {
-        suspect |= pending != null;
+        TaskCommit commit = pending;
+        suspect |= commit != null;
         return discard().<@Nullable Void>thenApply(hadNoEffect -> {
-            if (!hadNoEffect) {
-                throw unknownOutcome();
+            if (commit != null && !hadNoEffect) {
+                throw commit.unknownOutcome();
             }
             return null;
         });
