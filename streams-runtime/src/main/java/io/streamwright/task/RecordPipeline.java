@@ -416,19 +416,16 @@ final class RecordPipeline implements TransactionParticipant {
 
     private void deliver(InputQueue queue, LogRecord raw, Record<@Nullable Object, @Nullable Object> record) {
         EarlierEffects earlier = steps == null ? EarlierEffects.NONE : steps.effectsOf(queue, raw.offset());
-        units.run(
+        if (!units.run(
                 () -> Verdicts.idOf(queue.partition(), raw.offset()),
                 earlier,
                 faults.skipsWholeRecords(),
-                () -> queue.source().process(record),
-                () -> resetTime(queue));
-    }
-
-    private void resetTime(InputQueue queue) {
-        if (!context.isReplaying()) {
-            time.resetToMark(queue);
+                () -> queue.source().process(record))) {
+            if (!context.isReplaying()) {
+                time.resetToMark(queue);
+            }
+            context.cursor().moveTo(null);
         }
-        context.cursor().moveTo(null);
     }
 
     // ---- commit

@@ -86,17 +86,6 @@ public final class Cursor implements CurrentRecord {
         frame.timestamp = timestamp;
     }
 
-    /** Runs work that is not for the current record, and returns to that record. */
-    void withoutRecord(long timestamp, Runnable work) {
-        Frame ofRecord = frame;
-        enterWithoutRecord(timestamp);
-        try {
-            work.run();
-        } finally {
-            frame = ofRecord;
-        }
-    }
-
     /** Returns the source, processor or sink that is running; null if none is. */
     @Nullable
     GraphNode node() {

@@ -109,7 +109,7 @@ public abstract class GraphNode {
         return false;
     }
 
-    /** Returns whether the node runs an {@link io.streamwright.topology.Undoable} operator. */
+    /** Returns whether the node runs a processor whose effects the undo log covers. */
     boolean isUndoable() {
         return false;
     }

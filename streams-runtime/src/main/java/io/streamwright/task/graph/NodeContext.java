@@ -77,7 +77,6 @@ public final class NodeContext extends TaskWideContext
 
     private long forwarded;
     private boolean hasCache;
-    private boolean followsTransactions;
     private Consumer<int[]> cachePrefetch = hashes -> {};
 
     private TableWrites.@Nullable Declared table;
@@ -328,19 +327,7 @@ public final class NodeContext extends TaskWideContext
     }
 
     @Override
-    public void commit() {
-        followsTransactions = true;
-        super.commit();
-    }
-
-    /** Returns whether a processor of this node has asked for a commit or its transaction's id, to which its fields may be tied. */
-    boolean followsTransactions() {
-        return followsTransactions;
-    }
-
-    @Override
     public TransactionId transactionId() {
-        followsTransactions = true;
         return task.transactionId();
     }
 

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The graph node that runs one processor. A processor instance lives from {@link #init} to {@link #close}: its fields
- * are not transactional, so it is recreated whenever work that has reached it is rolled back.
+ * are not transactional, so it is recreated whenever the task rolls back to its last commit.
  *
  * <p>Confined to the task's thread.
  */
@@ -46,6 +46,7 @@ final class ProcessorStep extends GraphNode {
     /** Whether that is user code, which may have kept the record although it fails. */
     private boolean hasUnseenWrites;
 
+    /** Whether the undo log covers all that the processor keeps of a record. */
     private boolean isUndoable;
 
     /** The running processor, if it emits at commits. */
@@ -133,7 +134,12 @@ final class ProcessorStep extends GraphNode {
         }
         holder = instance instanceof EmitOnCommit emitter ? emitter : null;
         boolean emitsOnCommit = holder != null || !decorated.isEmpty();
-        isUndoable = instance instanceof Undoable operator && operator.isUndoable();
+        isUndoable = instance instanceof Undoable operator
+                ? operator.isUndoable()
+                : faults.skipsWholeRecords()
+                        && !time().isBuiltIn()
+                        && !context.host().hasWork()
+                        && ProcessorFields.holdNoState(instance);
         holdsRecords = emitsOnCommit || (time().isBuiltIn() && !stores().isEmpty());
         hasUnseenWrites =
                 (emitsOnCommit && !time().isBuiltIn()) || stores().stream().anyMatch(task.stores()::isCustom);
@@ -159,8 +165,8 @@ final class ProcessorStep extends GraphNode {
         if (hasUnseenWrites) {
             context.noteEffect();
         }
-        if (!isUndoable && undo.isRecording()) {
-            prepareUndo();
+        if (!isUndoable) {
+            undo.giveUp();
         }
         try {
             current.process(record);
@@ -179,15 +185,6 @@ final class ProcessorStep extends GraphNode {
             // The exception may have come from a descendant, so move the cursor back to this node.
             task.cursor().moveTo(this);
             task.cursor().timestamp(record.timestamp());
-        }
-    }
-
-    /** The undo log does not cover this processor's fields. A plain processor of the user can be recreated alone. */
-    private void prepareUndo() {
-        if (time().isBuiltIn() || time().hasScheduledWork() || context.followsTransactions()) {
-            undo.giveUp();
-        } else {
-            task.undo().reached(this);
         }
     }
 

@@ -51,7 +51,6 @@ public final class TaskContext implements TransactionalState {
     private final RollbackRegistry rollback = new RollbackRegistry();
     private final Cursor cursor;
     private final @Nullable ShadowTopics shadowTopics;
-    private final UnitUndo undo = new UnitUndo(this);
     private final BackgroundWork work = new BackgroundWork();
     private final TaskStores stores;
     private final OperatorClocks clocks;
@@ -126,10 +125,6 @@ public final class TaskContext implements TransactionalState {
 
     public Cursor cursor() {
         return cursor;
-    }
-
-    UnitUndo undo() {
-        return undo;
     }
 
     /** Sets where processors get the task's sink, if they write to one. */

@@ -140,6 +140,10 @@ final class WorkHost implements SinkDelivery.Services, StoredTimers.Times {
                 failure);
     }
 
+    boolean hasWork() {
+        return work != null;
+    }
+
     void close() {
         OperatorWork current = work;
         if (current != null) {

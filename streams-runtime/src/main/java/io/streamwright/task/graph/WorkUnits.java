@@ -18,7 +18,8 @@ import org.slf4j.LoggerFactory;
  * kind can run within another unit. A failure belongs to the innermost one.
  *
  * <p><b>Invariant with {@code errors.skip.scope=record}: no transaction commits an effect of a skipped unit.</b> The task returns
- * to the {@linkplain UnitUndo mark} before the unit if it can. Otherwise it rewinds, and leaves the unit out when it comes again.
+ * to the mark before the unit if the {@link io.streamwright.topology.UndoLog} has all of its effects.
+ * Otherwise it rewinds, and leaves the unit out when it comes again.
  * So an operator needs no undo of its own to be correct. {@link Cursor#effects} says what counts as an effect. A result that
  * {@linkplain Setbacks#canUndoResults never comes again} cannot be left out, so only its failing step is skipped. The same
  * holds for any unit while a rewind would lose the punctuations that earlier units have scheduled.
@@ -38,31 +39,31 @@ public final class WorkUnits {
     }
 
     /**
-     * Runs a unit.
+     * Runs a unit, and returns false if it was skipped whole.
      *
      * @param wantsWhole whether a skip should end the unit, and not only the failing step
-     * @param resetTime undoes what the unit's input has done to the task's times, if it is skipped whole
      */
-    public void run(
-            Supplier<Object> id, EarlierEffects earlier, boolean wantsWhole, Runnable work, Runnable resetTime) {
+    public boolean run(Supplier<Object> id, EarlierEffects earlier, boolean wantsWhole, Runnable work) {
         boolean isWhole = wantsWhole && task.punctuations().wouldSurviveRewind();
         long effectsBefore = task.cursor().effects();
         if (isWhole) {
-            task.undo().mark();
+            task.clocks().mark();
+            task.time().markClosings();
+            task.cursor().undoLog().start();
         }
         try {
             List<Skip> skips = attempt(id, isWhole, work);
             if (skips.isEmpty()) {
-                return;
+                return true;
             }
             boolean hasEffects = task.cursor().effects() != effectsBefore;
             if (isWhole) {
-                resetTime.run();
                 undo(id, skips, earlier, hasEffects);
             } else if (wantsWhole) {
                 warnOfPunctuations();
             }
             skips.forEach(skip -> faults.write(skip, (hasEffects && !isWhole) || earlier != EarlierEffects.NONE));
+            return !isWhole;
         } finally {
             task.cursor().undoLog().giveUp();
         }
@@ -101,12 +102,15 @@ public final class WorkUnits {
     }
 
     private void undo(Supplier<Object> id, List<Skip> skips, EarlierEffects earlier, boolean hasEffects) {
-        if (earlier == EarlierEffects.UNCOMMITTED || !task.undo().resetToMark(hasEffects)) {
+        if (earlier == EarlierEffects.UNCOMMITTED
+                || (hasEffects && !task.cursor().undoLog().rollBack())) {
             task.setbacks()
                     .verdicts()
                     .add(new Verdict(id.get(), skips.get(0).error(), skips, earlier == EarlierEffects.LASTING));
             throw faults.rewindToSkip();
         }
+        task.clocks().resetToMark();
+        task.time().resetClosingsToMark();
     }
 
     /** Runs a unit that an operator starts, or leaves it out if it has a verdict. Its input has been processed before. */
@@ -123,7 +127,7 @@ public final class WorkUnits {
         }
         int largestBefore = setbacks == null ? 0 : setbacks.largestWrite().sizeBytes();
         boolean isWhole = maySkipWhole && faults.skipsWholeRecords() && (setbacks == null || setbacks.canUndoResults());
-        run(id, EarlierEffects.LASTING, isWhole, () -> runIn(node, record, work), () -> {});
+        run(id, EarlierEffects.LASTING, isWhole, () -> runIn(node, record, work));
         if (setbacks != null
                 && setbacks.search().isActive()
                 && setbacks.largestWrite().sizeBytes() > largestBefore) {

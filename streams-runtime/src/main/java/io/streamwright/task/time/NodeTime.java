@@ -161,11 +161,6 @@ public final class NodeTime {
         usesWallClock |= type == PunctuationType.WALL_CLOCK_TIME;
     }
 
-    /** Returns whether the running processor has timers or calls, or has ever scheduled a punctuation. */
-    public boolean hasScheduledWork() {
-        return punctuates || work != null;
-    }
-
     public void keepsTimersIn(String store) {
         timers = store;
     }

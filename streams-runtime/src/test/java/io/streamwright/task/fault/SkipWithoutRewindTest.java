@@ -3,7 +3,6 @@ package io.streamwright.task.fault;
 import static io.streamwright.task.fault.SkippingApp.failIf;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.collect.ImmutableList;
 import io.streamwright.KeyValue;
@@ -17,6 +16,7 @@ import io.streamwright.kstream.TimeWindows;
 import io.streamwright.kstream.Windowed;
 import io.streamwright.processor.api.ContextualProcessor;
 import io.streamwright.processor.api.ProcessorContext;
+import io.streamwright.processor.api.ProcessorSupplier;
 import io.streamwright.processor.api.Record;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.SessionStore;
@@ -157,61 +157,57 @@ final class SkipWithoutRewindTest {
     }
 
     @Test
-    void processorNumbersTheRecordsOfItsTransaction_noNumberIsRepeated() {
-        var builder = new StreamsBuilder();
-        builder.<String, String>stream("in")
-                .process(() -> new ContextualProcessor<String, String, String, String>() {
-                    private int number;
-
-                    @Override
-                    public void process(Record<String, String> record) {
-                        context().forward(record.withValue(context().transactionId() + "/" + number++));
-                        failIf(record.value().equals("bad"));
-                    }
-                })
-                .to("out");
-        try (var app = new SkippingApp(builder, "record")) {
-            app.driver.commitByHand();
-            app.pipe("k=1", "k=bad", "k=2");
-            app.driver.commit();
-
-            assertThat(app.read("out")).hasSize(2).doesNotHaveDuplicates();
-        }
+    void processorCollectsRecordsInAField_rewindKeepsTheGoodOnes() {
+        assertThat(outputOf(Batches::new)).containsExactly("k=[1, 2, 3]");
     }
 
     @Test
-    void processorCannotBeRecreated_taskFailsAndSkipsNoOtherRecord() {
+    void processorInheritsACounter_rewindUndoesItsCount() {
+        assertThat(outputOf(Numbers::new)).containsExactly("k=1", "k=2", "k=3");
+    }
+
+    private static List<String> outputOf(ProcessorSupplier<String, String, String, String> processor) {
         var builder = new StreamsBuilder();
-        List<String> seen = new ArrayList<>();
-        builder.<String, String>stream("in")
-                .process(() -> new ContextualProcessor<String, String, String, String>() {
-                    @Override
-                    public void init(ProcessorContext<String, String> context) {
-                        super.init(context);
-                        if (!seen.isEmpty()) {
-                            throw new IllegalStateException("no connection");
-                        }
-                    }
-
-                    @Override
-                    public void process(Record<String, String> record) {
-                        seen.add(record.value());
-                        context().forward(record);
-                        failIf(true);
-                    }
-                })
-                .to("out");
+        KStream<String, String> in = builder.stream("in");
+        in.to("copy");
+        in.process(processor).to("out");
+        in.foreach((key, value) -> failIf(value.equals("bad")));
         try (var app = new SkippingApp(builder, "record")) {
-            assertThatThrownBy(() -> app.pipe("k=bad")).hasRootCauseMessage("no connection");
-
-            assertThat(app.handlerCalls).isEqualTo(1);
+            app.driver.commitByHand();
+            app.pipe("k=1", "k=2", "k=bad", "k=3");
+            app.driver.commit();
+            return app.read("out");
         }
     }
 
-    /** Writes, deletes and scans each kind of store, and mirrors a row in a field. */
+    private static final class Batches extends ContextualProcessor<String, String, String, String> {
+        private final List<String> batch = new ArrayList<>();
+
+        @Override
+        public void process(Record<String, String> record) {
+            batch.add(record.value());
+            if (batch.size() == 3) {
+                context().forward(record.withValue(batch.toString()));
+                batch.clear();
+                context().commit();
+            }
+        }
+    }
+
+    private abstract static class Counting extends ContextualProcessor<String, String, String, String> {
+        int count;
+    }
+
+    private static final class Numbers extends Counting {
+        @Override
+        public void process(Record<String, String> record) {
+            context().forward(record.withValue(String.valueOf(++count)));
+        }
+    }
+
+    /** Writes, deletes and scans each kind of store. */
     private static final class EveryStore extends ContextualProcessor<String, String, String, String> {
         private KeyValueStore<String, String> rows;
-        private String total;
 
         static String[] addTo(StreamsBuilder builder) {
             var text = Serdes.String();
@@ -229,7 +225,6 @@ final class SkipWithoutRewindTest {
         public void init(ProcessorContext<String, String> context) {
             super.init(context);
             rows = context.getStateStore("rows");
-            total = Objects.requireNonNullElse(rows.get("total"), "0");
         }
 
         @Override
@@ -238,8 +233,7 @@ final class SkipWithoutRewindTest {
             SessionStore<String, String> sessions = context().getStateStore("sessions");
             VersionedKeyValueStore<String, String> versions = context().getStateStore("versions");
             long timeMs = record.timestamp();
-            total = SkippingApp.sum(total, record.value());
-            rows.put("total", total);
+            rows.put("total", SkippingApp.sum(Objects.requireNonNullElse(rows.get("total"), "0"), record.value()));
             rows.put(record.key(), record.value().endsWith("3") ? null : record.value());
             windows.put(record.key(), record.value(), timeMs);
             sessions.put(new Windowed<>(record.key(), new SessionWindow(timeMs, timeMs)), record.value());
@@ -255,11 +249,6 @@ final class SkipWithoutRewindTest {
                                                 .addAll(ownSessions)
                                                 .build() + " " + versions.get(record.key(), timeMs - 1)));
             }
-        }
-
-        @Override
-        public void close() {
-            rows.put("total", "-1");
         }
     }
 }
