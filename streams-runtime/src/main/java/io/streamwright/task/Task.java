@@ -6,6 +6,7 @@ import com.google.common.base.Throwables;
 import com.google.common.collect.Maps;
 import io.streamwright.errors.StreamsException;
 import io.streamwright.loop.Causes;
+import io.streamwright.loop.Interrupts;
 import io.streamwright.loop.LastSteps;
 import io.streamwright.loop.Owner;
 import io.streamwright.processor.StateStore;
@@ -151,6 +152,7 @@ public final class Task {
             failed(e, nowMs);
             return true;
         } finally {
+            Interrupts.clearLeftOver(id);
             watch.turnEnded();
         }
     }
@@ -164,6 +166,7 @@ public final class Task {
         } catch (Throwable e) {
             failed(e, nowMs);
         } finally {
+            Interrupts.clearLeftOver(id);
             watch.turnEnded();
         }
     }

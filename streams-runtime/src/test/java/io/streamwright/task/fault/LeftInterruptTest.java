@@ -4,11 +4,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.StreamsBuilder;
+import io.streamwright.errors.TransactionErrorHandler;
+import io.streamwright.errors.TransactionErrorResponse;
 import io.streamwright.kstream.Async;
 import io.streamwright.kstream.Consumed;
 import io.streamwright.kstream.KStream;
+import io.streamwright.testing.LogCall;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.errors.TransactionAbortableException;
 import org.apache.kafka.common.serialization.Serdes;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -55,6 +60,22 @@ final class LeftInterruptTest {
                 .to("out");
 
         assertOneIsSkipped("ann=1", "bob=2", "cat=3");
+    }
+
+    @Test
+    void transactionErrorHandlerSetsTheFlag_taskGoesOn() {
+        TransactionErrorHandler handler = context -> {
+            Thread.currentThread().interrupt();
+            return TransactionErrorResponse.abortAndRewind();
+        };
+        input().to("out");
+        try (var app = new SkippingApp(builder, "step", Map.of("transaction.error.handler", handler))) {
+            app.driver.faults().at(LogCall.COMMIT).fail(() -> new TransactionAbortableException("passing"));
+
+            app.pipe("ann=1");
+
+            assertThat(app.read("out")).containsExactly("ann=1");
+        }
     }
 
     private KStream<String, String> input() {
