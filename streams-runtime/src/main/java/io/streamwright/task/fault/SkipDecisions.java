@@ -10,7 +10,6 @@ import io.streamwright.loop.Causes;
 import io.streamwright.task.rollback.TransactionalState;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.header.Header;
@@ -38,7 +37,7 @@ final class SkipDecisions implements TransactionalState {
     private List<Decision> committing = List.of();
     private long commits;
 
-    /** Identifies a failure by its record, its node, and the types and messages of its exceptions. */
+    /** Identifies a failure by its record, its node, and the types of its exceptions. Messages can vary from run to run. */
     private static HashCode idOf(FaultKind kind, FaultContext at, Exception error) {
         Hasher id = Hashing.murmur3_128().newHasher();
         id.putUnencodedChars(kind + " " + at.source() + " " + at.processorNodeId())
@@ -49,8 +48,7 @@ final class SkipDecisions implements TransactionalState {
         }
         Header replay = at.headers().lastHeader(DeadLetterHeaders.REPLAY_MARK);
         put(id, replay == null ? null : replay.value());
-        Causes.of(error)
-                .forEach(cause -> id.putInt(Objects.hash(cause.getClass().getName(), cause.getMessage())));
+        Causes.of(error).forEach(cause -> id.putUnencodedChars(cause.getClass().getName()));
         return id.hash();
     }
 

@@ -32,7 +32,9 @@ final class AskedOnceTest {
     private final KStream<String, String> in = builder.stream(
             "in",
             Consumed.with(Serdes.String(), Serdes.serdeFrom(Serdes.String().serializer(), (topic, bytes) -> {
-                failIf(bytes[0] == '?');
+                if (bytes[0] == '?') {
+                    throw new IllegalArgumentException("a message that varies: " + asked.size());
+                }
                 return new String(bytes, UTF_8);
             })));
     private int runs;
@@ -75,7 +77,7 @@ final class AskedOnceTest {
     @Test
     void recordFailsInAnotherWayAfterARewind_handlerIsAskedAgain() {
         in.foreach((key, value) -> {
-            throw new IllegalStateException(runs++ == 0 ? "harmless" : "serious");
+            throw runs++ == 0 ? new NumberFormatException() : new IllegalStateException();
         });
         try (var app = start("step")) {
             app.pipe("ann=1");
@@ -106,7 +108,7 @@ final class AskedOnceTest {
     private SkippingApp start(String scope) {
         DeserializationExceptionHandler unreadable = new LogAndContinueExceptionHandler() {
             @Override
-            public Response handleError(
+            public DeserializationExceptionHandler.Response handleError(
                     ErrorHandlerContext at, ConsumerRecord<byte[], byte[]> record, Exception error) {
                 asked.add("unreadable");
                 return super.handleError(at, record, error);
@@ -114,7 +116,7 @@ final class AskedOnceTest {
         };
         ProductionExceptionHandler rejected = new LogAndContinueProductionExceptionHandler() {
             @Override
-            public Response handleError(
+            public ProductionExceptionHandler.Response handleError(
                     ErrorHandlerContext at, ProducerRecord<byte[], byte[]> record, Exception error) {
                 asked.add("rejected");
                 return super.handleError(at, record, error);
