@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public interface RecordBuffer<K extends @Nullable Object, V> extends StateStore, StreamTimeKeeper {
 
     /**
-     * A record removed from the buffer, with its original timestamp and headers.
+     * A record from the buffer, with its original timestamp and headers.
      *
      * @param origin the input record's metadata; empty if the record does not derive from one
      * @param place its key in the store
@@ -33,7 +33,7 @@ public interface RecordBuffer<K extends @Nullable Object, V> extends StateStore,
     void put(Record<K, V> record, Optional<RecordMetadata> origin);
 
     /**
-     * Removes and returns the earliest record in a time range. Ties are broken by serialized key, then by arrival.
+     * Returns the earliest record in a time range. Ties are broken by serialized key, then by arrival.
      *
      * @param fromMs a lower bound for the timestamps of all buffered records
      * @param after a removed record that precedes all buffered ones, or null. The search starts there, and so does not
@@ -42,7 +42,9 @@ public interface RecordBuffer<K extends @Nullable Object, V> extends StateStore,
      * @return null if the range has no record
      */
     @Nullable
-    Waited<K, V> take(long fromMs, @Nullable Waited<K, V> after, long toMs);
+    Waited<K, V> first(long fromMs, @Nullable Waited<K, V> after, long toMs);
+
+    void remove(Waited<K, V> record);
 
     /** Deserializes a record that was removed. */
     Record<K, V> read(HeldResult removed);

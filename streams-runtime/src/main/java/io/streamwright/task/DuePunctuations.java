@@ -11,6 +11,7 @@ import io.streamwright.task.graph.Punctuations;
 import io.streamwright.task.graph.TaskContext;
 import io.streamwright.transaction.LogCallFailedException;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /** Runs the punctuations of a task that are due. Confined to the task's thread. */
 final class DuePunctuations {
@@ -37,16 +38,18 @@ final class DuePunctuations {
     }
 
     void byWallClock() {
-        if (untilWallClockMs() == 0) {
+        Setbacks setbacks = context.setbacksIfAny();
+        boolean yields = setbacks != null && setbacks.search().takeSuspectsTurn();
+        if (!yields && untilWallClockMs() == 0) {
             long nowMs = context.environment().clock().nowMs();
-            scheduled.punctuate(PunctuationType.WALL_CLOCK_TIME, nowMs, node -> true, this::run);
+            punctuate(PunctuationType.WALL_CLOCK_TIME, nowMs, node -> true);
         }
     }
 
     void byStreamTime() {
         long streamTime = context.time().streamTime();
-        if (scheduled.isStreamTimeDue(streamTime)) {
-            scheduled.punctuate(PunctuationType.STREAM_TIME, streamTime, node -> true, this::run);
+        if (scheduled.isStreamTimeDue(streamTime) && context.clocks().mayContinue()) {
+            punctuate(PunctuationType.STREAM_TIME, streamTime, node -> true);
         }
     }
 
@@ -57,27 +60,26 @@ final class DuePunctuations {
     void inPass(String processor, long streamTime) {
         if (scheduled.isStreamTimeDue(streamTime)) {
             context.time().punctuatingAt(streamTime);
-            scheduled.punctuate(
-                    PunctuationType.STREAM_TIME, streamTime, node -> node.name().equals(processor), this::run);
+            punctuate(
+                    PunctuationType.STREAM_TIME, streamTime, node -> node.name().equals(processor));
             context.cursor().enterWithoutRecord(context.workTimeMs());
         }
     }
 
-    private void run(GraphNode node, Punctuator punctuator, long time) {
-        Setbacks setbacks = context.setbacksIfAny();
-        int largestBefore = setbacks == null ? 0 : setbacks.largestWrite().sizeBytes();
+    private void punctuate(PunctuationType type, long time, Predicate<GraphNode> nodes) {
         long effectsBefore = context.cursor().effects();
         try {
-            punctuate(node, punctuator, time);
+            scheduled.punctuate(type, time, nodes, this::run);
         } catch (LogCallFailedException failure) {
             throw failure.thrownIn(PoisonSearch.NO_RECORD);
         }
+        Setbacks setbacks = context.setbacksIfAny();
         if (setbacks != null && context.cursor().effects() != effectsBefore) {
-            setbacks.search().punctuated(largestBefore);
+            setbacks.search().punctuated(type);
         }
     }
 
-    private void punctuate(GraphNode node, Punctuator punctuator, long time) {
+    private void run(GraphNode node, Punctuator punctuator, long time) {
         context.cursor().enterWithoutRecord(time);
         context.cursor().moveTo(node);
         try {

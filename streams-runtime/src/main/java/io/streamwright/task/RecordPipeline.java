@@ -135,6 +135,7 @@ final class RecordPipeline implements TransactionParticipant {
         this.limits = intake.limits();
         this.punctuations = new DuePunctuations(context, faults, limits::isDraining);
         context.clocks().limitEmissions(budget::takeResult);
+        context.clocks().pauseWhile(budget::isIsolating);
         context.work().onAdd(this::useSteps);
     }
 
@@ -228,6 +229,9 @@ final class RecordPipeline implements TransactionParticipant {
             return false;
         }
         punctuations.byWallClock();
+        if (budget.isIsolating()) {
+            return false;
+        }
         boolean takesInput = replays == null || processReplays(replays, nowMs, deadlineMs);
         int clockStride = 1;
         while (takesInput
@@ -406,9 +410,7 @@ final class RecordPipeline implements TransactionParticipant {
         }
         isInRecord = true;
         delivery.deliver(queue, raw, next);
-        if (!context.clocks().isPaused()) {
-            punctuations.byStreamTime();
-        }
+        punctuations.byStreamTime();
         isInRecord = false;
         context.recordFinished();
         records++;
@@ -492,8 +494,8 @@ final class RecordPipeline implements TransactionParticipant {
     }
 
     @Override
-    public SearchStep search(TransactionError error, boolean isHandlerExhausted) {
-        return canBlameRecords() ? context.setbacks().search().refused(error, isHandlerExhausted) : SearchStep.NONE;
+    public SearchStep search(TransactionError error, Exhaustion exhaustion) {
+        return canBlameRecords() ? context.setbacks().search().refused(error, exhaustion) : SearchStep.NONE;
     }
 
     private boolean canBlameRecords() {

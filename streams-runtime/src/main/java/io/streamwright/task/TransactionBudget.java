@@ -120,7 +120,17 @@ final class TransactionBudget {
         }
         emittedResults++;
         size.taken();
+        Setbacks setbacks = context.setbacksIfAny();
+        if (setbacks != null) {
+            setbacks.search().takeResult();
+        }
         return true;
+    }
+
+    /** Returns whether the search for a poison record admits no more work, not even what time has made due. */
+    boolean isIsolating() {
+        Setbacks setbacks = context.setbacksIfAny();
+        return setbacks != null && setbacks.search().isFull();
     }
 
     private boolean pausesEmission() {

@@ -10,15 +10,20 @@ public interface FailedWork {
      */
     Optional<Object> suspectOf(TransactionError error);
 
-    /**
-     * Takes the next step in the search for a poison record.
-     *
-     * @param isHandlerExhausted whether the handler has run out of responses, which permits a verdict without proof
-     */
-    SearchStep search(TransactionError error, boolean isHandlerExhausted);
+    /** Takes the next step in the search for a poison record. */
+    SearchStep search(TransactionError error, Exhaustion exhaustion);
 
     /** Called when the transaction has timed out. Returns whether its retry will take fewer records. */
     boolean shrink();
+
+    /** Whether the handler has run out of responses. */
+    enum Exhaustion {
+        NONE,
+        /** Only the errors of several records, or of the log and user code together, have used them up. */
+        BY_TASK,
+        /** The suspect's own errors have, which permits a verdict without proof. */
+        BY_SUSPECT
+    }
 
     /** What the search for a poison record does after the abort. */
     enum SearchStep {

@@ -24,12 +24,15 @@ final class FailureCounts {
     /** In the order of their last failures. */
     private final Map<Object, Suspect> suspects = new LinkedHashMap<>();
 
+    private int logAbortsSinceCommit;
     private long lastOtherCategoryMs = Long.MIN_VALUE;
 
     /** Counts an error, and returns its attempt. */
-    int add(ErrorCategory category, Optional<Object> suspect, long nowMs) {
+    int add(ErrorCategory category, boolean isOfLog, Optional<Object> suspect, long nowMs) {
         if (category != ErrorCategory.ABORTABLE) {
             lastOtherCategoryMs = nowMs;
+        } else if (isOfLog) {
+            logAbortsSinceCommit++;
         }
         int ofTask = sinceCommit.add(category, 1) + 1;
         return Math.max(
@@ -53,6 +56,14 @@ final class FailureCounts {
         return sinceCommit.size();
     }
 
+    /** Returns how many aborts a record may have caused. One that the log refuses alone was in each commit since the last. */
+    int abortsOf(Object id, boolean isOfLog) {
+        Suspect suspect = suspects.get(id);
+        return Math.max(
+                isOfLog ? logAbortsSinceCommit : 0,
+                suspect == null ? 0 : suspect.failures.count(ErrorCategory.ABORTABLE));
+    }
+
     /** Returns for how long a record has kept aborting, with no error of another category in between. */
     long abortingForMs(Object id, long nowMs) {
         Suspect suspect = suspects.get(id);
@@ -62,11 +73,13 @@ final class FailureCounts {
     /** Makes the next error of a category the first attempt. */
     void restart(ErrorCategory category, Optional<Object> suspect) {
         sinceCommit.setCount(category, 0);
+        logAbortsSinceCommit = 0;
         suspect.ifPresent(suspects::remove);
     }
 
     void committed() {
         sinceCommit.clear();
+        logAbortsSinceCommit = 0;
     }
 
     private record Suspect(Multiset<ErrorCategory> failures, long firstFailureMs) {}

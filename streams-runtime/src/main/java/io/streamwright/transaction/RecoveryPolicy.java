@@ -8,8 +8,10 @@ import io.streamwright.errors.TransactionErrorResponse.Action;
 import io.streamwright.loop.Interrupts;
 import io.streamwright.processor.TaskId;
 import io.streamwright.store.committed.StoreInvariantException;
+import io.streamwright.transaction.FailedWork.Exhaustion;
 import io.streamwright.transaction.FailedWork.SearchStep;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -40,6 +42,9 @@ final class RecoveryPolicy {
     private final FailedWork work;
     private final FailureCounts counts = new FailureCounts();
     private long retryingSinceMs = NOT_RETRYING;
+
+    /** How many aborts the handler allows, once it has shown that. */
+    private int abortLimit = Integer.MAX_VALUE;
 
     /** The value of {@link #instanceCommits} at the first of the counted application-recoverable errors. */
     private long instanceCommitsSeen;
@@ -92,8 +97,11 @@ final class RecoveryPolicy {
             retryingSinceMs = nowMs;
         }
         ErrorCategory category = isLongOutage ? ErrorCategory.APPLICATION_RECOVERABLE : classified;
-        Optional<Object> suspect = error.mayBeCausedByRecord() ? work.suspectOf(error) : Optional.empty();
-        int attempt = counts.add(category, suspect, nowMs);
+        // An outage of the log must not add to the count of a record for which user code throws.
+        Optional<Object> suspect = error.mayBeCausedByRecord()
+                ? work.suspectOf(error).map(unit -> List.of(unit, error.isOfLog()))
+                : Optional.empty();
+        int attempt = counts.add(category, error.isOfLog(), suspect, nowMs);
         if (category == ErrorCategory.APPLICATION_RECOVERABLE && attempt == 1) {
             instanceCommitsSeen = instanceCommits.get();
         }
@@ -138,14 +146,25 @@ final class RecoveryPolicy {
         if (failure.category != ErrorCategory.ABORTABLE || !failure.error.mayBeCausedByRecord()) {
             return SearchStep.NONE;
         }
-        boolean isOverdue = failure.suspect.isPresent()
-                && counts.abortingForMs(failure.suspect.get(), failure.atMs) >= rules.taskTimeoutMs();
-        SearchStep step =
-                work.search(failure.error, response.isLimitExceeded() || (isOverdue && !response.isWithinLimit()));
+        SearchStep step = work.search(failure.error, exhaustion(response, failure));
         if (step == SearchStep.VERDICT) {
             counts.restart(failure.category, failure.suspect);
         }
         return step;
+    }
+
+    private Exhaustion exhaustion(TransactionErrorResponse response, Failure failure) {
+        if (response.isLimitExceeded()) {
+            abortLimit = Math.min(abortLimit, failure.attempt - 1);
+            int ownAborts = failure.suspect
+                    .map(id -> counts.abortsOf(id, failure.error.isOfLog()))
+                    .orElse(0);
+            return ownAborts > abortLimit ? Exhaustion.BY_SUSPECT : Exhaustion.BY_TASK;
+        }
+        boolean isOverdue = !response.isWithinLimit()
+                && failure.suspect.isPresent()
+                && counts.abortingForMs(failure.suspect.get(), failure.atMs) >= rules.taskTimeoutMs();
+        return isOverdue ? Exhaustion.BY_SUSPECT : Exhaustion.NONE;
     }
 
     /** An error that may pass needs time, or it would use up the handler's attempts at once. One that the work causes does not. */

@@ -41,9 +41,14 @@ public final class TransactionError {
         return Optional.ofNullable(unit);
     }
 
+    /** Returns false if user code has thrown the error. */
+    boolean isOfLog() {
+        return call != LogCall.PROCESS;
+    }
+
     /** Returns whether the committer has run out of time to write the transaction. */
     boolean isTimeout() {
-        return call != LogCall.PROCESS
+        return isOfLog()
                 && cause instanceof TransactionAbortableException
                 && cause.getCause() instanceof RetriableException;
     }
@@ -60,16 +65,16 @@ public final class TransactionError {
     /** Returns whether the log has rejected the size, validity or timestamp of a record, which no outage explains. */
     public boolean provesBadRecord() {
         return isAboutSize()
-                || isFromLog(BatchRejectedException.class)
-                || isFromLog(InvalidRecordException.class)
-                || isFromLog(InvalidTimestampException.class);
+                || logHasThrown(BatchRejectedException.class)
+                || logHasThrown(InvalidRecordException.class)
+                || logHasThrown(InvalidTimestampException.class);
     }
 
     public boolean isAboutSize() {
-        return isFromLog(RecordTooLargeException.class) || isFromLog(RecordBatchTooLargeException.class);
+        return logHasThrown(RecordTooLargeException.class) || logHasThrown(RecordBatchTooLargeException.class);
     }
 
-    private boolean isFromLog(Class<? extends Throwable> type) {
-        return call != LogCall.PROCESS && Causes.of(cause).anyMatch(type::isInstance);
+    private boolean logHasThrown(Class<? extends Throwable> type) {
+        return isOfLog() && Causes.of(cause).anyMatch(type::isInstance);
     }
 }

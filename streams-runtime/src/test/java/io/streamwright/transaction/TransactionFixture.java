@@ -193,7 +193,7 @@ abstract class TransactionFixture {
         }
 
         @Override
-        public SearchStep search(TransactionError error, boolean isHandlerExhausted) {
+        public SearchStep search(TransactionError error, Exhaustion exhaustion) {
             return searchStep;
         }
 

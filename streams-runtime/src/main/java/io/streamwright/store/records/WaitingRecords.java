@@ -71,7 +71,7 @@ public final class WaitingRecords<K, V> extends TypedStore<K, V> implements Reco
     }
 
     @Override
-    public @Nullable Waited<K, V> take(long fromMs, @Nullable Waited<K, V> after, long toMs) {
+    public @Nullable Waited<K, V> first(long fromMs, @Nullable Waited<K, V> after, long toMs) {
         Binding<K, V> binding = binding();
         KeyRange range = RecordPlace.between(Math.max(0, fromMs), toMs);
         if (after != null && after.timestamp() >= fromMs) {
@@ -85,7 +85,6 @@ public final class WaitingRecords<K, V> extends TypedStore<K, V> implements Reco
         BufferedUpdate.Cause cause = waiting.cause();
         byte[] key = RecordPlace.keyOf(first.key.get());
         byte[] bytes = waiting.now();
-        binding.bytes().put(first.key, null);
         Optional<RecordMetadata> origin = cause.topic().isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Origin(cause.topic(), cause.partition(), cause.offset()));
@@ -95,6 +94,11 @@ public final class WaitingRecords<K, V> extends TypedStore<K, V> implements Reco
                 () -> withHeaders.apply(markedHeaders(first.key, cause)),
                 () -> read(withHeaders.apply(cause.headers())));
         return new Waited<>(record, cause.timestamp(), origin, first.key);
+    }
+
+    @Override
+    public void remove(Waited<K, V> record) {
+        binding().bytes().put(record.place(), null);
     }
 
     private Header[] markedHeaders(Bytes place, BufferedUpdate.Cause cause) {

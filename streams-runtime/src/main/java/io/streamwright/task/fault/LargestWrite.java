@@ -32,7 +32,7 @@ public final class LargestWrite implements TransactionalState {
         }
     }
 
-    /** Returns the id of the result, timer or punctuation that made the write; empty for an input record. */
+    /** Returns the id of the result or timer that made the write; empty for an input record. */
     Optional<Object> unit() {
         return Optional.ofNullable(unit);
     }

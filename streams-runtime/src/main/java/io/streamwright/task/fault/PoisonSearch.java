@@ -4,8 +4,10 @@ import static java.util.Objects.requireNonNull;
 
 import io.streamwright.errors.StreamsException;
 import io.streamwright.log.BatchRejectedException;
+import io.streamwright.processor.PunctuationType;
 import io.streamwright.processor.TaskId;
 import io.streamwright.task.rollback.TransactionalState;
+import io.streamwright.transaction.FailedWork.Exhaustion;
 import io.streamwright.transaction.FailedWork.SearchStep;
 import io.streamwright.transaction.TransactionError;
 import java.util.ArrayList;
@@ -14,6 +16,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -23,9 +26,13 @@ import org.slf4j.LoggerFactory;
  * Finds a record that repeatedly aborts its transaction, by bisection. Each retry takes half as many records until one
  * is isolated. The other records are committed along the way, and that one gets a {@linkplain Verdicts verdict}.
  *
- * <p><b>Rule: a verdict needs proof, or an exhausted handler.</b> Proof is an error that only a record can cause. Without it, a
- * probe must show that the log commits, and the record must then fail again in the same way. Until then the search only
- * makes transactions smaller, which costs no record.
+ * <p><b>Rule: a verdict needs proof, or a record that has exhausted the handler by itself.</b> Proof is an error that only a
+ * record can cause. Without it, a probe must show that the log commits, and the record must then fail again in the same way.
+ * Until then the search only makes transactions smaller, which costs no record.
+ *
+ * <p><b>Rule: a failed commit points to a unit only if that was all the work in it.</b> So the results and punctuations that time
+ * makes due count as units too, and wait for the next transaction when this one {@link #isFull}. Cached updates belong to their
+ * record.
  *
  * <p>Input and timers come again in the same order, so a count identifies the suspects. The result of a call comes again when
  * its call ends, possibly many commits later. So those are tracked by their ids, and the search lasts until they are back.
@@ -36,8 +43,11 @@ public final class PoisonSearch implements TransactionalState {
     /** Stands for the unit of work that cannot be left out, such as a punctuation. No record is blamed in its place. */
     public static final Object NO_RECORD = new Object();
 
+    /** Stands for a cached update that cannot be left out. The unit that has written it is blamed, once that runs alone. */
+    public static final Object ITS_WRITER = new Object();
+
     /** Ends the probes of a task whose failing unit is another one after each rewind. */
-    private static final int MAX_PROBES_PER_COMMIT = 32;
+    private static final int MAX_PROBES_PER_COMMIT = 128;
 
     private static final int MAX_PROBED_FAILURES = 1_024;
 
@@ -62,7 +72,7 @@ public final class PoisonSearch implements TransactionalState {
     private final Set<Failure> probed = new LinkedHashSet<>();
 
     private int probesSinceCommit;
-    /** The number of input records processed since the last completed commit. */
+    /** The number of records and other units of work since the last completed commit. */
     private long taken;
 
     /** How many of the records in {@link #taken} belong to the committing transaction. */
@@ -78,10 +88,15 @@ public final class PoisonSearch implements TransactionalState {
     private @Nullable TopicPartition lastPartition;
     private long lastOffset;
 
-    /** Whether a punctuation has had an effect since the last commit. */
+    /** Whether a wall-clock punctuation has had an effect since the last commit. It need not come again, so it is not counted. */
     private boolean hasPunctuated;
 
-    /** Identifies what was taken last if it was the result of a call or a timer; null if it was an input record. */
+    private boolean isSuspectsTurn;
+
+    /** Whether what was taken last is a result whose id is not known yet. */
+    private boolean awaitsResult;
+
+    /** Identifies what was taken last; null if it was an input record. */
     private @Nullable Object lastStep;
 
     /** The results of calls in {@link #taken}, of which the first {@link #sealedResults} are committing. */
@@ -108,6 +123,7 @@ public final class PoisonSearch implements TransactionalState {
         }
         lastOffset = offset;
         lastStep = null;
+        awaitsResult = false;
     }
 
     /** Counts the result of a call or a timer. */
@@ -117,19 +133,41 @@ public final class PoisonSearch implements TransactionalState {
         }
         taken++;
         lastStep = id;
+        awaitsResult = false;
     }
 
-    /** Notes that a punctuation has had an effect, given the size of the largest write before it. */
-    public void punctuated(int largestBefore) {
-        hasPunctuated = true;
-        if (largestWrite.sizeBytes() > largestBefore) {
-            largestWrite.madeIn(NO_RECORD);
+    /** Counts a result that time has made due, and that is about to be {@linkplain #emitting emitted}. */
+    public void takeResult() {
+        takeStep(NO_RECORD, false);
+        awaitsResult = isActive();
+    }
+
+    /** Notes the id of a result that an operator starts to emit. */
+    public void emitting(Supplier<Object> id) {
+        if (awaitsResult) {
+            lastStep = id.get();
+            awaitsResult = false;
         }
+    }
+
+    /** Notes that a punctuation has had an effect. */
+    public void punctuated(PunctuationType type) {
+        switch (type) {
+            case STREAM_TIME -> takeStep(NO_RECORD, false);
+            case WALL_CLOCK_TIME -> hasPunctuated = true;
+        }
+    }
+
+    /** Returns true once after wall-clock punctuations have committed alone, or frequent ones would keep the suspect from running. */
+    public boolean takeSuspectsTurn() {
+        boolean isTurn = isSuspectsTurn;
+        isSuspectsTurn = false;
+        return isTurn;
     }
 
     /** Returns whether the transaction has reached the record limit set to isolate a poison record, and must commit. */
     public boolean isFull() {
-        return taken >= limit;
+        return taken >= limit || (hasPunctuated && limit == 1);
     }
 
     /** See {@link io.streamwright.transaction.FailedWork#suspectOf}. */
@@ -138,17 +176,20 @@ public final class PoisonSearch implements TransactionalState {
     }
 
     private Optional<Object> culpritOf(TransactionError error) {
-        return error.unit().or(() -> loneUnit(error)).filter(unit -> !unit.equals(NO_RECORD));
+        return error.unit()
+                .filter(unit -> !unit.equals(ITS_WRITER))
+                .or(() -> loneUnit(error))
+                .filter(unit -> !unit.equals(NO_RECORD) && !unit.equals(ITS_WRITER));
     }
 
     /** Returns the unit that a failed commit points to. The count is exact only once transactions run one at a time. */
     private Optional<Object> loneUnit(TransactionError error) {
-        if (!isActive() || taken > 1 || (hasPunctuated && !error.provesBadRecord())) {
+        if (!isActive() || taken > 1 || hasPunctuated) {
             return Optional.empty();
         }
         return largestWrite
                 .unit()
-                .filter(any -> error.isAboutSize())
+                .filter(unit -> error.isAboutSize() && !unit.equals(ITS_WRITER))
                 .or(this::lastTaken)
                 .filter(unit -> !verdicts.hasLeftOut(unit));
     }
@@ -161,7 +202,8 @@ public final class PoisonSearch implements TransactionalState {
     }
 
     /** See {@link io.streamwright.transaction.FailedWork#search}. */
-    public SearchStep refused(TransactionError error, boolean isHandlerExhausted) {
+    public SearchStep refused(TransactionError error, Exhaustion exhaustion) {
+        boolean isHandlerExhausted = exhaustion != Exhaustion.NONE;
         Optional<Object> culprit = culpritOf(error);
         boolean isSmaller = narrow(isHandlerExhausted || (error.provesBadRecord() && abortsInARow > 0));
         if (culprit.isEmpty() && !isSmaller) {
@@ -173,7 +215,7 @@ public final class PoisonSearch implements TransactionalState {
                             && ++rejectionsAlone <= REJECTIONS_BEFORE_VERDICT);
             return needsMoreAttempts ? SearchStep.REPEAT : condemn(culprit.orElseThrow(), error.cause());
         }
-        return isHandlerExhausted ? condemnAfterProbe(culprit, error) : SearchStep.REPEAT;
+        return isHandlerExhausted ? condemnAfterProbe(culprit, error, exhaustion) : SearchStep.REPEAT;
     }
 
     /**
@@ -192,19 +234,20 @@ public final class PoisonSearch implements TransactionalState {
         if (taken == 0 || !(isRepeated || triesOneRecord)) {
             return false;
         }
-        long before = Math.min(limit, taken);
+        long before = limit;
         suspects = taken;
-        limit = triesOneRecord ? 1 : Math.max(1, before / 2);
-        if (limit < before) {
+        limit = triesOneRecord ? 1 : Math.max(1, Math.min(before, taken) / 2);
+        if (limit < taken) {
             LOG.warn("task {} aborts again, records={}: retrying with {}", task, taken, limit);
         }
         return limit < before;
     }
 
-    private SearchStep condemnAfterProbe(Optional<Object> culprit, TransactionError error) {
+    private SearchStep condemnAfterProbe(Optional<Object> culprit, TransactionError error, Exhaustion exhaustion) {
         var failure = new Failure(culprit.map(Verdicts::stableId), error.cause().getClass());
         // A commit that fails with one record repeats the failure of the larger one that began with it.
-        if (culprit.isPresent()
+        if (exhaustion == Exhaustion.BY_SUSPECT
+                && culprit.isPresent()
                 && (probed.remove(failure)
                         || (error.unit().isEmpty() && probed.remove(new Failure(Optional.empty(), failure.type))))) {
             return condemn(culprit.get(), error.cause());
@@ -261,6 +304,7 @@ public final class PoisonSearch implements TransactionalState {
         committed.clear();
         sealedResults = 0;
         abortsInARow = 0;
+        isSuspectsTurn = hasPunctuated && limit == 1;
         hasPunctuated = false;
         probesSinceCommit = 0;
         probed.removeIf(failure -> failure.unit.isEmpty());
@@ -278,6 +322,7 @@ public final class PoisonSearch implements TransactionalState {
     @Override
     public void rewound() {
         hasPunctuated = false;
+        awaitsResult = false;
         taken = 0;
         results.clear();
         sealedResults = 0;

@@ -155,6 +155,10 @@ public final class RecordFaults implements TransactionalState {
                 && skips.stream().anyMatch(skip -> skip.at().processorNodeId().equals(node));
     }
 
+    public boolean isInUnit() {
+        return runningUnits > 0;
+    }
+
     public void unitEnded() {
         runningUnits--;
     }

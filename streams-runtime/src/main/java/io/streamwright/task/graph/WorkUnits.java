@@ -1,6 +1,7 @@
 package io.streamwright.task.graph;
 
 import io.streamwright.processor.api.Record;
+import io.streamwright.task.fault.PoisonSearch;
 import io.streamwright.task.fault.RecordFaults;
 import io.streamwright.task.fault.RecordSkippedException;
 import io.streamwright.task.fault.Setbacks;
@@ -17,12 +18,12 @@ import org.slf4j.LoggerFactory;
  * Runs a task's units of work: input records, results of calls, timers, and results that an operator has held back. The last
  * kind can run within another unit. A failure belongs to the innermost one.
  *
- * <p><b>Invariant with {@code errors.skip.scope=record}: no transaction commits an effect of a skipped unit.</b> The task returns
- * to the mark before the unit if the {@link io.streamwright.topology.UndoLog} has all of its effects.
- * Otherwise it rewinds, and leaves the unit out when it comes again.
- * So an operator needs no undo of its own to be correct. {@link Cursor#effects} says what counts as an effect. A result that
- * {@linkplain Setbacks#canUndoResults never comes again} cannot be left out, so only its failing step is skipped. The same
- * holds for any unit while a rewind would lose the punctuations that earlier units have scheduled.
+ * <p><b>Invariant with {@code errors.skip.scope=record}: no transaction commits an effect of a skipped unit.</b> The task
+ * returns to the mark before the unit if the {@link io.streamwright.topology.UndoLog} has all of its effects. Otherwise it
+ * rewinds, and leaves the unit out when it comes again. So an operator needs no undo of its own to be correct. {@link
+ * Cursor#effects} says what counts as an effect. A result that {@linkplain Setbacks#canUndoResults never comes again} cannot be
+ * left out, so only its failing step is skipped. The same holds for any unit while a rewind would lose the punctuations that
+ * earlier units have scheduled.
  *
  * <p>Confined to the task's thread.
  */
@@ -115,9 +116,19 @@ public final class WorkUnits {
 
     /** Runs a unit that an operator starts, or leaves it out if it has a verdict. Its input has been processed before. */
     void runAt(
-            GraphNode node, Supplier<Object> id, @Nullable Record<?, ?> record, boolean maySkipWhole, Runnable work) {
+            GraphNode node,
+            Supplier<Object> ownId,
+            @Nullable Record<?, ?> record,
+            boolean maySkipWhole,
+            Runnable work) {
         faults.check();
+        // A verdict would leave it out whole, and the row's next update would retract a value that was never added.
+        Supplier<Object> id =
+                maySkipWhole ? ownId : faults.isInUnit() ? () -> PoisonSearch.NO_RECORD : () -> PoisonSearch.ITS_WRITER;
         Setbacks setbacks = task.setbacksIfAny();
+        if (setbacks != null) {
+            setbacks.search().emitting(id);
+        }
         Verdict verdict = setbacks == null || setbacks.verdicts().isEmpty()
                 ? null
                 : setbacks.verdicts().take(id.get());

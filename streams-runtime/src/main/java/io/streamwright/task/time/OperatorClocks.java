@@ -36,6 +36,7 @@ public final class OperatorClocks {
     private final Map<String, SharedClock> clocks = new HashMap<>();
 
     private BooleanSupplier budget = () -> true;
+    private BooleanSupplier mustPause = () -> false;
     private boolean waitsForHeldResults;
     private boolean advancesWhenIdle;
     private Map<String, Long> shared = Map.of();
@@ -192,7 +193,7 @@ public final class OperatorClocks {
 
     /** Returns whether a node has a turn now, and if so starts it. */
     boolean startTurn(NodeTime node) {
-        if (pass == null || paused) {
+        if (pass == null || !mayContinue()) {
             return false;
         }
         pass.accept(node);
@@ -204,8 +205,19 @@ public final class OperatorClocks {
         budget = takesResult;
     }
 
+    /** Sets the condition under which all that time has made due waits for the next transaction, also punctuations. */
+    public void pauseWhile(BooleanSupplier condition) {
+        mustPause = condition;
+    }
+
+    /** Returns whether the work that time has made due may go on. Otherwise the next pass does it. */
+    public boolean mayContinue() {
+        paused = paused || mustPause.getAsBoolean();
+        return !paused;
+    }
+
     boolean mayEmit() {
-        paused = paused || !budget.getAsBoolean();
+        paused = !mayContinue() || !budget.getAsBoolean();
         return !paused;
     }
 

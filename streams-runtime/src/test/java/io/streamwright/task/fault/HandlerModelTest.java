@@ -58,25 +58,29 @@ final class HandlerModelTest {
         boolean hasStopped;
 
         private final Multiset<ErrorCategory> sinceCommit = HashMultiset.create();
+        private final Multiset<ErrorCategory> ofLog = HashMultiset.create();
         private final Multiset<String> ofRecords = HashMultiset.create();
         private final Map<String, Boolean> probed = new HashMap<>();
 
         void failed(String record, ErrorCategory category, boolean isOfLog) {
-            int attempt = 1 + Math.max(sinceCommit.add(category, 1), isOfLog ? 0 : ofRecords.add(record + category, 1));
+            int own = 1 + (isOfLog ? ofLog.add(category, 1) : ofRecords.add(record + category, 1));
+            int attempt = Math.max(1 + sinceCommit.add(category, 1), own);
             calls.add(category + " " + attempt);
             Limit limit = limits.get(category);
             if (attempt <= limit.atMost || limit.then == Then.REINITIALIZE) {
                 return;
             }
             hasStopped = limit.then == Then.SHUT_DOWN || category != ABORTABLE;
-            if (!hasStopped && probed.put(record, isOfLog) != null) {
+            if (!hasStopped && probed.put(record, isOfLog) != null && own > limit.atMost) {
                 skipped.add(record);
                 sinceCommit.setCount(ABORTABLE, 0);
+                ofLog.clear();
             }
         }
 
         void committed() {
             sinceCommit.clear();
+            ofLog.clear();
             probed.values().removeIf(isOfLog -> isOfLog);
         }
     }

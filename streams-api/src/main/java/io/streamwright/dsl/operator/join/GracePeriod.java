@@ -59,11 +59,6 @@ public record GracePeriod(String store, long graceMs) {
             return timestampMs < dueMs();
         }
 
-        /** Counts a record joined from the buffer, and returns whether the current transaction has room for another. */
-        boolean mayContinue() {
-            return clock.mayEmit();
-        }
-
         Record<K, V> read(HeldResult removed) {
             return buffer.read(removed);
         }
@@ -80,15 +75,19 @@ public record GracePeriod(String store, long graceMs) {
             clock.observe(record.timestamp());
         }
 
-        /** Removes and returns the oldest record whose grace period has elapsed, or null. */
+        /** Removes and returns the oldest record whose grace period has elapsed; null if there is none, or no room for it in the transaction. */
         RecordBuffer.@Nullable Waited<K, V> next() {
             long dueMs = dueMs();
             if (dueMs < firstMs) {
                 return null;
             }
-            RecordBuffer.Waited<K, V> earliest = buffer.take(firstMs, last, dueMs);
-            last = earliest == null ? last : earliest;
+            RecordBuffer.Waited<K, V> earliest = buffer.first(firstMs, last, dueMs);
             firstMs = earliest == null ? dueMs : earliest.timestamp();
+            if (earliest == null || !clock.mayEmit()) {
+                return null;
+            }
+            buffer.remove(earliest);
+            last = earliest;
             return earliest;
         }
     }

@@ -115,7 +115,7 @@ public final class JoinStreamTable<K extends @Nullable Object, V, VTable, VOut e
 
     private void joinDue() {
         GracePeriod.Waiting<K, V> waits = Objects.requireNonNull(waiting);
-        for (Waited<K, V> due = waits.next(); due != null; due = waits.mayContinue() ? waits.next() : null) {
+        for (Waited<K, V> due = waits.next(); due != null; due = waits.next()) {
             emit(due);
         }
     }
