@@ -545,6 +545,7 @@ final class RecordPipeline implements TransactionParticipant {
 
     @Override
     public void rewind(Map<TopicPartition, OffsetAndMetadata> committed) {
+        context.cursor().moveTo(null); // the processors have closed
         feeds.close(); // restoration has finished
         context.rollback().rewound();
         isInRecord = false;

@@ -9,6 +9,8 @@ import io.streamwright.errors.TransactionErrorResponse;
 import io.streamwright.kstream.Async;
 import io.streamwright.kstream.Consumed;
 import io.streamwright.kstream.KStream;
+import io.streamwright.processor.api.ContextualProcessor;
+import io.streamwright.processor.api.Record;
 import io.streamwright.testing.LogCall;
 import java.util.List;
 import java.util.Map;
@@ -75,6 +77,33 @@ final class LeftInterruptTest {
             app.pipe("ann=1");
 
             assertThat(app.read("out")).containsExactly("ann=1");
+        }
+    }
+
+    @Test
+    void processorSetsTheFlagAsItClosesForARewind_taskGoesOn() {
+        SkippingApp.needingRewinds(input())
+                .process(() -> new ContextualProcessor<String, String, String, String>() {
+                    private boolean hasFailed;
+
+                    @Override
+                    public void process(Record<String, String> record) {
+                        hasFailed = record.value().equals("1");
+                        context().forward(record.withValue(call(record.value())));
+                    }
+
+                    @Override
+                    public void close() {
+                        if (hasFailed) {
+                            Thread.currentThread().interrupt();
+                        }
+                    }
+                })
+                .to("out");
+        try (var app = new SkippingApp(builder, "record")) {
+            app.pipe("ann=1", "bob=2");
+
+            assertThat(app.read("out")).containsExactly("bob=2");
         }
     }
 
