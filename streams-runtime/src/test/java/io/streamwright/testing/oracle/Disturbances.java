@@ -43,7 +43,6 @@ final class Disturbances {
     private int cancellations;
 
     private enum Kind {
-        /** Only once, because a task gives up on a record whose transaction is aborted twice. */
         ABORT(Feature.ABORTS, 1),
         LOST_COMMIT_RESPONSE(Feature.FAILURES, 1),
         LOST_MESSAGE(Feature.FAILURES, 2),
@@ -262,23 +261,26 @@ final class Disturbances {
         });
     }
 
-    /** Rejects the transactions with one task, until it has failed alone. */
+    /** Rejects the transactions with one task, until it has failed alone up to six times. That makes it halve its transactions. */
     private void abort(Dice dice) {
         var state = new Object() {
             TaskSpec victim;
-            boolean hasFailed;
+            int failuresLeft;
         };
         cluster.reject(dice.pick(List.of(Request.OFFSETS, Request.COMMIT)), transaction -> {
             List<TaskSpec> tasks = app.tasksIn(transaction);
             if (tasks.isEmpty()) {
                 return false;
             }
-            state.victim = state.victim == null ? dice.pick(tasks) : state.victim;
-            if (state.hasFailed || !tasks.contains(state.victim)) {
+            if (state.victim == null) {
+                state.victim = dice.pick(tasks);
+                state.failuresLeft = dice.between(1, 6);
+            }
+            if (state.failuresLeft == 0 || !tasks.contains(state.victim)) {
                 return false;
             }
             exposure.ofTask(state.victim.id(), 0);
-            state.hasFailed = tasks.size() == 1;
+            state.failuresLeft -= tasks.size() == 1 ? 1 : 0;
             return true;
         });
     }
