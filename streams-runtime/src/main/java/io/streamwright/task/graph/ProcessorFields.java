@@ -51,6 +51,6 @@ final class ProcessorFields {
 
     private static boolean refersToTask(Field field, Object processor) throws IllegalAccessException {
         Object value = field.trySetAccessible() ? field.get(processor) : null;
-        return value instanceof NodeContext || value instanceof TypedStore<?, ?>;
+        return value instanceof TaskWideContext || value instanceof TypedStore<?, ?>;
     }
 }
