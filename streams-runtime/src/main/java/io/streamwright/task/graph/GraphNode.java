@@ -9,6 +9,7 @@ import io.streamwright.metrics.Samples;
 import io.streamwright.processor.api.EmitOnCommit;
 import io.streamwright.processor.api.Record;
 import io.streamwright.task.time.NodeTime;
+import io.streamwright.topology.UndoLog;
 import java.util.List;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeaders;
@@ -109,9 +110,9 @@ public abstract class GraphNode {
         return false;
     }
 
-    /** Returns whether the node runs a processor whose effects the undo log covers. */
-    boolean isUndoable() {
-        return false;
+    /** Called before the node works. Gives the log up, unless that can cover the node's effects. */
+    void prepareUndo(UndoLog log) {
+        log.giveUp();
     }
 
     /** Counts a record that has reached this node. */

@@ -49,6 +49,9 @@ final class ProcessorStep extends GraphNode {
     /** Whether the undo log covers all that the processor keeps of a record. */
     private boolean isUndoable;
 
+    /** The fields of a user's processor, if the undo log covers them. */
+    private @Nullable ProcessorFields fields;
+
     /** The running processor, if it emits at commits. */
     private @Nullable EmitOnCommit holder;
 
@@ -129,17 +132,19 @@ final class ProcessorStep extends GraphNode {
             }
             throw e;
         }
-        if (scans() > scansBefore) {
+        boolean hasScanned = scans() > scansBefore;
+        if (hasScanned) {
             task.punctuations().expectRebuildBy(this);
         }
         holder = instance instanceof EmitOnCommit emitter ? emitter : null;
         boolean emitsOnCommit = holder != null || !decorated.isEmpty();
-        isUndoable = instance instanceof Undoable operator
-                ? operator.isUndoable()
-                : faults.skipsWholeRecords()
-                        && !time().isBuiltIn()
-                        && !context.host().hasWork()
-                        && ProcessorFields.holdNoState(instance);
+        // What init has scanned is kept somewhere, perhaps in another class.
+        boolean isPlain = !(instance instanceof Undoable)
+                && !time().isBuiltIn()
+                && !context.host().hasWork()
+                && !hasScanned;
+        fields = faults.skipsWholeRecords() && isPlain ? ProcessorFields.ifUndoable(instance) : null;
+        isUndoable = instance instanceof Undoable operator ? operator.isUndoable() : fields != null;
         holdsRecords = emitsOnCommit || (time().isBuiltIn() && !stores().isEmpty());
         hasUnseenWrites =
                 (emitsOnCommit && !time().isBuiltIn()) || stores().stream().anyMatch(task.stores()::isCustom);
@@ -165,9 +170,7 @@ final class ProcessorStep extends GraphNode {
         if (hasUnseenWrites) {
             context.noteEffect();
         }
-        if (!isUndoable) {
-            undo.giveUp();
-        }
+        prepareUndo(undo);
         try {
             current.process(record);
             if (holdsRecords) {
@@ -189,8 +192,12 @@ final class ProcessorStep extends GraphNode {
     }
 
     @Override
-    boolean isUndoable() {
-        return isUndoable;
+    void prepareUndo(UndoLog log) {
+        if (!isUndoable) {
+            log.giveUp();
+        } else if (fields != null && log.isRecording()) {
+            fields.saveTo(log);
+        }
     }
 
     @Override
@@ -242,6 +249,7 @@ final class ProcessorStep extends GraphNode {
         var closing = running;
         running = null;
         holder = null;
+        fields = null;
         decorated.clear();
         if (closing != null) {
             context.close(closing::close);

@@ -147,9 +147,7 @@ public final class WorkUnits {
     }
 
     private void runIn(GraphNode node, @Nullable Record<?, ?> record, Runnable work) {
-        if (!node.isUndoable()) {
-            task.cursor().undoLog().giveUp();
-        }
+        node.prepareUndo(task.cursor().undoLog());
         try {
             work.run();
         } catch (Exception e) { // also checked ones, which other languages throw undeclared

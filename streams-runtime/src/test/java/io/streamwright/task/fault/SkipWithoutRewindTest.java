@@ -166,11 +166,35 @@ final class SkipWithoutRewindTest {
         assertThat(outputOf(Numbers::new)).containsExactly("k=1", "k=2", "k=3");
     }
 
+    @Test
+    void processorSwapsItsStores_skipSwapsThemBack() {
+        assertThat(outputOf(Alternating::new)).containsExactly("k=rows", "k=others", "k=rows");
+    }
+
+    @Test
+    void processorMirrorsItsStoreInAStaticField_rewindRebuildsIt() {
+        assertThat(outputOf(StaticMirror::new)).containsExactly("k=1", "k=12", "k=123");
+    }
+
+    @Test
+    void processorMirrorsItsStoreInAnEnum_rewindRebuildsIt() {
+        assertThat(outputOf(EnumMirror::new)).containsExactly("k=1", "k=12", "k=123");
+    }
+
+    @Test
+    void processorScansItsStoreIntoAnotherClass_rewindRebuildsIt() {
+        assertThat(outputOf(ScannedMirror::new)).containsExactly("k=1", "k=12", "k=123");
+    }
+
     private static List<String> outputOf(ProcessorSupplier<String, String, String, String> processor) {
         var builder = new StreamsBuilder();
         KStream<String, String> in = builder.stream("in");
         in.to("copy");
-        in.process(processor).to("out");
+        for (String store : List.of("rows", "others")) {
+            builder.addStateStore(
+                    Stores.keyValueStoreBuilder(Stores.inMemoryKeyValueStore(store), Serdes.String(), Serdes.String()));
+        }
+        in.process(processor, "rows", "others").to("out");
         in.foreach((key, value) -> failIf(value.equals("bad")));
         try (var app = new SkippingApp(builder, "record")) {
             app.driver.commitByHand();
@@ -202,6 +226,85 @@ final class SkipWithoutRewindTest {
         @Override
         public void process(Record<String, String> record) {
             context().forward(record.withValue(String.valueOf(++count)));
+        }
+    }
+
+    private static final class Alternating extends ContextualProcessor<String, String, String, String> {
+        private KeyValueStore<String, String> next;
+
+        @Override
+        public void init(ProcessorContext<String, String> context) {
+            super.init(context);
+            next = context.getStateStore("rows");
+        }
+
+        @Override
+        public void process(Record<String, String> record) {
+            context().forward(record.withValue(next.name()));
+            next = context().getStateStore(next.name().equals("rows") ? "others" : "rows");
+        }
+    }
+
+    /** Concatenates the values in a store, and in a copy that {@code init} rebuilds. */
+    private abstract static class Mirror extends ContextualProcessor<String, String, String, String> {
+        KeyValueStore<String, String> rows;
+
+        abstract StringBuilder copy();
+
+        String stored() {
+            return Objects.requireNonNullElse(rows.get("k"), "");
+        }
+
+        @Override
+        public void init(ProcessorContext<String, String> context) {
+            super.init(context);
+            rows = context.getStateStore("rows");
+            copy().replace(0, copy().length(), stored());
+        }
+
+        @Override
+        public void process(Record<String, String> record) {
+            rows.put("k", copy().append(record.value()).toString());
+            context().forward(record.withValue(rows.get("k")));
+        }
+    }
+
+    private static final class StaticMirror extends Mirror {
+        static final StringBuilder COPY = new StringBuilder();
+
+        @Override
+        StringBuilder copy() {
+            return COPY;
+        }
+    }
+
+    private static final class EnumMirror extends Mirror {
+        private final Singleton singleton = Singleton.INSTANCE;
+
+        @Override
+        StringBuilder copy() {
+            return singleton.copy;
+        }
+    }
+
+    @SuppressWarnings("ImmutableEnumChecker") // as a user may write it
+    private enum Singleton {
+        INSTANCE;
+
+        final StringBuilder copy = new StringBuilder();
+    }
+
+    private static final class ScannedMirror extends Mirror {
+        @Override
+        StringBuilder copy() {
+            return StaticMirror.COPY;
+        }
+
+        @Override
+        String stored() {
+            try (var all = rows.all()) {
+                return all.hasNext() ? all.next().value : "";
+            }
         }
     }
 
