@@ -5,6 +5,9 @@ import static java.util.stream.Collectors.joining;
 
 import com.google.common.io.Resources;
 import com.google.common.reflect.TypeToken;
+import io.streamwright.log.LogClient;
+import io.streamwright.log.Logs;
+import io.streamwright.log.TopicSpec;
 import java.io.IOException;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
@@ -17,11 +20,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
-/** Reads the API lists and archives of released builds. The JDBC module's tests get this class from the test jar. */
+/** Gives access to the API lists and archives of released builds. The JDBC module's tests get this class from the test jar. */
 final class Release {
     private Release() {}
 
@@ -38,6 +43,18 @@ final class Release {
         }
     }
 
+    /** Creates an embedded log with some topics, for the writer of an archive. */
+    static void createLog(String address, int partitions, Iterable<String> topics) {
+        try (LogClient log = Logs.open(address, Map.of())) {
+            topics.forEach(topic -> log.topics().create(new TopicSpec(topic, partitions, Map.of())));
+        }
+    }
+
+    /** Ends the writer of an archive as a crash would. */
+    static void halt() {
+        Runtime.getRuntime().halt(0);
+    }
+
     /** Returns an API list. A line is a type's binary name, optionally followed by the erased signature of a member. */
     static List<String> api(String name) throws IOException {
         return Resources.readLines(Resources.getResource(Release.class, "api-" + name + ".txt"), UTF_8);
@@ -46,12 +63,15 @@ final class Release {
     /** Returns the lines that this build lacks. A member may have moved to a supertype. */
     static List<String> missing(List<String> lines) {
         Set<String> present = new HashSet<>();
-        lines.stream().map(line -> line.split(" ", 2)[0]).distinct().forEach(type -> present.addAll(apiOf(type)));
+        lines.stream()
+                .map(line -> line.split(" ", 2)[0])
+                .distinct()
+                .forEach(type -> present.addAll(apiOf(type, member -> true)));
         return lines.stream().filter(line -> !present.contains(line)).toList();
     }
 
     /** Returns the lines for a type in this build, or none if user code cannot refer to the type. */
-    private static List<String> apiOf(String typeName) {
+    static List<String> apiOf(String typeName, Predicate<Member> isListed) {
         Class<?> type;
         try {
             type = Class.forName(typeName, false, Release.class.getClassLoader());
@@ -65,7 +85,7 @@ final class Release {
         }
         List<String> lines = new ArrayList<>(List.of(typeName));
         for (Member member : membersOf(type)) {
-            if (isAccessible(member, type)) {
+            if (isAccessible(member, type) && isListed.test(member)) {
                 lines.add(typeName + " " + signature(member));
             }
         }

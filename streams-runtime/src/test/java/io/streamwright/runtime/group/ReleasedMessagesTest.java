@@ -19,8 +19,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Pins the messages that instances of release d1334c59 exchange, which a rolling upgrade needs in both directions. A
- * later format must still read these bytes, and may write them only with a higher version and appended fields.
+ * Pins the messages that instances of releases d1334c59 (version 4) and c84da666 (version 5) exchange, which a rolling
+ * upgrade needs in both directions. A later format must still read these bytes, and may write them only with a
+ * higher version and appended fields.
  */
 final class ReleasedMessagesTest {
     @ParameterizedTest
@@ -51,6 +52,7 @@ final class ReleasedMessagesTest {
                 "000473746f70 000468617368 0003613a32"); // stop, topology hash, query host
 
         assertThat(GroupFormat.readState(released)).isEqualTo(state);
+        assertThat(GroupFormat.readState(inVersion5(released, ""))).isEqualTo(state);
         assertThat(GroupFormat.write(state)).isEqualTo(inVersion5(released, ""));
     }
 
@@ -77,6 +79,11 @@ final class ReleasedMessagesTest {
 
         assertThat(GroupFormat.readPart(released, "hash")).contains(assignment);
         assertThat(GroupFormat.write(assignment, "hash")).isEqualTo(inVersion5(released, "00000000")); // moving tasks
+
+        byte[] withMovingTask = inVersion5(released, "00000001 0003305f37");
+        MemberAssignment moving = GroupFormat.readPart(withMovingTask, "hash").orElseThrow();
+        assertThat(moving.group().moving()).isEqualTo(tasks(7));
+        assertThat(GroupFormat.write(moving, "hash")).isEqualTo(withMovingTask);
     }
 
     private static byte[] inVersion5(byte[] released, String appendedHex) {
