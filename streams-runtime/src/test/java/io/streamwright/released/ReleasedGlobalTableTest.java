@@ -14,13 +14,15 @@ import io.streamwright.testing.SchemaIds;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A released build has loaded the price of tea into a global table, whose keys have a schema id that depends on the serde's topic. */
 final class ReleasedGlobalTableTest {
@@ -29,23 +31,22 @@ final class ReleasedGlobalTableTest {
     private final SchemaIds registry = new SchemaIds();
     private String address;
 
-    @BeforeEach
-    void unzip(@TempDir Path directory) throws IOException {
-        Release.unzip("state-d1334c59-global.zip", directory);
-        address = "embedded:" + directory.resolve("global");
-    }
+    @ParameterizedTest
+    @CsvSource({"d1334c59, shop-price-list-changelog-key", "c84da666, prices-key"})
+    void localStateIsKept_rowsAreFoundUnderTheirSubject(String release, String subject, @TempDir Path directory)
+            throws Exception {
+        unzip(release, directory);
 
-    @Test
-    void localStateIsKept_rowsAreFoundUnderTheirSubject() throws InterruptedException {
         orderTea(1);
         orderTea(2);
 
-        assertThat(registry.subjects()).containsExactly("shop-price-list-changelog-key article");
+        assertThat(registry.subjects()).containsExactly(subject + " article");
     }
 
     @Test
-    void localStateIsDeleted_serdeGetsTheSourceTopicFromThenOn() throws InterruptedException {
-        try (StreamsApp app = app()) {
+    void localStateIsDeleted_serdeGetsTheSourceTopicFromThenOn(@TempDir Path directory) throws Exception {
+        unzip("d1334c59", directory);
+        try (StreamsApp app = app(address, articlesIn(registry))) {
             app.cleanUp();
         }
 
@@ -55,11 +56,29 @@ final class ReleasedGlobalTableTest {
         assertThat(registry.subjects()).containsExactly("prices-key article");
     }
 
+    static void writeArchive(Path directory) throws InterruptedException {
+        String address = "embedded:" + directory.resolve("global");
+        Serde<String> articles = articlesIn(new SchemaIds());
+        Release.createLog(address, 1, List.of("orders", "prices", "bills"));
+        try (var prices = TopicWriter.open(address, "prices", articles.serializer(), TEXT.serializer())) {
+            prices.write("tea", "3", 0);
+        }
+        try (StreamsApp app = app(address, articles)) {
+            app.start();
+            assertThat(app.awaitCaughtUp(Duration.ofMinutes(1))).isTrue();
+        }
+    }
+
+    private void unzip(String release, Path directory) throws IOException {
+        Release.unzip("state-" + release + "-global.zip", directory);
+        address = "embedded:" + directory.resolve("global");
+    }
+
     private void orderTea(int ordersSoFar) throws InterruptedException {
         try (var orders = TopicWriter.open(address, "orders", TEXT.serializer(), TEXT.serializer())) {
             orders.write("ann", "tea", 0);
         }
-        try (StreamsApp app = app()) {
+        try (StreamsApp app = app(address, articlesIn(registry))) {
             app.start();
             assertThat(app.awaitCaughtUp(Duration.ofMinutes(1))).isTrue();
             assertThat(app.<String, String>routedStore("price-list").get("tea")).isEqualTo("3");
@@ -72,8 +91,11 @@ final class ReleasedGlobalTableTest {
         }
     }
 
-    private StreamsApp app() {
-        Serde<String> articles = registry.serde(TEXT, "article", SchemaIds.Style.BY_TOPIC, true);
+    private static Serde<String> articlesIn(SchemaIds registry) {
+        return registry.serde(TEXT, "article", SchemaIds.Style.BY_TOPIC, true);
+    }
+
+    private static StreamsApp app(String address, Serde<String> articles) {
         var builder = new StreamsBuilder();
         builder.stream("orders", Consumed.with(TEXT, TEXT))
                 .join(

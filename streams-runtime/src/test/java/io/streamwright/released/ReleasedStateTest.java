@@ -8,6 +8,7 @@ import static io.streamwright.released.ReleasedTopology.TABLE_OUTPUTS;
 import static java.util.stream.Collectors.counting;
 import static java.util.stream.Collectors.groupingBy;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Iterables;
@@ -67,13 +68,17 @@ class ReleasedStateTest {
     private static final int STORED_RECORDS = 6_000;
     private static final int ALL_RECORDS = 12_000;
     private static final int RECORDS_IN_SNAPSHOTS = 600;
+    private static final int STORES_WITH_SNAPSHOTS = 21;
     private static final long FIRST_TIMESTAMP = 1_700_000_000_000L;
 
     private static Map<String, List<String>> expected;
+    private static Map<String, List<String>> expectedAfterSnapshots;
 
     @BeforeAll
     static void processAllInputWithThisBuild(@TempDir Path directory) throws InterruptedException {
-        expected = outputsOfThisBuild(directory, 2, STORED_RECORDS, ALL_RECORDS);
+        expected = outputsOfThisBuild(directory.resolve("long"), 2, STORED_RECORDS, ALL_RECORDS);
+        expectedAfterSnapshots =
+                outputsOfThisBuild(directory.resolve("short"), 1, RECORDS_IN_SNAPSHOTS, 2 * RECORDS_IN_SNAPSHOTS);
     }
 
     private static Map<String, List<String>> outputsOfThisBuild(
@@ -143,9 +148,10 @@ class ReleasedStateTest {
         assertOutputs(address, expected);
     }
 
-    @Test
-    void upgradeFrom43e9629bThatAddsViews_fillsOnlyThose(@TempDir Path directory) throws Exception {
-        Release.unzip("state-43e9629b-killed.zip", directory);
+    @ParameterizedTest
+    @ValueSource(strings = {"43e9629b", "c84da666"})
+    void upgradeThatAddsViews_fillsOnlyThose(String release, @TempDir Path directory) throws Exception {
+        Release.unzip("state-" + release + "-killed.zip", directory);
         String address = "embedded:" + directory.resolve("killed");
         Map<TopicPartition, Long> ends = endsOfTableTopics(address);
 
@@ -216,6 +222,28 @@ class ReleasedStateTest {
             Release.unzip("state-d1334c59-no-settings.zip", directory);
         }
         String address = "embedded:" + directory.resolve("saved/log");
+        replaceChangelogs(address, directory.resolve("saved/savepoint"));
+        writeInput(address, STORED_RECORDS, ALL_RECORDS);
+        process(address, Map.of());
+
+        assertOutputs(address, expected);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = "c84da666")
+    void savepointOfLaterRelease_replacesLostChangelogsAndContinuesWithTheSameOutputs(
+            String release, @TempDir Path directory) throws Exception {
+        Release.unzip("state-" + release + "-snapshots.zip", directory);
+        String address = "embedded:" + directory.resolve("snapshots/log");
+
+        replaceChangelogs(address, directory.resolve("snapshots/savepoint"));
+        writeInput(address, RECORDS_IN_SNAPSHOTS, 2 * RECORDS_IN_SNAPSHOTS);
+        process(address, Map.of());
+
+        assertOutputs(address, expectedAfterSnapshots);
+    }
+
+    private static void replaceChangelogs(String address, Path savepoint) {
         try (LogClient log = Logs.open(address, Map.of())) {
             log.topics().names().stream()
                     .filter(topic -> topic.endsWith("-changelog"))
@@ -223,9 +251,7 @@ class ReleasedStateTest {
         }
 
         Savepoints.of(Map.of("application.id", "released", "bootstrap.servers", address))
-                .restore(
-                        Savepoint.open(directory.resolve("saved/savepoint")),
-                        RestoreOptions.defaults().overwriting());
+                .restore(Savepoint.open(savepoint), RestoreOptions.defaults().overwriting());
         try (LogClient log = Logs.open(address, Map.of())) {
             assertThat(log.topics().names())
                     .filteredOn(topic -> topic.endsWith("-changelog"))
@@ -234,15 +260,12 @@ class ReleasedStateTest {
                     .map(config -> config.get("cleanup.policy") + " " + config.get("retention.ms"))
                     .containsOnly("compact null", "compact,delete -1");
         }
-        writeInput(address, STORED_RECORDS, ALL_RECORDS);
-        process(address, Map.of());
-
-        assertOutputs(address, expected);
     }
 
-    @Test
-    void snapshots_fillAnEmptyDiskWithoutChangelogRecords(@TempDir Path directory) throws Exception {
-        Release.unzip("state-d1334c59-snapshots.zip", directory);
+    @ParameterizedTest
+    @ValueSource(strings = {"d1334c59", "c84da666"})
+    void snapshots_fillAnEmptyDiskWithoutChangelogRecords(String release, @TempDir Path directory) throws Exception {
+        Release.unzip("state-" + release + "-snapshots.zip", directory);
         String address = "embedded:" + directory.resolve("snapshots/log");
         String bucket = directory.resolve("snapshots/bucket").toString();
         writeInput(address, RECORDS_IN_SNAPSHOTS, 2 * RECORDS_IN_SNAPSHOTS);
@@ -253,14 +276,18 @@ class ReleasedStateTest {
             catchUp(app);
 
             assertThat(restored.byStore).as("changelog records restored").isEmpty();
-            assertThat(app.metrics().values().stream()
-                            .filter(metric -> metric.metricName().name().equals("snapshot-load-total"))
-                            .mapToLong(metric -> ((Number) metric.metricValue()).longValue())
-                            .sum())
+            assertThat(total(app, "snapshot-load-total"))
                     .as("stores loaded from snapshots")
-                    .isEqualTo(21);
+                    .isEqualTo(STORES_WITH_SNAPSHOTS);
         }
-        assertOutputs(address, outputsOfThisBuild(directory, 1, RECORDS_IN_SNAPSHOTS, 2 * RECORDS_IN_SNAPSHOTS));
+        assertOutputs(address, expectedAfterSnapshots);
+    }
+
+    private static long total(StreamsApp app, String name) {
+        return app.metrics().values().stream()
+                .filter(metric -> metric.metricName().name().equals(name))
+                .mapToLong(metric -> ((Number) metric.metricValue()).longValue())
+                .sum();
     }
 
     @Test
@@ -288,6 +315,38 @@ class ReleasedStateTest {
         Release.unzip("log-format-2.zip", directory);
 
         assertThat(Ledger.verify(directory)).isEqualTo(65);
+    }
+
+    static void writeKilled(Path directory) throws InterruptedException {
+        String address = "embedded:" + directory.resolve("killed");
+        Release.createLog(address, 2, Iterables.concat(INPUTS, TABLE_OUTPUTS, STREAM_OUTPUTS));
+        writeInput(address, 0, STORED_RECORDS);
+        catchUp(application(address, Map.of()));
+        Release.halt();
+    }
+
+    static void writeSnapshots(Path directory) throws InterruptedException {
+        String address = "embedded:" + directory.resolve("snapshots/log");
+        Release.createLog(address, 1, Iterables.concat(INPUTS, TABLE_OUTPUTS, STREAM_OUTPUTS));
+        writeInput(address, 0, RECORDS_IN_SNAPSHOTS);
+        Map<String, String> settings = new HashMap<>();
+        // A snapshot is outdated once its changelog may have lost tombstones.
+        settings.put(
+                "topic.delete.retention.ms",
+                Long.toString(Duration.ofDays(36_500).toMillis()));
+        process(address, settings);
+        settings.put(
+                "state.snapshot.location", directory.resolve("snapshots/bucket").toString());
+        settings.put("state.snapshot.interval.ms", "1000");
+        try (StreamsApp app = application(address, settings)) {
+            catchUp(app);
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> total(app, "snapshot-upload-total") >= STORES_WITH_SNAPSHOTS);
+        }
+        try (StreamsApp app = application(address, Map.of())) {
+            app.cleanUp();
+        }
+        Savepoints.of(config(address, Map.of())).create(directory.resolve("snapshots/savepoint"));
     }
 
     private static void assertOutputs(String address, Map<String, List<String>> reference) {

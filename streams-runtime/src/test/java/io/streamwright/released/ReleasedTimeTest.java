@@ -51,25 +51,41 @@ class ReleasedTimeTest {
     private static final Serde<Long> LONG = Serdes.Long();
 
     @ParameterizedTest
-    @ValueSource(strings = {"e77903f3", "bdb322fd", "d1334c59"})
+    @ValueSource(strings = {"e77903f3", "bdb322fd", "d1334c59", "c84da666"})
     void openWindows_closeWithTheResultsOfABatch(String release, @TempDir Path directory) throws Exception {
         Release.unzip("state-" + release + "-time.zip", directory);
         String address = "embedded:" + directory.resolve("time");
+        writeOrders(address, STORED_ORDERS, ALL_ORDERS);
+
+        catchUpAndThen(address, () -> {});
+
+        assertThat(finalResults(address)).isEqualTo(batchResults());
+    }
+
+    static void writeArchive(Path directory) throws InterruptedException {
+        String address = "embedded:" + directory.resolve("time");
+        Release.createLog(address, 2, List.of("orders", "results"));
+        writeOrders(address, 0, STORED_ORDERS);
+        catchUpAndThen(address, Release::halt);
+    }
+
+    private static void writeOrders(String address, int startOrder, int endOrder) {
         try (var orders = TopicWriter.open(address, "orders", STRING.serializer(), STRING.serializer())) {
-            for (int order = STORED_ORDERS; order < ALL_ORDERS; order++) {
+            for (int order = startOrder; order < endOrder; order++) {
                 orders.write("o" + order, customer(order), timestamp(order));
             }
         }
+    }
 
+    private static void catchUpAndThen(String address, Runnable beforeClose) throws InterruptedException {
         var config = new StreamsConfig(Map.of("application.id", "released-time", "bootstrap.servers", address));
         try (var app = new StreamsApp(topology(), config)) {
             app.start();
             assertThat(app.awaitCaughtUp(Duration.ofMinutes(2)))
                     .as(() -> "caught up: " + app.state() + " " + app.failure())
                     .isTrue();
+            beforeClose.run();
         }
-
-        assertThat(finalResults(address)).isEqualTo(batchResults());
     }
 
     /** The order of the operators must not change: generated store and topic names depend on it. */

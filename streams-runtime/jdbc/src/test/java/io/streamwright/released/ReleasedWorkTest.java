@@ -2,6 +2,7 @@ package io.streamwright.released;
 
 import static io.streamwright.jdbc.Columns.column;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.streamwright.StreamsBuilder;
 import io.streamwright.StreamsConfig;
@@ -34,6 +35,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -64,21 +66,15 @@ class ReleasedWorkTest {
     private static final TimerStore<String, String> TIMERS = new TimerStore<>("reminders", STRING, STRING);
 
     @ParameterizedTest
-    @ValueSource(strings = {"bdb322fd", "d1334c59"})
+    @ValueSource(strings = {"bdb322fd", "d1334c59", "c84da666"})
     void pendingWork_endsWithTheResultsOfABatch(String release, @TempDir Path directory) throws Exception {
         Release.unzip("state-" + release + "-work.zip", directory);
         String address = "embedded:" + directory.resolve("work/log");
         String url = "jdbc:sqlite:" + directory.resolve("work/shop.db");
-        try (var orders = TopicWriter.open(address, "orders", STRING.serializer(), STRING.serializer())) {
-            for (int order = STORED_ORDERS; order < ALL_ORDERS; order++) {
-                orders.write("o" + order, customer(order), FIRST_TIMESTAMP + order * 1_000L);
-            }
-        }
+        writeOrders(address, STORED_ORDERS, ALL_ORDERS);
 
-        Properties config = new Properties();
-        config.putAll(
-                Map.of("application.id", "released-work", "bootstrap.servers", address, "dsl.combine.counts", "true"));
-        runToEnd(topology(config, url), config);
+        Properties config = config(address);
+        runToEnd(topology(config, url, Set.of()), config);
 
         assertThat(results(address)).isEqualTo(batchResults());
         assertThat(counts(address)).isEqualTo(batchCounts());
@@ -114,6 +110,45 @@ class ReleasedWorkTest {
                 .isEqualTo(Map.of("new", 300L, "paid", 150L));
     }
 
+    /** Writes the content of the archive {@code work} to a directory, with the build on the class path. */
+    public static void main(String[] args) throws SQLException {
+        String address = "embedded:" + Path.of(args[0], "work/log");
+        String url = "jdbc:sqlite:" + Path.of(args[0], "work/shop.db");
+        Release.createLog(address, 2, List.of("orders", "results", "counts"));
+        try (Connection connection = DriverManager.getConnection(url);
+                Statement statement = connection.createStatement()) {
+            statement.execute("CREATE TABLE tally (customer TEXT PRIMARY KEY, orders INTEGER)");
+            for (String customer : batchCounts().keySet()) {
+                statement.execute("INSERT INTO tally VALUES ('" + customer + "', 0)");
+            }
+        }
+        writeOrders(address, 0, STORED_ORDERS);
+        Properties config = config(address);
+        try (var app = new StreamsApp(topology(config, url, Set.of("c7")), config)) {
+            app.start();
+            // A sink writes only committed records, so the pending calls are stored by then.
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() ->
+                            query(url, "SELECT 'all', sum(orders) FROM tally").get("all") == STORED_ORDERS);
+            Release.halt();
+        }
+    }
+
+    private static void writeOrders(String address, int startOrder, int endOrder) {
+        try (var orders = TopicWriter.open(address, "orders", STRING.serializer(), STRING.serializer())) {
+            for (int order = startOrder; order < endOrder; order++) {
+                orders.write("o" + order, customer(order), FIRST_TIMESTAMP + order * 1_000L);
+            }
+        }
+    }
+
+    private static Properties config(String address) {
+        Properties config = new Properties();
+        config.putAll(
+                Map.of("application.id", "released-work", "bootstrap.servers", address, "dsl.combine.counts", "true"));
+        return config;
+    }
+
     private static void runToEnd(Topology topology, Map<?, ?> config) throws InterruptedException {
         try (var app = new StreamsApp(topology, new StreamsConfig(config))) {
             app.start();
@@ -124,11 +159,13 @@ class ReleasedWorkTest {
     }
 
     /** The order of the operators must not change: generated store and topic names depend on it. */
-    private static Topology topology(Properties config, String url) {
+    private static Topology topology(Properties config, String url, Set<String> unanswered) {
         StreamsBuilder builder = new StreamsBuilder();
         KStream<String, String> orders = builder.stream("orders", Consumed.with(STRING, STRING));
         orders.mapValuesAsync(
-                        (id, customer) -> CompletableFuture.completedFuture(customer),
+                        (id, customer) -> unanswered.contains(customer)
+                                ? new CompletableFuture<String>()
+                                : CompletableFuture.completedFuture(customer),
                         Async.with(STRING, STRING).withName("score"))
                 .selectKey((id, customer) -> "call " + id)
                 .to("results", Produced.with(STRING, STRING));
