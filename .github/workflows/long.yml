@@ -9,14 +9,26 @@ permissions:
   contents: read
 
 jobs:
+  list:
+    runs-on: ubuntu-latest
+    outputs:
+      steps: ${{ steps.list.outputs.steps }}
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - id: list
+        run: echo "steps=$(.ci/long --list | jq -Rnc '[inputs]')" >>"$GITHUB_OUTPUT"
+
   long:
+    needs: list
     runs-on: ubuntu-latest
     timeout-minutes: 360
     strategy:
       fail-fast: false
       matrix:
         # One job for each step, because all together would exceed a job's time limit.
-        step: [tests, soaks, acls, upgrade, chaos, fill, failover, calm, services, s3, registry, tracing, suite, release, environments]
+        step: ${{ fromJSON(needs.list.outputs.steps) }}
     container:
       image: debian:12
       options: --init --shm-size=2g
@@ -37,12 +49,16 @@ jobs:
           micromamba-root-path: /opt/micromamba
           environment-name: s3
           create-args: -c conda-forge seaweedfs
-      - run: .ci/long ${{ matrix.step }}
+      - run: .ci/long --full ${{ matrix.step }}
         env:
           WEED: /opt/micromamba/envs/s3/bin/weed
           HOME: /root # where Maven keeps its repository
+      - name: No step may be skipped here
+        run: if grep skipped target/long/results.txt; then exit 1; fi
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
           name: test-reports-${{ matrix.step }}
-          path: '**/target/**/*-reports'
+          path: |
+            **/target/**/*-reports
+            target/long

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 /** A process that runs a class of the tests, on the class path of this one, until it is killed. */
 public final class JavaProcess {
     /** Bounds the lifetime, so that a test waiting for output cannot hang. */
-    private static final long LIFETIME_SECONDS = LongRuns.choose(120, 600);
+    private static final long LIFETIME_SECONDS = LongRuns.choose(120, 600, 600);
 
     private final Process process;
     private final BufferedReader output;

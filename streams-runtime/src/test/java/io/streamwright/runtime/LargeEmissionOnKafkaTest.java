@@ -34,7 +34,7 @@ class LargeEmissionOnKafkaTest {
     void suppressedWindowOfManyKeys_isEmittedOnce() throws InterruptedException {
         assertEmittedOnce(
                 "many-windows",
-                LongRuns.choose(30_000, 1_000_000),
+                LongRuns.choose(30_000, 200_000, 1_000_000),
                 in -> in.groupByKey()
                         .windowedBy(TimeWindows.ofSizeWithNoGrace(Duration.ofMinutes(1)))
                         .reduce((first, second) -> first)
@@ -46,7 +46,7 @@ class LargeEmissionOnKafkaTest {
     void manyUnmatchedRecordsOfALeftJoin_areEmittedOnce() throws InterruptedException {
         assertEmittedOnce(
                 "many-unmatched",
-                LongRuns.choose(30_000, 2_500_000),
+                LongRuns.choose(30_000, 200_000, 2_500_000),
                 in -> in.leftJoin(
                         in.filter((key, value) -> false),
                         (left, right) -> left,

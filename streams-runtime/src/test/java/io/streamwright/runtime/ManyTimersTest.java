@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 final class ManyTimersTest {
     private static final int PER_RECORD = 100;
-    private static final int TIMERS = LongRuns.choose(20_000, 10_000_000);
+    private static final int TIMERS = LongRuns.choose(20_000, 500_000, 10_000_000);
     private static final TimerStore<Integer, Void> STORE = new TimerStore<>("timers", Serdes.Integer(), Serdes.Void());
 
     @TempDir

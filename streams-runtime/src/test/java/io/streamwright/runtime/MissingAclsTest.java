@@ -43,6 +43,7 @@ import io.streamwright.savepoint.Savepoint;
 import io.streamwright.savepoint.Savepoints;
 import io.streamwright.shadow.ShadowSwitch;
 import io.streamwright.task.replay.ReplayTopic;
+import io.streamwright.testing.LongRuns;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -76,7 +77,6 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -86,7 +86,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * sums, or name the ACL and change nothing. {@code -Dacls.only=REGEX} selects cases by their names.
  */
 @Tag("broker")
-@EnabledIfSystemProperty(named = "long", matches = "true", disabledReason = "part of the long run")
+@LongRuns.Only
 final class MissingAclsTest {
     private static final int PARALLEL_CASES = 6;
     private static final Duration LIMIT = Duration.ofMinutes(3);

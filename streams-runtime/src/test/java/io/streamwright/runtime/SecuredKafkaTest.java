@@ -83,7 +83,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -369,7 +368,7 @@ final class SecuredKafkaTest {
     }
 
     /** The restart must not use the hanging transaction's id, or the outcome would be lost. */
-    @EnabledIfSystemProperty(named = "long", matches = "true", disabledReason = "part of the long run")
+    @LongRuns.Only
     @Test
     void markerSkippedBeforeAStartWithFewAcls_keepsItsOutcomeUntilAnAdministratorRepairsIt() throws Exception {
         broker.allowOnly(bindings);
@@ -416,7 +415,7 @@ final class SecuredKafkaTest {
         }
     }
 
-    @EnabledIfSystemProperty(named = "long", matches = "true", disabledReason = "part of the long run")
+    @LongRuns.Only
     @ParameterizedTest(name = "scope={0}, readsOutput={1}")
     @CsvSource({"instance, false", "task, false", "instance, true"})
     void leaderIsKilledDuringAForeignTransaction_commitsGoOn_andTheInstanceIsReady(String scope, boolean readsOutput)

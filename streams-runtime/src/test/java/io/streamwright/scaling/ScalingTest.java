@@ -113,7 +113,7 @@ final class ScalingTest {
             Set<Integer> all = load.tasksOf(first.name());
             load.awaitCommits(all, 50);
             report.end("1");
-            for (int round = 0; round < 3; round++) {
+            for (int round = 0; round < LongRuns.choose(1, 3); round++) {
                 try (InstanceProcess second = InstanceProcess.start(application, "second-" + round, directory);
                         InstanceProcess third = InstanceProcess.start(application, "third-" + round, directory)) {
                     load.awaitShares(first.name(), second.name(), third.name());

@@ -41,8 +41,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("broker")
 @LongRuns.Only
 final class UnavailablePartitionTest {
-    private static final int TASKS = 64;
-    private static final Duration OUTAGE = Duration.ofMinutes(2);
+    private static final int TASKS = LongRuns.choose(16, 64);
+    private static final Duration OUTAGE = Duration.ofSeconds(LongRuns.choose(20, 120));
     private static final Duration LONG = Duration.ofMinutes(1);
     private static final Set<Integer> HEALTHY =
             Set.copyOf(IntStream.range(1, TASKS).boxed().toList());

@@ -40,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The ledger outgrows the embedded log, and then its partitions. It also has open windows and a database. */
 @Tag("broker")
+@Tag("long")
 @EnabledIfSystemProperty(named = "long", matches = "true", disabledReason = "part of the long run")
 final class GrowingLedgerTest {
     private static final Payments PAYMENTS = new Payments(1, 1_000);

@@ -63,7 +63,7 @@ final class LogSoakTest {
     @Test
     @LongRuns.Only
     void updatesOfFewKeys_levelOff() throws Exception {
-        long updates = 50_000_000;
+        long updates = LongRuns.choose(2_000_000, 50_000_000);
         count("warm-up", updates / 10, "compact");
         Run tenth = count("a tenth", updates / 10, "compact");
         // This order cancels a steady drift of the machine.
@@ -183,7 +183,7 @@ final class LogSoakTest {
     @ValueSource(strings = {"-1", "16000000"})
     @LongRuns.Only
     void growingLog_writesEachByteAboutTwice(String retentionBytes) throws IOException {
-        long megabytesPerStage = 1_000;
+        long megabytesPerStage = LongRuns.choose(100, 1_000);
         byte[] value = new byte[1_000];
         SplittableRandom random = new SplittableRandom(1);
         try (LogClient log = Logs.open("embedded:" + root, Map.of())) {
