@@ -8,6 +8,7 @@ module io.streamwright.runtime {
     requires static micrometer.core;
     requires static org.jspecify;
 
+    exports io.streamwright.drain;
     exports io.streamwright.log;
     exports io.streamwright.micrometer;
     exports io.streamwright.replay;

@@ -45,7 +45,7 @@ final class SourceTree {
         }.scan(file.unit(), null);
     }
 
-    private static Path root() {
+    static Path root() {
         Path directory = Path.of("").toAbsolutePath();
         while (!Files.isDirectory(directory.resolve("streams-api"))) {
             directory = directory.getParent();
