@@ -12,6 +12,7 @@ import io.streamwright.process.JavaProcess;
 import io.streamwright.runtime.StreamsApp;
 import io.streamwright.state.RocksDBConfigSetter;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,11 +23,14 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.serialization.Serdes;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.Cache;
 import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
+import org.rocksdb.util.Environment;
 
 /** Loading the native library, which happens once per process. */
 @Tag("process")
@@ -43,6 +47,18 @@ final class RocksDbLibraryTest {
 
         assertThat(outcomes).hasSize(3).endsWith("started");
         assertThat(outcomes.subList(0, 2)).allMatch(failure -> failure.contains(setting));
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void missingSystemLibrary_adviceIsToInstallIt(@TempDir Path home) throws IOException {
+        ProcessBuilder prepared = JavaProcess.prepare(home, LoadOnly.class);
+        // The build for the other C library needs a file that this system lacks.
+        prepared.environment().put("ROCKSDB_MUSL_LIBC", Boolean.toString(!Environment.isMuslLibc()));
+
+        assertThat(prepared.redirectErrorStream(true).start().getInputStream())
+                .asString(StandardCharsets.UTF_8)
+                .contains("UnsatisfiedLinkError", "Install the system libraries", "apk add libstdc++");
     }
 
     public static void main(String[] args) throws Exception {
@@ -72,6 +88,14 @@ final class RocksDbLibraryTest {
             return app.awaitCaughtUp(Duration.ofMinutes(1)) ? "started" : String.valueOf(app.failure());
         } catch (KafkaException failure) {
             return failure.toString();
+        }
+    }
+
+    static final class LoadOnly {
+        private LoadOnly() {}
+
+        public static void main(String[] args) {
+            RocksDbLibrary.load();
         }
     }
 
