@@ -25,6 +25,9 @@ public final class ProcessLock implements AutoCloseable {
     private static final Set<Path> HELD_HERE = ConcurrentHashMap.newKeySet();
     private static final int MAX_PID_DIGITS = 20;
 
+    /** Far beyond the holder's id, because Windows lets no other process read locked bytes. */
+    private static final long LOCKED_BYTE = 1L << 30;
+
     private final Path file;
     private final FileChannel channel;
 
@@ -61,7 +64,7 @@ public final class ProcessLock implements AutoCloseable {
         FileChannel channel =
                 FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
         try {
-            if (channel.tryLock() == null) {
+            if (channel.tryLock(LOCKED_BYTE, 1, false) == null) {
                 String holder = readPid(channel);
                 channel.close();
                 return new Attempt(Optional.empty(), holder);

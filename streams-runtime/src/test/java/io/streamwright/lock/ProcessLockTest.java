@@ -54,7 +54,21 @@ class ProcessLockTest {
         assertThat(inAnotherProcess(directory.resolve("lock"))).isEqualTo("free");
     }
 
+    /** On Windows, a refused process could not read the id from locked bytes. */
+    @Test
+    void heldLock_leavesTheHoldersIdUnlocked() throws Exception {
+        try (ProcessLock held = ProcessLock.tryTake(directory, "lock").lock().orElseThrow()) {
+            assertThat(inAnotherProcess(directory.resolve("lock"), OWN_PID.length()))
+                    .isEqualTo("free");
+        }
+    }
+
+    /** Tries to lock the whole file, as earlier releases do. */
     private static String inAnotherProcess(Path file) throws Exception {
+        return inAnotherProcess(file, Long.MAX_VALUE);
+    }
+
+    private static String inAnotherProcess(Path file, long sizeBytes) throws Exception {
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-cp",
@@ -65,7 +79,8 @@ class ProcessLockTest {
                                         .toURI())
                                 .toString(),
                         Taker.class.getName(),
-                        file.toString())
+                        file.toString(),
+                        Long.toString(sizeBytes))
                 .redirectErrorStream(true)
                 .start();
         try (BufferedReader output = process.inputReader(StandardCharsets.UTF_8)) {
@@ -82,7 +97,7 @@ class ProcessLockTest {
         @SuppressWarnings("SystemOut") // reports the result to the parent process
         public static void main(String[] arguments) throws IOException {
             try (FileChannel channel = FileChannel.open(Path.of(arguments[0]), StandardOpenOption.WRITE);
-                    FileLock lock = channel.tryLock()) {
+                    FileLock lock = channel.tryLock(0, Long.parseLong(arguments[1]), false)) {
                 System.out.println(lock == null ? "held" : "free");
             }
         }
