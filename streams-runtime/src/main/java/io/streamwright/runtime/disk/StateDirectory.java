@@ -7,6 +7,7 @@ import io.streamwright.store.TaskStores;
 import io.streamwright.store.snapshot.Snapshots;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -283,15 +284,18 @@ public record StateDirectory(Path path) {
         if (attempt.lock().isEmpty()) {
             return false;
         }
-        Path renamed;
-        ProcessLock held = attempt.lock().get();
-        try {
-            renamed = markDeleted(directory); // includes the lock file, so the next owner starts afresh
-        } finally {
-            held.close();
-        }
-        deleteAll(renamed);
+        deleteAll(markDeletedAndRelease(directory, attempt.lock().get()));
         return true;
+    }
+
+    private static Path markDeletedAndRelease(Path directory, ProcessLock lock) throws IOException {
+        try (lock) {
+            return markDeleted(directory); // includes the lock file, so the next owner starts afresh
+        } catch (AccessDeniedException lockFileWasOpen) {
+            // Windows renames no directory that has an open file. The same rule protects an owner that has just taken
+            // the released lock, and a lack of permission fails again.
+            return markDeleted(directory);
+        }
     }
 
     /**
