@@ -347,10 +347,11 @@ final class StreamsConfigTest {
         StreamsConfig one = config(Map.of("bootstrap.servers", "embedded:/data/one"));
         StreamsConfig other = config(Map.of("bootstrap.servers", "embedded:/data/x/../other/"));
         // then they do not share it
-        assertThat(one.stateDirectory()).isEqualTo(Path.of("/data/one-state"));
-        assertThat(other.stateDirectory()).isEqualTo(Path.of("/data/other-state"));
+        assertThat(one.stateDirectory()).isEqualTo(Path.of("/data/one-state").toAbsolutePath());
+        assertThat(other.stateDirectory())
+                .isEqualTo(Path.of("/data/other-state").toAbsolutePath());
         assertThat(config(Map.of("bootstrap.servers", "embedded:/")).stateDirectory())
-                .isEqualTo(Path.of("/state"));
+                .isEqualTo(Path.of("/state").toAbsolutePath());
     }
 
     @Test

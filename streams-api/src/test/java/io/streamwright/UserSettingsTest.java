@@ -11,9 +11,6 @@ import io.streamwright.errors.StreamsException;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.WindowedSerdes;
 import io.streamwright.state.RocksDBConfigSetter;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
@@ -22,7 +19,6 @@ import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.provider.FileConfigProvider;
 import org.apache.kafka.common.serialization.Serdes;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -142,8 +138,9 @@ final class UserSettingsTest {
     }
 
     @Test
-    void configProviderVariable_isResolvedBeforeValidation(@TempDir Path directory) throws IOException {
-        Path file = Files.writeString(directory.resolve("values"), "threads=4");
+    void configProviderVariable_isResolvedBeforeValidation() {
+        // Relative, because the colon after a drive letter would end the path in a variable.
+        String file = "src/test/resources/provided-values.properties";
 
         StreamsConfig config = config(
                 "config.providers=file",

@@ -1,5 +1,6 @@
 package io.streamwright.architecture;
 
+import com.google.common.base.Joiner;
 import com.sun.source.tree.CompilationUnitTree;
 import com.sun.source.tree.Tree;
 import com.sun.source.util.SourcePositions;
@@ -16,7 +17,7 @@ import java.nio.file.Path;
  */
 record SourceFile(Path path, CompilationUnitTree unit, SourcePositions positions) {
     boolean isMain() {
-        return path.toString().contains("src/main/java");
+        return Joiner.on('/').join(path).contains("src/main/java");
     }
 
     boolean isIn(String module) {

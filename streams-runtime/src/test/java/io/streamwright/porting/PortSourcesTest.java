@@ -12,6 +12,8 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -139,11 +141,24 @@ final class PortSourcesTest {
     }
 
     @Test
-    void dryRunWrongOptionBuildOutputAndLinks_changeNothing() throws IOException {
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "symbolic links need a privilege")
+    void linkedDirectory_isNotChanged() throws IOException {
+        String text = "import org.apache.kafka.streams.Topology;";
+        Path outside = write("other/A.java", text);
+        Path app = Files.createDirectory(project.resolve("app"));
+        Files.createSymbolicLink(app.resolve("src"), outside.getParent());
+
+        assertThat(run(app.toString())).isZero();
+
+        assertThat(outside).hasContent(text);
+    }
+
+    @Test
+    void dryRunWrongOptionAndBuildOutput_changeNothing() throws IOException {
         String text = "import org.apache.kafka.streams.Topology;";
         Path outside = write("other/A.java", text);
         Path generated = write("app/target/A.java", text);
-        Files.createSymbolicLink(project.resolve("app/src"), outside.getParent());
+        Files.createDirectory(project.resolve("app/src"));
 
         assertThat(run("--dry-run", project.toString())).isZero();
         assertThat(run("--dryrun", project.toString())).isEqualTo(2);

@@ -14,6 +14,8 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Savepoints into directories that cannot be replaced. */
@@ -54,6 +56,7 @@ final class SavepointTargetTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "symbolic links need a privilege")
     void targetIsALink_savepointIsWhereItPoints() throws IOException {
         Path volume = directory.resolve("volume");
         Path link = Files.createSymbolicLink(directory.resolve("link"), volume);

@@ -51,6 +51,8 @@ import org.apache.kafka.common.serialization.ListSerializer;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -117,6 +119,7 @@ final class SettingEffectsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "no POSIX permissions")
     void groupWriteAccess_setsThePermissionsOfTheStateDirectory(boolean isAllowed, @TempDir Path directory)
             throws Exception {
         try (AppHarness harness = withInput(directory)) {

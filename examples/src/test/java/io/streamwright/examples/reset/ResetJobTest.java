@@ -36,9 +36,10 @@ final class ResetJobTest {
 
     @Test
     void dryRun_saysWhatTheResetDoes() throws Exception {
+        String escapedState = home.resolve("state").toString().replace("\\", "\\\\");
         Path settings = Files.write(
                 home.resolve("app.properties"),
-                List.of("application.id=app", "bootstrap.servers=" + ADDRESS, "state.dir=" + home.resolve("state")));
+                List.of("application.id=app", "bootstrap.servers=" + ADDRESS, "state.dir=" + escapedState));
         Files.createDirectories(home.resolve("state").resolve("app"));
         try (LogClient log = Logs.open(ADDRESS, Map.of())) {
             log.topics().create(new TopicSpec("lines", 1, Map.of()));

@@ -22,6 +22,8 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
@@ -77,6 +79,7 @@ final class WordCountJobTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "symbolic links need a privilege")
     void sameFileTwice_isCountedOnce() throws IOException {
         Path file = randomText("file.txt", 8, 100);
         Path link = Files.createSymbolicLink(home.resolve("link.txt"), file);
@@ -121,6 +124,7 @@ final class WordCountJobTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "no POSIX permissions")
     void unreadableFile_isNamed() throws IOException {
         Path file = randomText("secret.txt", 11, 10);
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("-wx------"));
@@ -202,12 +206,16 @@ final class WordCountJobTest {
     }
 
     private List<String> shellTop(Path... files) throws IOException, InterruptedException {
-        String names =
-                String.join(" ", List.of(files).stream().map(Path::toString).toList());
+        // GNU and BSD pad the counts of uniq differently.
         ProcessBuilder builder = new ProcessBuilder(
                 "sh",
                 "-c",
-                "cat " + names + " | tr -cs A-Za-z '\\n' | tr A-Z a-z | grep . | sort | uniq -c | sort -rn | head -20");
+                "cat \"$@\" | tr -cs A-Za-z '\\n' | tr A-Z a-z | grep . | sort | uniq -c | sort -rn | head -20"
+                        + " | xargs printf '%7d %s\\n'",
+                "sh");
+        for (Path file : files) {
+            builder.command().add(file.toString());
+        }
         builder.environment().put("LC_ALL", "C");
         Process process = builder.redirectErrorStream(true).start();
         List<String> lines = new String(process.getInputStream().readAllBytes(), UTF_8)

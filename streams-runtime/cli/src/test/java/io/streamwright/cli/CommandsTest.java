@@ -286,7 +286,7 @@ final class CommandsTest {
                 .toArray(String[]::new);
         int exitCode = Streamwright.run(
                 new StandardStreams(in, new PrintStream(out, true, UTF_8), new PrintStream(err, true, UTF_8)), args);
-        return new Result(exitCode, out.toString(UTF_8), err.toString(UTF_8));
+        return new Result(exitCode, out.toString(UTF_8).replace(System.lineSeparator(), "\n"), err.toString(UTF_8));
     }
 
     private record Result(int exitCode, String out, String err) {}

@@ -24,7 +24,8 @@ final class LogOptionsTest {
 
     @Test
     void variablesInTheConfigFile_areResolvedInAddressAndId(@TempDir Path directory) throws IOException {
-        Path values = Files.writeString(directory.resolve("values"), "address=memory:shop\nid=orders\n");
+        // Relative, because the colon after a drive letter would end the path in a variable.
+        String values = "src/test/resources/provided-values.properties";
         var options = new LogOptions();
         options.configFile = Optional.of(Files.writeString(directory.resolve("app.properties"), """
                 config.providers=file

@@ -109,7 +109,7 @@ final class EmbeddedLogProviderTest {
         Path file = Files.createFile(directory.resolve("file"));
         assertThatThrownBy(() -> Logs.open("embedded:" + file, Map.of()))
                 .isInstanceOf(InvalidConfigurationException.class)
-                .hasMessageContaining(file.toString());
+                .hasMessageContaining(file.toRealPath().toString());
     }
 
     @Test

@@ -89,7 +89,7 @@ final class IngestionTest {
 
     private void crashInto(String name) {
         try (Stream<Path> files = Files.list(database("live"))) {
-            for (Path file : files.toList()) {
+            for (Path file : files.filter(entry -> !entry.endsWith("LOCK")).toList()) { // unreadable on Windows
                 Files.copy(file, Files.createDirectories(database(name)).resolve(file.getFileName()));
             }
         } catch (IOException e) {
