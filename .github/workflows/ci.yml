@@ -35,11 +35,21 @@ jobs:
           path: '**/target/**/*-reports'
 
   quick:
-    runs-on: ubuntu-latest
+    runs-on: ${{ matrix.os }}
     timeout-minutes: 30
     strategy:
+      fail-fast: false
       matrix:
-        java: [21, 25]
+        include:
+          - {os: ubuntu-latest, java: 21}
+          - {os: ubuntu-latest, java: 25}
+          - {os: macos-latest, java: 21}
+          # The last JDK whose default charset is not UTF-8 there.
+          - {os: windows-latest, java: 17}
+    defaults:
+      run:
+        # Git Bash on Windows.
+        shell: bash
     steps:
       - uses: actions/checkout@v4
         with:
@@ -48,4 +58,6 @@ jobs:
         with:
           distribution: temurin
           java-version: ${{ matrix.java }}
-      - run: mvn -B test
+      - run: examples/run word-count
+      - if: ${{ !cancelled() }}
+        run: mvn -B test
