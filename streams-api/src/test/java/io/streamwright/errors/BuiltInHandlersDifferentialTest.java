@@ -149,7 +149,7 @@ final class BuiltInHandlersDifferentialTest {
             assertThat(text(deadLetter, "exception")).isEqualTo("java.lang.IllegalStateException");
             assertThat(text(deadLetter, "message")).isEqualTo("broken");
             assertThat(text(deadLetter, "stacktrace"))
-                    .startsWith("java.lang.IllegalStateException: broken\n\tat "
+                    .startsWith("java.lang.IllegalStateException: broken" + System.lineSeparator() + "\tat "
                             + getClass().getName());
             assertThat(text(deadLetter, "topic")).isEqualTo("in");
             assertThat(text(deadLetter, "partition")).isEqualTo("3");
