@@ -10,6 +10,7 @@ import io.streamwright.StreamsConfig;
 import io.streamwright.Topology;
 import io.streamwright.assign.InternalTopicSettings;
 import io.streamwright.assign.LayoutResolver;
+import io.streamwright.assign.Subscription;
 import io.streamwright.assign.TaskLayout;
 import io.streamwright.errors.IncompatibleDeploymentException;
 import io.streamwright.harness.broker.KafkaBroker;
@@ -150,6 +151,14 @@ final class DeploymentCheckTest {
             assertThat(harness.log().topics().stableOffsets(Set.of(partition)))
                     .isEqualTo(harness.log().topics().endOffsets(Set.of(partition)));
         }
+    }
+
+    @Test
+    void replaysWereQueued_theirTopicIsNotCalledOrphaned() throws InterruptedException {
+        run(topology(plain()));
+        harness.createTopic(id + Subscription.REPLAYS_TOPIC_SUFFIX, 1);
+
+        assertThat(report(topology(plain())).summary()).contains("orphaned=[]");
     }
 
     @Test

@@ -437,7 +437,8 @@ public final class DeploymentCheck {
                 existing,
                 name -> name.startsWith(applicationId + "-")
                         && INTERNAL_TOPIC.matcher(name).matches()));
-        unused.remove(deploymentTopic.name());
+        // The engine's own topics, such as the queue of replays, belong to no topology.
+        unused.removeIf(name -> name.startsWith(applicationId + "-streamwright-"));
         for (String name : List.copyOf(unused)) {
             if (name.endsWith(Subscription.DEPLOYMENT_TOPIC_SUFFIX)) {
                 String otherApplication =
