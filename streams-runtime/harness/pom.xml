@@ -75,7 +75,7 @@
                         <configuration>
                             <target>
                                 <pathconvert property="broker.classpath" refid="maven.plugin.classpath"/>
-                                <echo file="${kafka.broker.file}" message="${broker.classpath}"/>
+                                <echo file="${kafka.broker.file}" message="${broker.classpath}" encoding="UTF-8"/>
                             </target>
                         </configuration>
                     </execution>

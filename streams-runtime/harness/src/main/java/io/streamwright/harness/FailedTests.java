@@ -1,5 +1,6 @@
 package io.streamwright.harness;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -71,7 +72,7 @@ public final class FailedTests {
                             "\n    ",
                             test,
                             message.substring(0, Math.min(message.length(), MAX_MESSAGE_CHARS)),
-                            root.relativize(report) + "\n"));
+                            root.relativize(report).toString().replace(File.separatorChar, '/') + "\n"));
                 }
             }
         } catch (XMLStreamException e) {
