@@ -105,8 +105,9 @@
         <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
         <quick.totalsOnly>true</quick.totalsOnly>
         <jqwik.options/>
-        <!-- Tests are too short to repay the optimizing compiler. Without it, the default code cache is too small for a fork. -->
-        <surefire.argLine>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=160m</surefire.argLine>
+        <!-- Tests are too short to repay the optimizing compiler. Without it, the default code cache is too small for a fork.
+             The initial sizes save the full collections that growing would take. Only Linux knows the last option. -->
+        <surefire.argLine>-Xms1g -Xmx1g -XX:MetaspaceSize=256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=160m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</surefire.argLine>
     </properties>
 
     <dependencyManagement>

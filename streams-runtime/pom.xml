@@ -224,10 +224,38 @@
                 </executions>
             </plugin>
             <plugin>
+                <artifactId>maven-surefire-plugin</artifactId>
+                <configuration>
+                    <excludes>
+                        <exclude>**/*$*</exclude>
+                        <exclude>**/architecture/*</exclude>
+                    </excludes>
+                </configuration>
+            </plugin>
+            <plugin>
                 <artifactId>maven-failsafe-plugin</artifactId>
                 <configuration>
                     <forkCount>${integration.forkCount}</forkCount>
                 </configuration>
+                <executions>
+                    <!-- These tests share the parsed sources and classes, which each fork would read and keep for itself. -->
+                    <execution>
+                        <id>architecture</id>
+                        <phase>pre-integration-test</phase>
+                        <goals>
+                            <goal>integration-test</goal>
+                            <goal>verify</goal>
+                        </goals>
+                        <configuration>
+                            <forkCount>1</forkCount>
+                            <groups>none()</groups>
+                            <includes>
+                                <include>**/architecture/*Test.java</include>
+                            </includes>
+                            <summaryFile>${project.build.directory}/failsafe-reports/architecture-summary.xml</summaryFile>
+                        </configuration>
+                    </execution>
+                </executions>
             </plugin>
         </plugins>
     </build>

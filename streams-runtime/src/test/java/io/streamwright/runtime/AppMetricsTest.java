@@ -8,13 +8,17 @@ import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
 import io.streamwright.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
 import io.streamwright.log.Logs;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Properties;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import javax.management.MBeanServer;
+import javax.management.ObjectName;
 import org.apache.kafka.common.Metric;
 import org.apache.kafka.common.MetricName;
 import org.apache.kafka.common.metrics.KafkaMetric;
@@ -31,6 +35,27 @@ final class AppMetricsTest {
 
     @TempDir
     Path directory;
+
+    @Test
+    void defaultReporter_showsMetricsInJmxUntilTheApplicationCloses() throws Exception {
+        MBeanServer server = ManagementFactory.getPlatformMBeanServer();
+        var bean = new ObjectName("kafka.streams:type=stream-metrics,client-id=shown");
+        try (AppHarness harness = new AppHarness(directory)) {
+            harness.createTopic("in", 1);
+            harness.createTopic("out", 1);
+            StreamsBuilder builder = new StreamsBuilder();
+            builder.stream("in").to("out");
+            Properties settings = harness.settings("client.id", "shown");
+            settings.remove("metric.reporters");
+            try (StreamsApp app = new StreamsApp(builder.build(), settings)) {
+                app.start();
+                assertThat(app.awaitCaughtUp(LONG)).isTrue();
+
+                assertThat(server.getAttribute(bean, "state")).isEqualTo("RUNNING");
+            }
+            assertThat(server.isRegistered(bean)).isFalse();
+        }
+    }
 
     @Test
     void configuredReporter_hearsOfAllMetricsAndIsClosed() throws InterruptedException {

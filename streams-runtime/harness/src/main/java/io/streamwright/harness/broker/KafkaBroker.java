@@ -23,6 +23,9 @@ public final class KafkaBroker implements AutoCloseable {
 
     private static final List<String> JVM_OPTIONS = List.of(
             "-Xmx384m",
+            "-XX:MetaspaceSize=128m",
+            "-XX:+IgnoreUnrecognizedVMOptions",
+            "-XX:+UseTransparentHugePages",
             "-XX:+UseSerialGC",
             "-XX:TieredStopAtLevel=1",
             "-XX:+UnlockDiagnosticVMOptions",
