@@ -29,6 +29,7 @@ import java.util.SplittableRandom;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -52,6 +53,7 @@ class ReleasedTimeTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"e77903f3", "bdb322fd", "d1334c59", "c84da666"})
+    @Tag("slow")
     void openWindows_closeWithTheResultsOfABatch(String release, @TempDir Path directory) throws Exception {
         Release.unzip("state-" + release + "-time.zip", directory);
         String address = "embedded:" + directory.resolve("time");

@@ -147,6 +147,7 @@ final class GroupCommitOnKafkaTest {
     }
 
     @Test
+    @LongRuns.Only
     void oneTaskWritesToAPartitionWithoutALeader_theOthersCommit_andItCatchesUpLater() throws Exception {
         try (KafkaBroker broker = KafkaBroker.start(Map.of());
                 var tasks = new ManyTasks(directory, broker.address())) {

@@ -14,6 +14,7 @@ import io.streamwright.kstream.Produced;
 import io.streamwright.log.Logs;
 import io.streamwright.loop.Clock;
 import io.streamwright.runtime.StreamsApp.State;
+import io.streamwright.testing.LongRuns;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -122,6 +123,7 @@ final class KafkaAppTest {
     }
 
     @Test
+    @LongRuns.Only
     void wordCount_isExact_whileTheBrokerIsRestarted() throws InterruptedException {
         try (StreamsApp app = new StreamsApp(wordCount(), settings())) {
             app.start();

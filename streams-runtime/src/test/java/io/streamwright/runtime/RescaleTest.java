@@ -123,6 +123,7 @@ final class RescaleTest {
     /** One key advances its partition, so that only one of the tasks that get its keys has a row with that time. */
     @ParameterizedTest
     @MethodSource("finalResults")
+    @Tag("slow")
     void onlySomeTasksHadClosedAWindow_isEmittedOnceAndStaysClosed(
             Function<KGroupedStream<String, String>, KTable<Windowed<String>, String>> aggregation)
             throws InterruptedException {

@@ -585,6 +585,7 @@ final class SecuredKafkaTest {
     }
 
     @Test
+    @LongRuns.Only
     void deadLetterIsVoidAndTwoReplaysRunWithTheApplication_eachRecordCountsOnce() throws InterruptedException {
         SummingApp summing = summingWith(Map.of());
         harness.write(IN, "ann", "100");

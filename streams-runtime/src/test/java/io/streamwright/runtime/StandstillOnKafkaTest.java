@@ -3,6 +3,7 @@ package io.streamwright.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.harness.broker.KafkaBroker;
+import io.streamwright.testing.LongRuns;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,6 +23,7 @@ final class StandstillOnKafkaTest extends StandstillFixture {
     }
 
     @Test
+    @LongRuns.Only
     void stoppedBroker_isNamedByIdleAndBusyTasks_andFailsReadinessUntilItIsBack() throws Exception {
         try (KafkaBroker broker = KafkaBroker.start(Map.of())) {
             connect(broker.address());

@@ -32,6 +32,7 @@ import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -63,6 +64,7 @@ class StreamsAppTest {
     }
 
     @Test
+    @Tag("slow")
     void taskThatStaysBusyUnderALongPollInterval_stillReportsItsProgress() {
         harness.createTopic("out", 1);
         Properties settings = harness.settings(

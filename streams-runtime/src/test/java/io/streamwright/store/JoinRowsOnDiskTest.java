@@ -13,6 +13,7 @@ import java.util.List;
 import org.apache.kafka.common.metrics.MetricConfig;
 import org.apache.kafka.common.serialization.Serdes;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -51,6 +52,7 @@ final class JoinRowsOnDiskTest {
     }
 
     @Test
+    @Tag("slow")
     void manyLateRecords_endTheWait() {
         try (TaskStores stores = open(LONG_RETENTION, true)) {
             fill(stores);
@@ -62,6 +64,7 @@ final class JoinRowsOnDiskTest {
     }
 
     @Test
+    @Tag("slow")
     void replacedRows_endTheWait() {
         try (TaskStores stores = open(LONG_RETENTION, false)) {
             fill(stores);
@@ -73,6 +76,7 @@ final class JoinRowsOnDiskTest {
     }
 
     @Test
+    @Tag("slow")
     void expiredRows_doNotPileUp() {
         try (TaskStores stores = open(Duration.ofMinutes(2), true)) {
             for (int minute = 1; minute <= COMMITS; minute++) {

@@ -45,6 +45,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * disorder. The differences in docs/differences.md are accounted for, record by record.
  */
 @Tag("slow")
+@org.junit.jupiter.api.Tag("slow") // each engine reads only its own annotation
 final class ForeignKeyJoinDifferentialTest {
     private static final int SEEDS = 5;
 

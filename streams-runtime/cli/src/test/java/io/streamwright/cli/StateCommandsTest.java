@@ -107,6 +107,7 @@ final class StateCommandsTest {
     }
 
     @Test
+    @Tag("slow")
     void intermediateTopicIsNamed_restoreAndResetSkipIt() {
         assertThat(succeed("savepoint restore ./a --overwrite --intermediate-topics in --accept in --dry-run SHOP"))
                 .contains("skip the records of intermediate topic in");
@@ -156,6 +157,7 @@ final class StateCommandsTest {
     }
 
     @Test
+    @Tag("slow")
     void fileHasRowsThatAreNotData_fillNamesTheLine() throws IOException {
         String counts = "counts ./rows.csv --key name --value n";
 
@@ -217,6 +219,7 @@ final class StateCommandsTest {
     }
 
     @Test
+    @Tag("slow")
     void editsAreForwarded_waitInTheSavepointUntilTheApplicationRuns() throws InterruptedException {
         succeed("savepoint transform ./a totals --key ann --set cents=450 --forward -o ./b");
         succeed("savepoint erase ./b bob --forward -o ./c");

@@ -25,6 +25,7 @@ import io.streamwright.loop.Clock;
 import io.streamwright.reset.stopped.StoppedApplication;
 import io.streamwright.runtime.deployment.DeploymentTopic;
 import io.streamwright.runtime.deployment.LedgerTopic;
+import io.streamwright.testing.LongRuns;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.time.Instant;
@@ -201,6 +202,7 @@ final class MissingMarkersTest {
 
     /** The leader is back when the id is first checked, so only its last stable offset shows the missing marker. */
     @Test
+    @LongRuns.Only
     void markerSkippedInAnOutageThatIsOver_isWrittenBeforeTheIdIsUsedAgain() {
         WriterOptions options = options("markers-brief", LONG);
         TransactionalWriter writer = log.openWriter(options);

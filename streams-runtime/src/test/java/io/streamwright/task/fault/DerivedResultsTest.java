@@ -22,6 +22,7 @@ import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -165,6 +166,7 @@ final class DerivedResultsTest {
 
     @ParameterizedTest
     @EnumSource(names = {"WINDOW", "CACHE", "DELAY"})
+    @Tag("slow")
     void halfOfManyResultsFailAfterTheirOutput_costIsLinear(Holder holder) {
         List<String> runs = new ArrayList<>();
         KStream<String, String> results = holder.behind(in, builder).filter((key, value) -> !key.equals("end"));

@@ -44,6 +44,7 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.common.utils.Bytes;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -249,6 +250,7 @@ final class TableWritesTest {
     }
 
     @Test
+    @Tag("slow")
     void eachUpdateCausesTwoWrites_taskCommitsATrueTotal() {
         KTable<String, Long> sums = sums(Kind.LOOKED_UP_BY_A_STREAM);
         var revision = new AtomicLong();

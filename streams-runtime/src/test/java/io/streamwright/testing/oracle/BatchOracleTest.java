@@ -36,8 +36,15 @@ final class BatchOracleTest {
     /** Shrinking a failure takes as long as a hundred seeds. */
     private static final AtomicInteger FAILURES_TO_SHRINK = new AtomicInteger(Integer.getInteger("oracle.shrink", 1));
 
+    @Test
+    void firstSeed_endsWithTheBatchResults(@TempDir(factory = InMemoryTempDir.class) Path directory)
+            throws IOException {
+        check(0, "", directory);
+    }
+
     @ParameterizedTest(name = "seed={0}{1}")
-    @CsvSource({"0, ''", "1, ''", "3, ''", "0, ',RESCALE'", "3, ',EVOLUTION'"})
+    @Tag("slow")
+    @CsvSource({"1, ''", "3, ''", "0, ',RESCALE'", "3, ',EVOLUTION'"})
     @KafkaNames.OddSeeds
     void fixedSeed_endsWithTheBatchResults(
             long seed, String moreFeatures, @TempDir(factory = InMemoryTempDir.class) Path directory)
@@ -46,7 +53,7 @@ final class BatchOracleTest {
     }
 
     static LongStream seeds() {
-        return QuickShare.seeds(15, 2_000);
+        return QuickShare.seeds(6, 2_000);
     }
 
     @ParameterizedTest(name = "seed={0}")
@@ -59,7 +66,7 @@ final class BatchOracleTest {
     }
 
     static LongStream seedsOfRescales() {
-        return QuickShare.seeds(12, 1_000);
+        return QuickShare.seeds(4, 1_000);
     }
 
     @ParameterizedTest(name = "seed={0}")
@@ -79,7 +86,7 @@ final class BatchOracleTest {
     }
 
     static LongStream seedsOfHistories() {
-        return QuickShare.seeds(12, 1_000);
+        return QuickShare.seeds(4, 1_000);
     }
 
     @ParameterizedTest(name = "seed={0}")
@@ -92,7 +99,7 @@ final class BatchOracleTest {
     }
 
     static LongStream seedsOfLiveCommands() {
-        return QuickShare.seeds(5, 1_000);
+        return QuickShare.seeds(4, 1_000);
     }
 
     @ParameterizedTest(name = "seed={0}")
@@ -153,7 +160,7 @@ final class BatchOracleTest {
     }
 
     static LongStream seedsOfEvolutions() {
-        return QuickShare.seeds(6, 1_000);
+        return QuickShare.seeds(4, 1_000);
     }
 
     @ParameterizedTest(name = "seed={0}")

@@ -46,6 +46,7 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.common.utils.Bytes;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -120,6 +121,7 @@ final class CombiningTest {
     /** Without watermarks, each partition behind the topic has the time of its own records. */
     @ParameterizedTest
     @CsvSource({"10, 0, 1", "4, 3, 1", "10, 5, 3", "4, 0, 3"})
+    @Tag("slow")
     void disorderBeyondTheGracePeriod_givesTheResultsAndLateRecordsOfAPlainCount(
             int advanceMs, int graceMs, int partitions) {
         settings.put("watermarks.enabled", "false");
@@ -262,6 +264,7 @@ final class CombiningTest {
     }
 
     @Test
+    @Tag("slow")
     void keysDoNotRepeat_laterRecordsCrossSingly() {
         start(in -> grouped(in).reduce(CONCAT));
         IntStream.range(0, 5_000).forEach(index -> write("k" + index, "x"));
