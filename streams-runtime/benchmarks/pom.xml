@@ -160,13 +160,6 @@
                     </execution>
                 </executions>
             </plugin>
-            <!-- "mvn test" leaves this module out, so -DskipQuickTests does not apply to it. -->
-            <plugin>
-                <artifactId>maven-surefire-plugin</artifactId>
-                <configuration>
-                    <skipTests>${skipTests}</skipTests>
-                </configuration>
-            </plugin>
         </plugins>
     </build>
 </project>
