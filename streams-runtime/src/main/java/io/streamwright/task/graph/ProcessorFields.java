@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -77,10 +78,14 @@ final class ProcessorFields {
 
     /** An enum can also be a singleton with state. */
     private static boolean isConstantEnum(Field field) {
+        Class<?> type = field.getType();
         return Modifier.isFinal(field.getModifiers())
-                && field.getType().isEnum()
-                && Arrays.stream(field.getType().getDeclaredFields())
-                        .allMatch(part -> isStatic(part) || isConstant(part));
+                && type.isEnum()
+                && Stream.<Class<?>>concat(
+                                Stream.of(type),
+                                Arrays.stream(type.getEnumConstants()).map(Object::getClass))
+                        .flatMap(body -> Arrays.stream(body.getDeclaredFields()))
+                        .allMatch(part -> part.isEnumConstant() || part.isSynthetic() || isConstant(part));
     }
 
     private static boolean isStatic(Field field) {

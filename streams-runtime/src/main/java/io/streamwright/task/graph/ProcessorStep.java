@@ -46,6 +46,9 @@ final class ProcessorStep extends GraphNode {
     /** Whether that is user code, which may have kept the record although it fails. */
     private boolean hasUnseenWrites;
 
+    /** Whether a user's processor may keep a record that it does not reject itself, and a skip must undo that. */
+    private boolean keepsAcceptedRecords;
+
     /** Whether the undo log covers all that the processor keeps of a record. */
     private boolean isUndoable;
 
@@ -138,12 +141,11 @@ final class ProcessorStep extends GraphNode {
         }
         holder = instance instanceof EmitOnCommit emitter ? emitter : null;
         boolean emitsOnCommit = holder != null || !decorated.isEmpty();
+        keepsAcceptedRecords = faults.skipsWholeRecords() && !(instance instanceof Undoable) && !time().isBuiltIn();
         // What init has scanned is kept somewhere, perhaps in another class.
-        boolean isPlain = !(instance instanceof Undoable)
-                && !time().isBuiltIn()
-                && !context.host().hasWork()
-                && !hasScanned;
-        fields = faults.skipsWholeRecords() && isPlain ? ProcessorFields.ifUndoable(instance) : null;
+        fields = keepsAcceptedRecords && !context.host().hasWork() && !hasScanned
+                ? ProcessorFields.ifUndoable(instance)
+                : null;
         isUndoable = instance instanceof Undoable operator ? operator.isUndoable() : fields != null;
         holdsRecords = emitsOnCommit || (time().isBuiltIn() && !stores().isEmpty());
         hasUnseenWrites =
@@ -173,10 +175,13 @@ final class ProcessorStep extends GraphNode {
         prepareUndo(undo);
         try {
             current.process(record);
-            if (holdsRecords) {
+            if (holdsRecords || keepsAcceptedRecords) {
                 task.cursor().noteUndoableEffect();
             }
         } catch (RecordSkippedException skipped) {
+            if (keepsAcceptedRecords) { // a later step has failed
+                task.cursor().noteUndoableEffect();
+            }
             throw skipped;
         } catch (Exception e) { // also checked ones, which other languages throw undeclared
             if (followsSource && FailedCasts.ofKeyOrValue(e, record)) {

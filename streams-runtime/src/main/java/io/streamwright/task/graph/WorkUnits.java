@@ -103,8 +103,7 @@ public final class WorkUnits {
     }
 
     private void undo(Supplier<Object> id, List<Skip> skips, EarlierEffects earlier, boolean hasEffects) {
-        if (earlier == EarlierEffects.UNCOMMITTED
-                || (hasEffects && !task.cursor().undoLog().rollBack())) {
+        if (earlier == EarlierEffects.UNCOMMITTED || (!task.cursor().undoLog().rollBack() && hasEffects)) {
             task.setbacks()
                     .verdicts()
                     .add(new Verdict(id.get(), skips.get(0).error(), skips, earlier == EarlierEffects.LASTING));

@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.serialization.Serdes;
 import org.junit.jupiter.api.Test;
@@ -186,19 +187,44 @@ final class SkipWithoutRewindTest {
         assertThat(outputOf(ScannedMirror::new)).containsExactly("k=1", "k=12", "k=123");
     }
 
+    @Test
+    void recordFailsBehindItsProcessor_rewindUndoesTheCount() {
+        assertThat(outputOf(
+                        Numbers::new,
+                        (in, processed) -> processed
+                                .peek((key, value) -> failIf(key.equals("x")))
+                                .to("out")))
+                .containsExactly("k=1", "k=2", "k=3");
+    }
+
+    /** The output must not depend on whether the bad record has an effect outside of the processor. */
     private static List<String> outputOf(ProcessorSupplier<String, String, String, String> processor) {
+        BiConsumer<KStream<String, String>, KStream<String, String>> failsBeside = (in, processed) -> {
+            processed.filterNot((key, value) -> key.equals("x")).to("out");
+            in.foreach((key, value) -> failIf(value.equals("bad")));
+        };
+        List<String> output = outputOf(processor, failsBeside);
+        assertThat(outputOf(processor, (in, processed) -> {
+                    in.to("copy");
+                    failsBeside.accept(in, processed);
+                }))
+                .isEqualTo(output);
+        return output;
+    }
+
+    private static List<String> outputOf(
+            ProcessorSupplier<String, String, String, String> processor,
+            BiConsumer<KStream<String, String>, KStream<String, String>> rest) {
         var builder = new StreamsBuilder();
         KStream<String, String> in = builder.stream("in");
-        in.to("copy");
         for (String store : List.of("rows", "others")) {
             builder.addStateStore(
                     Stores.keyValueStoreBuilder(Stores.inMemoryKeyValueStore(store), Serdes.String(), Serdes.String()));
         }
-        in.process(processor, "rows", "others").to("out");
-        in.foreach((key, value) -> failIf(value.equals("bad")));
+        rest.accept(in, in.process(processor, "rows", "others"));
         try (var app = new SkippingApp(builder, "record")) {
             app.driver.commitByHand();
-            app.pipe("k=1", "k=2", "k=bad", "k=3");
+            app.pipe("k=1", "k=2", "x=bad", "k=3");
             app.driver.commit();
             return app.read("out");
         }
@@ -283,15 +309,22 @@ final class SkipWithoutRewindTest {
 
         @Override
         StringBuilder copy() {
-            return singleton.copy;
+            return singleton.copy();
         }
     }
 
     @SuppressWarnings("ImmutableEnumChecker") // as a user may write it
     private enum Singleton {
-        INSTANCE;
+        INSTANCE {
+            private final StringBuilder copy = new StringBuilder();
 
-        final StringBuilder copy = new StringBuilder();
+            @Override
+            StringBuilder copy() {
+                return copy;
+            }
+        };
+
+        abstract StringBuilder copy();
     }
 
     private static final class ScannedMirror extends Mirror {
