@@ -162,6 +162,16 @@ final class DeploymentCheckTest {
     }
 
     @Test
+    void outputIsNamedLikeAChangelog_isNotCalledOrphaned() {
+        String output = id + "-orders-changelog";
+        harness.createTopic(output, 1);
+
+        assertThat(report(topology(grouped -> grouped.count().toStream().to(output)))
+                        .summary())
+                .contains("orphaned=[]");
+    }
+
+    @Test
     void longerGracePeriod_isAcceptedAndRecordedOnce() throws InterruptedException {
         run(topology(windowed(MINUTES)));
         run(topology(windowed(TimeWindows.ofSizeAndGrace(MINUTE, MINUTE))));

@@ -446,8 +446,7 @@ public final class DeploymentCheck {
                 unused.removeIf(topic -> topic.startsWith(otherApplication + "-"));
             }
         }
-        unused.removeAll(layout.inputPartitions(any -> true).keySet());
-        layout.globalInputs().keySet().forEach(input -> unused.remove(input.topic()));
+        List.of(ownTopics.inputs(), ownTopics.globals(), ownTopics.outputs()).forEach(unused::removeAll);
         for (TopicSpec topic : layout.internalTopics()) {
             unused.remove(topic.name());
             report.used("topic " + topic.name(), existing.contains(topic.name()));

@@ -179,7 +179,8 @@ public final class DeploymentReport {
             all.add("orphaned=" + orphaned + " new=" + added
                     + ". Orphaned state and unread repartition records are not used."
                     + " Generated names change when an operator is added or removed: to keep the state, set the old names with"
-                    + " Materialized.as, Grouped.as, Repartitioned.as or StreamJoined.as. Otherwise the topics can be deleted,"
+                    + " Materialized.as, Grouped.as, Repartitioned.as or StreamJoined.as. Otherwise the topics can be deleted"
+                    + " once all instances have restarted,"
                     + " unless they belong to an application whose id begins with this one's");
         }
         return all;
