@@ -164,6 +164,7 @@ final class SlowCallsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("long")
     void processIsKilledWithCallsInFlight_eachResultComesOnceInOrder(boolean onKafka) throws Exception {
         assumeTrue(LongRuns.isLong() || !onKafka);
         String address = onKafka ? KafkaBroker.shared().address() : "embedded:" + directory.resolve("log");

@@ -20,11 +20,13 @@ import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.errors.TransactionAbortableException;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The error of the log reaches the handler and the final failure, whatever follows from it. */
+@Tag("slow")
 final class FailureCausesTest {
     static Stream<Arguments> errors() {
         return Stream.of(LogCall.BEGIN, LogCall.APPEND, LogCall.ADD_OFFSETS, LogCall.COMMIT)

@@ -39,10 +39,11 @@ final class LongScriptTest {
 
     @Test
     void stepFailsOrLacksAProgram_laterStepsRunFromTheSameBuild() throws Exception {
-        standIn("examples/run", "case \"$*\" in *--failing-percent*) exit 3 ;; esac");
+        standIn("examples/run", "case \"$*\" in *--failing-percent*) exit 3 ;; esac; echo \"$@\"");
 
         assertThat(run(1, "chaos", "s3", "twin"))
                 .containsOnlyOnce("building")
+                .contains("--broker-version")
                 .containsPattern("chaos +\\d+ s  FAILED\ns3 +\\d+ s  skipped: needs no-weed\ntwin +\\d+ s  ok\n");
     }
 
@@ -71,6 +72,15 @@ final class LongScriptTest {
         standIn("bin/java", "case \"$*\" in *-Dseed=11*) ;; *) exit 1 ;; esac");
 
         assertThat(run(1, "simulation", "-Dseed=10")).containsPattern("simulation +\\d+ s  FAILED");
+    }
+
+    @Test
+    void seedOfARunIsRepeated_otherTestsKeepAllTheirSeeds() throws Exception {
+        standIn("bin/mvn", "echo maven \"$@\"");
+
+        assertThat(run(0, "--full", "tests", "-Dseed=10"))
+                .containsPattern("maven .*-Dshort=false")
+                .doesNotContainPattern("maven .*-Dseed");
     }
 
     @Test

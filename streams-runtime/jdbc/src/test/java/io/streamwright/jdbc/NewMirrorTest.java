@@ -26,6 +26,7 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.utils.Bytes;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -109,6 +110,7 @@ final class NewMirrorTest {
     }
 
     @Test
+    @Tag("long")
     void tableIsDroppedWhileTheApplicationRuns_getsAllRows() throws Exception {
         try (StreamsApp app = shop.start(this::mirrorConcatenation)) {
             SqliteApp.catchUp(app);
