@@ -71,7 +71,7 @@ final class HandOverBetweenThreadsTest {
                 new AppHarness(directory, Logs.installed(), KafkaBroker.shared().address())) {
             createTopics(harness);
             try {
-                for (int number = 0; number < 8; number++) {
+                for (int number = 0; number < LongRuns.choose(3, 8); number++) {
                     Path home = directory.resolve("process" + number % 2);
                     JavaProcess process = JavaProcess.start(home, getClass(), home.toString(), harness.address(), id);
                     processes.add(process);

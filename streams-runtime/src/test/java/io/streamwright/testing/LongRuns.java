@@ -21,6 +21,10 @@ public final class LongRuns {
         return IS_LONG;
     }
 
+    public static boolean isFull() {
+        return IS_FULL;
+    }
+
     /** Returns {@code full} in the full form of the long run, and otherwise {@code quick}. */
     public static <T> T choose(T quick, T full) {
         return IS_FULL ? full : quick;

@@ -63,7 +63,16 @@ final class LogSoakTest {
     @Test
     @LongRuns.Only
     void updatesOfFewKeys_levelOff() throws Exception {
-        long updates = LongRuns.choose(2_000_000, 50_000_000);
+        long updates = 50_000_000; // a much shorter run would stay below the limit without compaction
+
+        long peakBytes =
+                LongRuns.isFull() ? peakBesideOtherRuns(updates) : count("compacted", updates, "compact").peakBytes;
+
+        assertThat(peakBytes / MB).isLessThan(300);
+    }
+
+    /** Also prints what compaction costs, and how the restore grows. */
+    private long peakBesideOtherRuns(long updates) throws Exception {
         count("warm-up", updates / 10, "compact");
         Run tenth = count("a tenth", updates / 10, "compact");
         // This order cancels a steady drift of the machine.
@@ -75,7 +84,7 @@ final class LogSoakTest {
         System.out.printf(
                 "restore: %.2f times that of a tenth; throughput: %.0f %% of no compaction%n",
                 (double) full.restoreMs / tenth.restoreMs, 100.0 * plainMs / (full.elapsedMs + repeated.elapsedMs));
-        assertThat(Math.max(full.peakBytes, repeated.peakBytes) / MB).isLessThan(300);
+        return Math.max(full.peakBytes, repeated.peakBytes);
     }
 
     private record Run(long elapsedMs, long peakBytes, long restoreMs) {}
