@@ -1,5 +1,7 @@
 package io.streamwright.runtime;
 
+import io.streamwright.task.input.Orders.Hold;
+import io.streamwright.runtime.orders.InstanceOrders;
 import com.google.common.collect.Sets;
 import io.streamwright.Dialect;
 import io.streamwright.StreamsConfig;
@@ -121,7 +123,8 @@ final class Engine {
                 membership::requestRound,
                 background);
         upstream.awaitRows((task, committed) -> definitions.fills().plan().owesRows(task.id(), committed));
-        upstream.ignoreSilenceWhile(() -> services.board().control().limits().isDrain());
+        InstanceOrders orders = services.board().control();
+upstream.ignoreSilenceWhile(() -> orders.latest().holds(Hold.WALL_CLOCK));
         this.repartitionTopics = services.topology().repartitionTopics().values().stream()
                 .map(topic -> topic.topic().resolve(settings.applicationId()))
                 .collect(Collectors.toUnmodifiableSet());
@@ -132,9 +135,9 @@ final class Engine {
                 definitions.tracing(),
                 history,
                 services.localTasks().partitioner(),
-                background == null ? Optional.empty() : ShadowTopics.of(config).map(this::redirection),
+                background == null ? Optional.empty() : ShadowTopics.of(config).map(names -> redirectTo(names, orders)),
                 definitions.fills(),
-                services.board().control(),
+                orders,
                 new ReplayFeed(
                         services.topology(),
                         config,
@@ -153,12 +156,13 @@ final class Engine {
         this.globalLoop = globalTask.map(task -> new GlobalLoop(layout.get().globalInputs(), task, log, services));
     }
 
-    private Redirection redirection(ShadowTopics names) {
+    private Redirection redirectTo(ShadowTopics names, InstanceOrders orders) {
+orders.beginAsShadow();
         return new Redirection(
                 Sets.union(repartitionTopics, Set.of(names.id() + Subscription.REPLAYS_TOPIC_SUFFIX)),
                 Sets.filter(services.topology().outputs(names.id()), names::isCopy),
                 names,
-                services.board().control()::isLive);
+                () -> !orders.latest().writesCopies());
     }
 
     private static Optional<Snapshots> openSnapshots(AppServices services, Executor threads) {

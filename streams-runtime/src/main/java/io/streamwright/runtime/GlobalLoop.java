@@ -90,7 +90,8 @@ final class GlobalLoop implements AutoCloseable {
                 Dialect.CURRENT.failsWithGlobalStores()
                         ? new WithoutRetries(services.supervisor())
                         : services.supervisor());
-        this.metrics = services.metrics().taskGroup(name, TaskEnvironment.GLOBAL);
+        retries.reportStuckTo(services.board().control()::awaitGlobalStores);
+this.metrics = services.metrics().taskGroup(name, TaskEnvironment.GLOBAL);
         task.publishMetrics(metrics);
         services.localTasks().opened(task);
         services.supervisor().addInitialThread(name);
@@ -135,7 +136,7 @@ final class GlobalLoop implements AutoCloseable {
     boolean step(long nowMs) {
         boolean worked = retries.attempt(this::follow, nowMs, settings.pollMs());
         metrics.tick();
-        String phase = ready && !isStuck() ? StatusBoard.FOLLOWING : "RESTORING";
+        String phase = ready && !retries.isStuck() ? StatusBoard.FOLLOWING : "RESTORING";
         services.board().publish(TaskEnvironment.GLOBAL, task.status(retries.isStopped() ? "FAILED" : phase));
         return worked;
     }
@@ -158,11 +159,6 @@ final class GlobalLoop implements AutoCloseable {
     /** Returns whether the stores are restored, so that tasks may start. */
     boolean isReady() {
         return ready;
-    }
-
-    /** Returns whether tasks must wait, because a store has failed and has not caught up since. Thread-safe. */
-    boolean isStuck() {
-        return retries.isStuck();
     }
 
     /** Returns whether restoring waits for an open transaction. */

@@ -70,7 +70,7 @@ final class Lifecycle implements Supervisor {
     private volatile @Nullable RunningApp app;
     private volatile @Nullable String groupShutdownReason;
     private volatile @Nullable StreamsUncaughtExceptionHandler handler;
-    private volatile boolean paused;
+    
 
     /**
      * Creates the application's state machine in state {@code CREATED}.
@@ -193,11 +193,11 @@ final class Lifecycle implements Supervisor {
 
     @Override
     public boolean isPaused() {
-        return paused;
+        return board.control().isPausedByUser();
     }
 
     void setPaused(boolean newPaused) {
-        paused = newPaused;
+        board.control().pauseByUser(newPaused);
         running().ifPresent(RunningApp::wakeWorkers);
     }
 

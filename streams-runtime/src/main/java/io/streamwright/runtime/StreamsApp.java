@@ -197,7 +197,7 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
                 () -> lifecycle.state().name(),
                 this::aliveThreads,
                 lifecycle::uncaughtCount,
-                () -> board.control().limits().isDrain());
+                () -> board.control().isDrained());
         this.metrics = InstanceMetrics.create(
                 config, settings, vitals, topology.describe().toString());
         cleanup.add(metrics::close);

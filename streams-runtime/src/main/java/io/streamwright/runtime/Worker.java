@@ -379,11 +379,6 @@ final class Worker {
 
     private boolean runTurn(ScheduledTask scheduled, long nowMs) {
         long start = meter.now();
-        scheduled
-                .task()
-                .setPaused(services.supervisor().isPaused()
-                        || services.board().control().isPaused(nowMs)
-                        || engine.globalLoop().filter(GlobalLoop::isStuck).isPresent());
         boolean worked =
                 standIn.call(scheduled.task().id(), () -> scheduled.task().step(nowMs));
         if (worked) {

@@ -1,11 +1,12 @@
 package io.streamwright.task;
 
+import io.streamwright.task.input.Orders;
 import io.streamwright.log.OutputPartitioner;
 import io.streamwright.task.fault.RunHistory;
 import io.streamwright.task.fill.Fills;
 import io.streamwright.task.graph.SharedWork;
 import io.streamwright.task.graph.Tracing;
-import io.streamwright.task.input.InputControl;
+
 import io.streamwright.task.input.MetadataLimit;
 import io.streamwright.task.output.Redirection;
 import io.streamwright.task.replay.ReplayFeed;
@@ -27,6 +28,6 @@ public record InstanceServices(
         OutputPartitioner partitioner,
         Optional<Redirection> redirection,
         Fills fills,
-        InputControl control,
+        Orders.Source orders,
 
         ReplayFeed replays) {}

@@ -1,5 +1,6 @@
 package io.streamwright.task;
 
+import io.streamwright.task.input.Orders.Hold;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import com.google.common.primitives.Longs;
@@ -71,7 +72,7 @@ final class RecordPipeline implements TransactionParticipant {
     private final TaskOffsets offsets;
     private final TransactionBudget budget;
     private final DuePunctuations punctuations;
-    private final TaskLimits limits;
+    private final TaskOrders orders;
 
     /** Null if timestamp order alone decides. */
     private final @Nullable TableGate tables;
@@ -132,8 +133,8 @@ final class RecordPipeline implements TransactionParticipant {
         this.time = intake.time();
         this.offsets = intake.offsets();
         this.tables = intake.tables();
-        this.limits = intake.limits();
-        this.punctuations = new DuePunctuations(context, faults, limits::isDraining);
+        this.orders = intake.orders();
+        this.punctuations = new DuePunctuations(context, faults, () -> orders.holds(Hold.WALL_CLOCK));
         context.clocks().limitEmissions(budget::takeResult);
         context.clocks().pauseWhile(budget::isIsolating);
         context.work().onAdd(this::useSteps);
@@ -169,7 +170,7 @@ final class RecordPipeline implements TransactionParticipant {
 
     /** Returns whether {@link #process} has anything to do. */
     boolean hasWork(long nowMs) {
-        if (!limits.apply()) {
+        if (!orders.apply()) {
             return false;
         }
         if (isBeforeInput) {
@@ -193,7 +194,7 @@ final class RecordPipeline implements TransactionParticipant {
                         && inputs.mayProcess(nowMs)
                         && (tables == null || tables.mayProcess()))
                 || punctuations.untilWallClockMs() == 0
-                || limits.hasChanged();
+                || orders.needsCommit();
     }
 
     /**
@@ -201,7 +202,7 @@ final class RecordPipeline implements TransactionParticipant {
      * due even without input; {@link Long#MAX_VALUE} if there is none.
      */
     long untilTimerMs() {
-        if (!limits.areKnown()) {
+        if (!orders.areKnown()) {
             return Long.MAX_VALUE;
         }
         return Longs.min(
@@ -220,7 +221,7 @@ final class RecordPipeline implements TransactionParticipant {
         hasInitWrites = false;
         time.transactionOpened(nowMs);
         budget.startEmission();
-        if (commitsStart || limits.hasChanged()) {
+        if (commitsStart || orders.needsCommit()) {
             commitsStart = false;
             context.requestCommit();
         }
@@ -247,7 +248,7 @@ final class RecordPipeline implements TransactionParticipant {
     }
 
     private boolean mayReplay(TaskReplays queued, long nowMs) {
-        return !limits.isDraining()
+        return !orders.holds(Hold.REPLAYS)
                 && queued.poll(nowMs)
                 && !context.clocks().isPaused()
                 && (steps == null || steps.work.takesInput());

@@ -74,6 +74,7 @@ public final class Task {
     private final TaskContext context;
     private final RecordPipeline pipeline;
     private final TaskIntake intake;
+private final TaskOrders orders;
     private final RecordFaults faults;
     private final TransactionBudget budget;
     private final TaskWriter writer;
@@ -86,7 +87,7 @@ public final class Task {
     private long lastStepMs;
     private boolean started;
     private boolean closeRequested;
-    private boolean paused;
+    
     private long closingSinceMs = NEVER;
     private long resumeAtMs = Long.MIN_VALUE;
     private long commitIntervalMs;
@@ -122,6 +123,7 @@ public final class Task {
             UnaryOperator<String> labels) {
         this.pipeline = pipeline;
         this.intake = intake;
+this.orders = intake.orders();
         this.faults = faults;
         this.budget = budget;
         this.writer = resources.writer();
@@ -139,6 +141,7 @@ public final class Task {
     public boolean step(long nowMs) {
         owner.check();
         lastStepMs = nowMs;
+orders.turnStarted(nowMs);
         watch.turnStarted(nowMs);
         try {
             return switch (phase) {
@@ -198,8 +201,8 @@ public final class Task {
             return transaction.probe(nowMs);
         }
         intake.inputs().skipGaps();
-        if (!pipeline.hasWork(nowMs) || paused) {
-            if (transaction.isOpen() && intake.limits().isAwaited(nowMs)) {
+        if (!pipeline.hasWork(nowMs) || orders.holdsRecords()) {
+            if (transaction.isOpen() && orders.isAwaited(nowMs)) {
                 context.requestCommit();
                 return commitIfFull(nowMs);
             }
@@ -261,7 +264,7 @@ public final class Task {
     /** Returns whether the task would process records of such a source now, or after its commit in flight. */
     boolean takesUncommittedInput() {
         return isRunning()
-                && !paused
+                && !orders.holdsRecords()
                 && (transaction.isReady() || transaction.isCommitting())
                 && lastStepMs >= backoffEndMs()
                 && !hasWorkBeforeInput()
@@ -284,11 +287,6 @@ public final class Task {
             transaction.open(nowMs);
         }
         context.requestCommit();
-    }
-
-    /** Sets whether the task holds back records and punctuations. It still opens, restores and commits. */
-    public void setPaused(boolean newPaused) {
-        paused = newPaused;
     }
 
     /** Changes the commit interval; 0 commits each record by itself. */
@@ -628,7 +626,7 @@ public final class Task {
         if (backoffEndMs() > nowMs) {
             return backoffEndMs();
         }
-        long timerMs = phase == TaskPhase.RUNNING && !paused ? pipeline.untilTimerMs() : NEVER;
+        long timerMs = phase == TaskPhase.RUNNING && !orders.holdsRecords() ? pipeline.untilTimerMs() : NEVER;
         long stepMs = Math.max(nowMs, transaction.nextStepMs());
         return timerMs != NEVER && mayProcess() ? Math.min(stepMs, nowMs + timerMs) : stepMs;
     }

@@ -73,7 +73,7 @@ public record TaskAssembly(
             var pipeline = new RecordPipeline(context, graph, faults, intake, budget, feeds);
             var features = new TaskFeatures(definition, instance, context, graph, intake, pipeline);
             trace.ifPresent(features::traceRecords);
-            if (instance.redirection().isEmpty() || instance.control().isLive()) {
+            if (!instance.orders().latest().writesCopies()) {
                 features.connectSink();
             }
             if (instance.fills().concern(definition.subTopology())) {

@@ -1,5 +1,6 @@
 package io.streamwright.task;
 
+import io.streamwright.task.input.Orders.Hold;
 import com.google.common.base.Suppliers;
 import io.streamwright.log.LogRecord;
 import io.streamwright.processor.api.Record;
@@ -131,7 +132,7 @@ final class TaskFeatures {
         TaskEnvironment environment = context.environment();
         var catchUp = new CatchUp<>(Long.MIN_VALUE);
         return wallClockMs -> {
-            if (intake.limits().isDraining()) {
+            if (intake.orders().holds(Hold.WALL_CLOCK)) {
                 return false;
             }
             if (catchUp.reached() < wallClockMs) {

@@ -17,7 +17,7 @@ record TaskIntake(
         EventTime time,
         TaskOffsets offsets,
         @Nullable TableGate tables,
-        TaskLimits limits) {
+        TaskOrders orders) {
     static TaskIntake of(TaskInputs inputs, TaskDefinition definition, TaskContext context, InstanceServices instance) {
         InputQueues queues = inputs.queues();
         var time = new EventTime(
@@ -30,9 +30,9 @@ record TaskIntake(
         var offsets = new TaskOffsets(context, inputs, time, instance.metadataLimit());
         var gate = new TableGate(definition.subTopology(), definition.inputs(), inputs, time);
         TableGate tables = gate.isOpen() ? null : context.rollback().register(gate);
-        TaskLimits limits = offsets.add(
-                new TaskLimits(instance.control(), instance.upstream()::inputPartitions, queues, time, tables));
+        TaskOrders orders = offsets.add(
+                new TaskOrders(instance.orders(), instance.upstream()::inputPartitions, queues, time, tables));
         context.drops().warnOfUnmatchedWhile(gate::hasUnreadRows);
-        return new TaskIntake(inputs, time, offsets, tables, limits);
+        return new TaskIntake(inputs, time, offsets, tables, orders);
     }
 }

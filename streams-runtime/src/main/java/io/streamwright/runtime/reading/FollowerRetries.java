@@ -1,5 +1,6 @@
 package io.streamwright.runtime.reading;
 
+import java.util.function.Consumer;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.streamwright.errors.ErrorCategory;
 import io.streamwright.errors.StreamsException;
@@ -24,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * retried as {@link RetryPolicy} allows, and others if the uncaught exception handler asks for it. A {@link
  * StoreInvariantException} is always fatal.
  *
- * <p>Confined to the thread that updates the stores. Any thread may call {@link #wakeup} and {@link #isStuck}.
+ * <p>Confined to the thread that updates the stores. Any thread may call {@link #wakeup}.
  */
 public final class FollowerRetries {
     private static final Logger LOG = LoggerFactory.getLogger(FollowerRetries.class);
@@ -42,9 +43,8 @@ public final class FollowerRetries {
     private final Semaphore wakeups = new Semaphore(0);
     private long notBeforeMs = Long.MIN_VALUE;
     private boolean justFailed;
-
-    // Volatile: read by the workers.
-    private volatile boolean stuck;
+private boolean stuck;
+private Consumer<Boolean> onStuck = any -> {};
 
     /**
      * Creates the retry state for a thread that updates standby or global stores. The first attempt is not delayed.
@@ -83,7 +83,7 @@ public final class FollowerRetries {
             boolean worked = step.getAsBoolean();
             // Waiting for a lookup proves nothing, nor does the first poll, which returns before the log has responded.
             if (positioned.getAsBoolean()) {
-                stuck = stuck && !caughtUp.getAsBoolean();
+                setStuck(stuck && !caughtUp.getAsBoolean());
                 if (!justFailed && (!stuck || nowMs > notBeforeMs + REFETCH_MS)) {
                     pollRetries.succeeded();
                 }
@@ -107,7 +107,7 @@ public final class FollowerRetries {
         } else if (error instanceof InterruptException) {
             LOG.debug("reading {} was interrupted", subject.get(), error); // the run loop clears and reports it
         } else if (error instanceof StoreInvariantException invariant) {
-            stuck = true;
+            setStuck(true);
             notBeforeMs = STOPPED;
             supervisor.fatal(invariant);
         } else if (error instanceof KafkaException ofLog && !(error instanceof StreamsException)) {
@@ -118,7 +118,7 @@ public final class FollowerRetries {
     }
 
     private void cannotApply(Throwable error, long nowMs) {
-        stuck = true;
+        setStuck(true);
         LogCallFailedException call = LogCallFailedException.in(error);
         if (call != null) {
             retryByCategory(call.failure(), error, nowMs);
@@ -147,7 +147,7 @@ public final class FollowerRetries {
     }
 
     private void askHandler(StreamsException failure, long nowMs) {
-        stuck = true;
+        setStuck(true);
         notBeforeMs = STOPPED;
         if (supervisor.shouldRetry(failure)) {
             LOG.warn("{} are read again in {} ms", subject.get(), errors.retryBackoffMs(), failure);
@@ -155,7 +155,14 @@ public final class FollowerRetries {
         }
     }
 
-    /**
+    private void setStuck(boolean isStuck) {
+if (stuck != isStuck) { stuck = isStuck; onStuck.accept(isStuck); }
+}
+
+/** Reports each change of {@link #isStuck}, before a handler can delay that. */
+public void reportStuckTo(Consumer<Boolean> listener) { onStuck = listener; }
+
+/**
      * Returns whether the stores have failed, and have not caught up since. A read that is being retried does not count,
      * because it only adds to their usual lag.
      */

@@ -1,5 +1,6 @@
 package io.streamwright.runtime.request;
 
+import io.streamwright.runtime.orders.InstanceOrders;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Streams;
 import io.streamwright.log.LogClient;
@@ -13,7 +14,7 @@ import io.streamwright.runtime.deployment.Requests;
 import io.streamwright.runtime.deployment.Standing;
 import io.streamwright.runtime.status.LogProbe;
 import io.streamwright.runtime.status.StatusBoard;
-import io.streamwright.task.input.InputControl;
+
 import io.streamwright.task.input.InputLimits;
 import io.streamwright.transaction.committer.Loops;
 import io.streamwright.transaction.committer.SteppedLoop;
@@ -138,7 +139,7 @@ public final class RequestFeed implements SteppedLoop {
             if (exists
                     && (position < endOffset
                             || nowMs < announcedUntilMs
-                            || board.control().limits().isDrain())) {
+                            || board.control().isDrained())) {
                 read();
                 return nowMs + 1;
             }
@@ -241,8 +242,8 @@ public final class RequestFeed implements SteppedLoop {
     }
 
     private void drain(Optional<Requests.Drain> request) {
-        InputControl control = board.control();
-        if (request.isPresent() && !control.limits().isDrain()) {
+        InstanceOrders control = board.control();
+        if (request.isPresent() && !control.isDrained()) {
             LOG.warn(
                     "application {} is drained: it reads no further input until {}",
                     applicationId,
@@ -250,17 +251,11 @@ public final class RequestFeed implements SteppedLoop {
                             .cut()
                             .map(cut -> "the switch to " + cut.shadow() + " has ended")
                             .orElse("you run streamwright resume"));
-        } else if (request.isEmpty() && control.limits().isDrain()) {
+        } else if (request.isEmpty() && control.isDrained()) {
             LOG.info("application {} is resumed, and reads its input again", applicationId);
         }
-        control.limit(request.map(drain -> new InputLimits(
-                        topic -> !internalTopics.contains(topic),
-                        drain.endOffsets(),
-                        drain.intermediate(),
-                        OptionalLong.of(drain.id()),
-                        drain.cut()))
-                .orElse(InputLimits.NONE));
-        onChange.run();
+        control.drain(request.map(drain -> new InstanceOrders.Drain(drain.id(), internalTopics, drain.endOffsets(), drain.intermediate(), drain.cut())));
+onChange.run();
     }
 
     private void closeReader() {

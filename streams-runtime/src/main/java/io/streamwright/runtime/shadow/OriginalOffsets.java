@@ -219,7 +219,7 @@ public final class OriginalOffsets implements SteppedLoop {
     }
 
     private void publish() {
-        onChange.accept(new InputLimits(isLimited, published, Set.of(), OptionalLong.empty(), Optional.empty()));
+        onChange.accept(new InputLimits(isLimited, published, Set.of(), false));
     }
 
     @Override

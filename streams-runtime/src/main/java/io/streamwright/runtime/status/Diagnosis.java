@@ -345,7 +345,7 @@ final class Diagnosis {
     }
 
     private Optional<Wait> original(TaskStatus status) {
-        InputLimits limits = sources.board().control().limits();
+        InputLimits limits = sources.board().control().latest().limits();
         Set<TopicPartition> held = Maps.filterEntries(
                         status.positions(),
                         input -> input.getValue() >= limits.endOf(input.getKey())
@@ -360,13 +360,12 @@ final class Diagnosis {
     }
 
     private Optional<Wait> drained(TaskStatus status) {
-        return sources.board().control().limits().isDrain()
+        return sources.board().control().isDrained()
                         && !status.workload().hasDueRecords()
                 ? found(
                         Kind.DRAINED,
                         sources.board()
                                 .control()
-                                .limits()
                                 .cut()
                                 .map(
                                         cut -> "The switch to " + cut.shadow()

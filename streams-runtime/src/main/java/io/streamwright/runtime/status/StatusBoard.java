@@ -1,11 +1,12 @@
 package io.streamwright.runtime.status;
 
+import io.streamwright.runtime.orders.InstanceOrders;
 import io.streamwright.assign.TaskSpec;
 import io.streamwright.loop.Clock;
 import io.streamwright.processor.TaskId;
 import io.streamwright.task.TaskStatus;
 import io.streamwright.task.graph.TaskWatch;
-import io.streamwright.task.input.InputControl;
+
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -31,7 +32,7 @@ public final class StatusBoard {
     private final Map<TaskId, OpenTask> open = new ConcurrentHashMap<>();
     private final LogProbe probe;
     private final MarkerProbe markers = new MarkerProbe();
-    private final InputControl control = new InputControl();
+    private final InstanceOrders control = new InstanceOrders();
     private final ErrorTimeline errors;
     private final HungWorkers hungWorkers;
     /**
@@ -64,7 +65,7 @@ public final class StatusBoard {
         return probe;
     }
 
-    public InputControl control() {
+    public InstanceOrders control() {
         return control;
     }
 

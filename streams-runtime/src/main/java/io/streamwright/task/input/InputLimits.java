@@ -17,17 +17,16 @@ import org.apache.kafka.common.TopicPartition;
  * @param isLimited tests the name of a topic
  * @param endOffsets that of a topic which is not limited says that its earlier records derive from input below the ends
  * @param intermediate the topics that the application writes itself. Their ends will rise, so their unread records are waited for
- * @param drainId present if the limits are those of a drain, which also holds back replays and all work by the wall clock
+ * @param areFinal whether the other ends will not rise, so that no record need wait for those beyond them
  */
 public record InputLimits(
         Predicate<String> isLimited,
         Map<TopicPartition, Long> endOffsets,
         Set<String> intermediate,
-        OptionalLong drainId,
-        Optional<Cut> cut) {
+        boolean areFinal) {
     public static final long NO_END = Long.MAX_VALUE;
     public static final InputLimits NONE =
-            new InputLimits(topic -> false, Map.of(), Set.of(), OptionalLong.empty(), Optional.empty());
+            new InputLimits(topic -> false, Map.of(), Set.of(), false);
 
     public InputLimits {
         endOffsets = Map.copyOf(endOffsets);
@@ -50,26 +49,17 @@ public record InputLimits(
      * repartitioned record before its original does, which may yet read further rows first.
      */
     boolean isBelowEnds(TopicPartition partition, long offset) {
-        return isDrain() || offset < endOffsets.getOrDefault(partition, 0L);
+        return areFinal || offset < endOffsets.getOrDefault(partition, 0L);
     }
 
-    /** Returns limits that keep both these and those of a shadow. A cut has the original's last offsets, which the latter may still lack. */
-    InputLimits within(InputLimits outer) {
-        if (equals(NONE)) {
-            return outer;
-        }
-        if (cut.isPresent()) {
-            return this;
-        }
-        return new InputLimits(
+    /** Returns these limits, lowered to those of {@code outer}. */
+public InputLimits within(InputLimits outer) {
+return new InputLimits(
                 isLimited.or(outer.isLimited),
                 Maps.transformEntries(endOffsets, (partition, end) -> Math.min(end, outer.limitOf(partition))),
                 intermediate,
-                drainId,
-                cut);
+                areFinal);
     }
 
-    public boolean isDrain() {
-        return drainId.isPresent();
-    }
+    
 }

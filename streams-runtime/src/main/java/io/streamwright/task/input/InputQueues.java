@@ -163,7 +163,7 @@ public final class InputQueues {
                 expectsRecords = true;
             }
         }
-        if (!expectsRecords && queues[0].limits().isDrain()) {
+        if (!expectsRecords && queues[0].limits().areFinal()) {
             return true;
         }
         if (waitingSinceMs == NOT_WAITING) {

@@ -1,12 +1,14 @@
 package io.streamwright.task.time;
 
+import io.streamwright.task.input.Orders.Hold;
+import io.streamwright.task.input.Orders;
 import static io.streamwright.task.time.Watermark.UNKNOWN;
 
 import com.google.common.collect.Maps;
 import com.google.common.math.LongMath;
 import io.streamwright.processor.TaskId;
 import io.streamwright.task.input.CatchUp;
-import io.streamwright.task.input.Cut;
+
 import io.streamwright.task.input.InputLimits;
 import io.streamwright.task.input.InputQueue;
 import io.streamwright.task.input.SavedTimes;
@@ -86,7 +88,8 @@ public final class EventTime implements TableGate.Upstream {
     /** How long after the last transaction a pass is due; empty if it would change nothing. */
     private OptionalLong passAfterMs = OptionalLong.empty();
 
-    private boolean transactionOpen;
+    private boolean holdsWallClock;
+private boolean transactionOpen;
     private long markedNewestMs;
     private long markedPartitionTimeMs;
 
@@ -193,15 +196,18 @@ public final class EventTime implements TableGate.Upstream {
         monitor.unwatch(sources.keySet());
     }
 
-    /** Stops time at the floors of a {@link Cut}, by store. Null lets it go on. It takes effect in the next commit. */
-    public void cutAt(@Nullable Map<String, Long> floors) {
-        if (clocks.isCut() && floors == null) {
+    /** Stops the times that the orders hold, and lets the others go on. It takes effect in the next commit. */
+public void obey(Orders orders) {
+holdsWallClock = orders.holds(Hold.WALL_CLOCK);
+int partition = queues.iterator().next().partition().partition();
+Map<String, Long> floors = orders.holds(Hold.EVENT_TIME) ? orders.timeFloors().row(partition) : null;
+if (clocks.isCut() && floors == null) {
             progress = Progress.NONE; // so that the next poll finds what has become due
         }
         clocks.cutAt(floors);
     }
 
-    /** Stops time until the next {@link #cutAt}. */
+    /** Stops time until the next {@link #obey}. */
     public void stopUntilKnown() {
         clocks.stopUntilKnown();
     }
@@ -236,7 +242,7 @@ public final class EventTime implements TableGate.Upstream {
         boolean changed = latest.version() != progress.version() || (isNew && advancesWhenIdle);
         progress = latest;
         if (isNew) {
-            long earlierLeaderMs = highest(input -> input.update(latest));
+            long earlierLeaderMs = highest(input -> input.update(latest, holdsWallClock));
             inputs.values().forEach(input -> input.follow(latest, earlierLeaderMs));
             clocks.share(latest.shared());
             decideUrgency();

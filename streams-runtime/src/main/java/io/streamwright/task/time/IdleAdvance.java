@@ -35,14 +35,14 @@ final class IdleAdvance {
     }
 
     /** Takes a new reading, and returns the time that the partition has reached by the wall clock. */
-    long next(Reading reading) {
+    long next(Reading reading, boolean holdsWallClock) {
         long position = queue.consumedOffset() + queue.handedRecords();
         boolean isSilent = silentAtPosition == position && queue.size() == 0;
         boolean hadOutage = reading.outages() != last.outages();
         long nowMs = reading.wallClockMs();
         last = reading;
         if (queue.consumedOffset() < reading.endOffset(queue.partition())
-                || queue.limits().isDrain()) {
+                || holdsWallClock) {
             silentAtPosition = -1;
         } else if (!isSilent || hadOutage) {
             silentAtPosition = position;

@@ -64,9 +64,9 @@ final class InputTime {
     }
 
     /** Takes the input's progress from a new reading, and returns its earlier leader. Call {@link #follow} next. */
-    long update(Progress progress) {
+    long update(Progress progress, boolean holdsWallClock) {
         latest = progress.inputs().getOrDefault(queue.partition(), InputProgress.NONE);
-        long advancedMs = idleAdvance == null ? UNKNOWN : idleAdvance.next(progress.reading());
+        long advancedMs = idleAdvance == null ? UNKNOWN : idleAdvance.next(progress.reading(), holdsWallClock);
         earlierLeaderMs = Math.max(latest.earlierLeaderMs(), advancedMs);
         return earlierLeaderMs;
     }

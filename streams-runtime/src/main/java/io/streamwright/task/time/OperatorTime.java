@@ -4,7 +4,7 @@ import io.streamwright.task.input.SavedTimes;
 import java.util.Optional;
 
 /**
- * How far an operator has come in one task. A task saves it with its offsets during a {@link io.streamwright.task.input.Cut}.
+ * How far an operator has come in one task. A task saves it with its offsets while its orders hold event time.
  *
  * @param timeMs the operator has emitted all that is due up to this time, and nothing else
  * @param newestMs the highest timestamp from which that time derives

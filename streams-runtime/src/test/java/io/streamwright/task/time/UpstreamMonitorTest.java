@@ -556,7 +556,7 @@ class UpstreamMonitorTest {
             clock.advanceMs(Math.min(leftMs, UpstreamMonitor.INTERVAL_MS));
             leftMs -= UpstreamMonitor.INTERVAL_MS;
             Progress sample = monitor.latest(clock.nowMs(), true);
-            watermark.update(sample);
+            watermark.update(sample, false);
             watermark.follow(sample, Watermark.UNKNOWN);
             watermark.apply();
         } while (leftMs > 0);

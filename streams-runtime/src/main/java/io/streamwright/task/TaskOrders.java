@@ -1,7 +1,9 @@
 package io.streamwright.task;
 
+import io.streamwright.task.input.Orders.Hold;
+import io.streamwright.task.input.Orders;
 import io.streamwright.task.input.DrainMark;
-import io.streamwright.task.input.InputControl;
+
 import io.streamwright.task.input.InputLimits;
 import io.streamwright.task.input.InputQueues;
 import io.streamwright.task.input.OffsetKeeper;
@@ -16,18 +18,19 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies the instance's {@link InputLimits} to one task, which answers a drain with a {@link DrainMark}.
+ * Applies the instance's {@link Orders} to one task, which confirms them in its offsets if they ask for that.
  *
  * <p>Confined to the task's thread.
  */
-final class TaskLimits implements OffsetKeeper {
-    private final InputControl control;
+final class TaskOrders implements OffsetKeeper {
+    private final Orders.Source source;
     private final IntSupplier allPartitions;
     private final InputQueues queues;
     private final EventTime time;
     private final @Nullable TableGate tables;
 
-    private InputLimits applied = InputLimits.NONE;
+    private Orders applied = Orders.NONE;
+private boolean holdsRecords;
 
     private Optional<DrainMark> saved = Optional.empty();
     private boolean hasOpened;
@@ -35,34 +38,41 @@ final class TaskLimits implements OffsetKeeper {
     /** Set until {@link #apply} succeeds, if the task's former owner may have known of a request that has not reached this instance yet. */
     private @Nullable Future<?> refresh;
 
-    TaskLimits(
-            InputControl control,
+    TaskOrders(
+            Orders.Source source,
             IntSupplier allPartitions,
             InputQueues queues,
             EventTime time,
             @Nullable TableGate tables) {
-        this.control = control;
+        this.source = source;
         this.allPartitions = allPartitions;
         this.queues = queues;
         this.time = time;
         this.tables = tables;
     }
 
-    /** Applies the latest limits. Returns false if they are not known yet, so that the task must do nothing. */
-    @SuppressWarnings("ReferenceEquality") // the limits are replaced whenever they change
+    /** Decides whether the task {@link #holdsRecords} until its next turn. Unlike the other orders, that needs no open task. */
+void turnStarted(long nowMs) {
+Orders latest = source.latest();
+holdsRecords = latest.holds(Hold.RECORDS) || latest.isQuiet(nowMs);
+}
+
+boolean holdsRecords() { return holdsRecords; }
+
+/** Applies the latest orders. Returns false if they are not known yet, so that the task must do nothing. */
+    @SuppressWarnings("ReferenceEquality") // the orders are replaced whenever they change
     boolean apply() {
         if (refresh != null && !refresh.isDone()) {
             return false;
         }
-        InputLimits latest = control.limits();
+        Orders latest = source.latest();
         if (latest != applied || refresh != null) {
             refresh = null;
             applied = latest;
 
-            queues.all().forEach(queue -> queue.limitBy(latest));
-            int partition = queues.all().iterator().next().partition().partition();
-            time.cutAt(latest.cut().map(cut -> cut.floors().row(partition)).orElse(null));
-        }
+            queues.all().forEach(queue -> queue.limitBy(latest.limits()));
+            time.obey(latest);
+}
         return true;
     }
 
@@ -70,29 +80,27 @@ final class TaskLimits implements OffsetKeeper {
         return refresh == null;
     }
 
-    boolean isDraining() {
-        return applied.isDrain();
-    }
+    boolean holds(Hold hold) { return applied.holds(hold); }
 
     /** Returns whether a command waits for the task's work, which must then not wait for the commit interval. */
     boolean isAwaited(long nowMs) {
-        return isDraining() || control.isPaused(nowMs);
+        return applied.markId().isPresent() || source.latest().isQuiet(nowMs);
     }
 
     /** Returns whether the mark needs a commit. */
-    boolean hasChanged() {
+    boolean needsCommit() {
         return !saved.equals(mark());
     }
 
     private Optional<DrainMark> mark() {
-        if (!isDraining()) {
+        if (applied.markId().isEmpty()) {
             return Optional.empty();
         }
         boolean waits = (tables != null && tables.isWaiting() && queues.size() > 0)
                 || queues.awaited().stream()
                         .anyMatch(input -> queues.queue(input).hidden() > 0);
         return Optional.of(new DrainMark(
-                applied.drainId().getAsLong(),
+                applied.markId().getAsLong(),
                 allPartitions.getAsInt(),
                 time.hasPendingResults()
                         ? DrainMark.State.BUSY
@@ -100,7 +108,7 @@ final class TaskLimits implements OffsetKeeper {
     }
 
     private boolean reportsUnrepeatable() {
-        return (applied.cut().isPresent() || control.isShadow()) && time.isUnrepeatable();
+        return (holds(Hold.EVENT_TIME) || source.latest().writesCopies()) && time.isUnrepeatable();
     }
 
     @Override
@@ -117,9 +125,9 @@ final class TaskLimits implements OffsetKeeper {
     @Override
     public void restore(SavedTimes committed) {
         saved = DrainMark.in(committed);
-        // A shadow's task may have gone live, which leaves no mark.
-        if (!hasOpened && (saved.isPresent() || control.isShadow())) {
-            refresh = control.refresh();
+        // The former owner may have written the real outputs already, which leaves no mark.
+        if (!hasOpened && (saved.isPresent() || source.latest().writesCopies())) {
+            refresh = source.refresh();
             time.stopUntilKnown(); // a task that closes meanwhile may commit
         }
         hasOpened = true;
