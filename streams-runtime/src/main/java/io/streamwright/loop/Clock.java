@@ -16,6 +16,11 @@ public interface Clock {
         return TimeUnit.NANOSECONDS.toMillis(nanoTime());
     }
 
+    /** Blocks the calling thread for a time, as {@link Pause#forMs} does. */
+    default void sleep(long durationMs) {
+        Pause.forMs(durationMs);
+    }
+
     /** Returns the system clock. */
     static Clock system() {
         return SystemClock.INSTANCE;

@@ -42,4 +42,8 @@ record AppServices(
     PollWatch watchFollower(String thread) {
         return board.hungWorkers().watchFollower(thread, settings.maxPollIntervalMs(), settings.stateDirectory());
     }
+
+    String threadName(String role) {
+        return settings.workers().namePrefix() + "-" + role;
+    }
 }

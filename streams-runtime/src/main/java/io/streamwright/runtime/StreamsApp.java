@@ -349,9 +349,11 @@ public class StreamsApp extends QueryableApp implements AutoCloseable {
         startingMetrics = Dialect.CURRENT.createsResourcesEarly() ? log.unusedClientMetrics() : Map.of();
         TransactionErrorHandler handler = transactionHandler;
         RuntimeSettings effective = handler == null ? settings : settings.with(handler);
-        var app = new RunningApp(services(effective), config, log, cleanup, () -> remainsInGroup);
+        AppServices services = services(effective);
+        RunningApp app = new InstanceStart(services, config, log, InstanceThreads.open(services, cleanup), cleanup)
+                .run(() -> remainsInGroup);
         cleanup.add(routed::close);
-        routed.joined(log, app.membership(), settings.workers().namePrefix() + "-queries");
+        routed.joined(log, app.parts().joined().membership(), services.threadName("queries"));
         return app;
     }
 

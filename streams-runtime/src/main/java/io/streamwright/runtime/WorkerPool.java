@@ -7,7 +7,6 @@ import io.streamwright.Dialect;
 import io.streamwright.assign.TaskSpec;
 import io.streamwright.errors.StreamsException;
 import io.streamwright.log.GroupMembership;
-import io.streamwright.loop.LoopThread;
 import io.streamwright.processor.TaskId;
 import io.streamwright.runtime.disk.TaskDirectories;
 import io.streamwright.runtime.group.LayoutTracker;
@@ -30,7 +29,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -74,8 +73,7 @@ final class WorkerPool implements TaskHolder {
     private final SlowTasks slow;
     private final AtomicBoolean isIsolating = new AtomicBoolean();
 
-    /** Background threads start workers too, and any worker may be the last to keep the process alive. */
-    private final BiConsumer<String, Runnable> threads = LoopThread.lastingStarter();
+    private final Consumer<Worker> threads;
 
     /** The workers that run only a slow task. They are among the {@link #retired}, and end when it leaves them. */
     private final Map<TaskId, Worker> extraWorkers = new ConcurrentSkipListMap<>();
@@ -111,7 +109,7 @@ final class WorkerPool implements TaskHolder {
             LayoutTracker layout,
             Standbys standbys,
             TaskDirectories directories,
-            GroupMembership membership) {
+            Consumer<Worker> threads) {
         this.settings = engine.services().settings().workers();
         this.engine = engine;
         this.supervisor = engine.services().supervisor();
@@ -120,7 +118,8 @@ final class WorkerPool implements TaskHolder {
         this.layout = layout;
         this.standbys = standbys;
         this.directories = directories;
-        this.membership = membership;
+        this.membership = engine.membership();
+        this.threads = threads;
         this.slow = new SlowTasks(
                 engine.services().clock(), engine.services().settings().maxPollIntervalMs());
         if (!layout.tasks().isEmpty() || !layout.patterns().isEmpty()) {
@@ -169,7 +168,7 @@ final class WorkerPool implements TaskHolder {
     }
 
     /** Returns the workers that have no thread yet, which the caller must run or close. */
-    synchronized List<Worker> takeWaiting() {
+    private synchronized List<Worker> takeWaiting() {
         List<Worker> unstarted = waiting;
         waiting = List.of();
         return unstarted;
@@ -463,7 +462,7 @@ final class WorkerPool implements TaskHolder {
     }
 
     private void launch(Worker worker) {
-        threads.accept(worker.name(), worker::run);
+        threads.accept(worker);
     }
 
     /**

@@ -3,7 +3,6 @@ package io.streamwright.transaction;
 import io.streamwright.errors.ErrorCategory;
 import io.streamwright.errors.TransactionApi;
 import io.streamwright.loop.Clock;
-import io.streamwright.loop.Pause;
 import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -58,7 +57,7 @@ public final class RetryPolicy {
                     throw error;
                 }
                 LOG.warn("cannot {} yet, attempt={}: {}", action, policy.failures, error.toString());
-                Pause.forMs(backoffMs.getAsLong());
+                clock.sleep(backoffMs.getAsLong());
             }
         }
     }

@@ -1,39 +1,28 @@
 package io.streamwright.runtime;
 
-import com.google.common.base.Throwables;
-import com.google.common.collect.Maps;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.simulated.Proxies;
+import io.streamwright.log.simulated.SimulatedThread;
 import io.streamwright.log.simulated.Timeline;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
-import java.util.Map;
-import java.util.concurrent.CompletableFuture;
+import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.function.LongConsumer;
 import org.apache.kafka.common.errors.TimeoutException;
 
-/**
- * Stands for the thread on which an instance reads the progress of upstream tasks. While one of its requests is slow, the
- * rest of the simulation runs inside that call.
- */
+/** Stands for the threads on which an instance makes requests that may block, such as those for the progress of upstream tasks. */
 public final class BackgroundRequests implements Executor {
     private final Timeline timeline;
-    private final LongConsumer runOthers;
-    private final Deque<Runnable> jobs = new ArrayDeque<>();
+    private final List<SimulatedThread> jobs = new ArrayList<>();
     private final Deque<Delay> delays = new ArrayDeque<>();
-
     private long failUntilMs;
-    private boolean hasJob;
-    private boolean isWaiting;
+    private long delayedUntilMs;
+    private boolean isInJob;
+    private boolean isEnding;
 
-    /** Thrown after the job, which would take it for a failure of its request. */
-    private Throwable failureOfOthers;
-
-    /** Creates an idle thread. {@code runOthers} runs the simulation for some milliseconds, and until no pause is left. */
-    BackgroundRequests(Timeline timeline, LongConsumer runOthers) {
+    BackgroundRequests(Timeline timeline) {
         this.timeline = timeline;
-        this.runOthers = runOthers;
     }
 
     /** Delays the next request on its way to the log, and the response on its way back. */
@@ -48,36 +37,42 @@ public final class BackgroundRequests implements Executor {
 
     @Override
     public void execute(Runnable job) {
-        jobs.add(job);
-    }
-
-    void step() {
-        if (!hasJob && !jobs.isEmpty()) {
-            hasJob = true;
-            jobs.remove().run();
-            hasJob = false;
-            if (failureOfOthers != null) {
-                Throwables.throwIfUnchecked(failureOfOthers);
-            }
+        var thread = new SimulatedThread(job);
+        if (isEnding) {
+            thread.kill();
+        } else {
+            jobs.add(thread);
         }
     }
 
-    boolean isIdle() {
-        return !hasJob && timeline.elapsedMs() >= failUntilMs;
+    void step() {
+        isInJob = true;
+        List.copyOf(jobs).forEach(SimulatedThread::step);
+        isInJob = false;
+        jobs.removeIf(SimulatedThread::hasEnded);
     }
 
-    void dropJobs() {
+    boolean isIdle() {
+        return timeline.elapsedMs() >= Math.max(failUntilMs, delayedUntilMs);
+    }
+
+    /** Kills all jobs, also those that the end of the process adds and waits for. */
+    void killDuring(Runnable end) {
+        isEnding = true;
+        jobs.forEach(SimulatedThread::kill);
         jobs.clear();
+        end.run();
+        isEnding = false;
     }
 
     void dropDelays() {
         delays.clear();
     }
 
-    /** Returns topics whose requests are disturbed if this thread makes them. */
+    /** Returns topics whose requests are disturbed if these threads make them. */
     LogTopics disturb(LogTopics plain) {
         return Proxies.around(LogTopics.class, plain, (method, arguments, call) -> {
-            if (!hasJob || isWaiting) {
+            if (!isInJob) {
                 return call.get();
             }
             if (timeline.elapsedMs() < failUntilMs) {
@@ -85,31 +80,17 @@ public final class BackgroundRequests implements Executor {
             }
             Delay delay = delays.isEmpty() ? new Delay(0, 0) : delays.remove();
             await(delay.requestMs);
-            Object response = method.equals("requestOffsets") ? withoutWaiting((Map<?, ?>) call.get()) : call.get();
+            Object response = call.get();
             await(delay.responseMs);
             return response;
         });
     }
 
-    /** The caller would wait in real time for a partition that has no leader. */
-    private static Map<?, ?> withoutWaiting(Map<?, ?> results) {
-        return Maps.transformValues(
-                results,
-                result -> ((CompletableFuture<?>) result).isDone()
-                        ? result
-                        : CompletableFuture.failedFuture(new TimeoutException("no leader")));
-    }
-
     private void await(long durationMs) {
-        isWaiting = true;
-        try {
-            if (failureOfOthers == null) {
-                runOthers.accept(durationMs);
-            }
-        } catch (AssertionError | RuntimeException e) {
-            failureOfOthers = e;
+        if (durationMs > 0) {
+            delayedUntilMs = Math.max(delayedUntilMs, timeline.elapsedMs() + durationMs);
+            timeline.sleep(durationMs);
         }
-        isWaiting = false;
     }
 
     private record Delay(long requestMs, long responseMs) {}

@@ -132,7 +132,7 @@ final class FailoverTest {
     void instanceCrashesUnderAnAddedId_peerEndsItsTransaction() {
         start(2);
         String id = CommitterIds.prefix(
-                        "app", last.member().membership().instanceId().orElseThrow())
+                        "app", last.process().membership().instanceId().orElseThrow())
                 + 999;
         var writer = last.client().openSharedWriter(new WriterOptions(id, Duration.ofMinutes(10), AppHarness.LONG));
         writer.begin();
@@ -172,12 +172,12 @@ final class FailoverTest {
     void workingInstanceIsRemoved_itRejoinsAndGetsTasksAgain(String scope) {
         settings.put(StreamsConfig.TRANSACTION_SCOPE_CONFIG, scope);
         start(2);
-        String memberId = last.member().membership().memberId();
+        String memberId = last.process().membership().memberId();
 
         last.client().loseHeartbeats(4_000);
         work(8_000);
 
-        assertThat(last.member().membership().memberId()).isNotEqualTo(memberId);
+        assertThat(last.process().membership().memberId()).isNotEqualTo(memberId);
         assertThat(last.tasks()).hasSize(PARTITIONS / 2);
     }
 
@@ -245,7 +245,7 @@ final class FailoverTest {
     }
 
     private int generation() {
-        return first.member().membership().generation();
+        return first.process().membership().generation();
     }
 
     private void start(int instances) {

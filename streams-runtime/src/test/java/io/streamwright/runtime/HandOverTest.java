@@ -72,6 +72,7 @@ final class HandOverTest {
     void localRecords_passBothRepartitionsInOneTransaction_andReachNoTopic() {
         startAndWarmUp(1, 1);
         long before = recordsInTopics();
+        long handedBefore = handedOver();
         List<Transaction> transactions = new ArrayList<>();
         app.cluster().beforeEachCommit(transactions::add);
 
@@ -80,7 +81,7 @@ final class HandOverTest {
 
         assertExact();
         assertThat(recordsInTopics()).isEqualTo(before);
-        assertThat(handedOver()).isEqualTo(2 * 5 * SERIES);
+        assertThat(handedOver() - handedBefore).isEqualTo(2 * 5 * SERIES);
         assertThat(transactions)
                 .filteredOn(transaction -> transaction.partitions().size() > 1)
                 .hasSize(1);

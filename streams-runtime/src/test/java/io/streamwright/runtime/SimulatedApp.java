@@ -1,7 +1,9 @@
 package io.streamwright.runtime;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Iterables;
 import com.google.common.hash.HashCode;
 import com.google.common.primitives.Longs;
 import com.google.common.reflect.Reflection;
@@ -30,14 +32,11 @@ import io.streamwright.log.simulated.Transaction;
 import io.streamwright.processor.TaskId;
 import io.streamwright.replay.DeadLetterQueue;
 import io.streamwright.replay.SimulatedReplay;
-import io.streamwright.runtime.deployment.DeploymentCheck;
-import io.streamwright.runtime.deployment.FillEnd;
-import io.streamwright.runtime.deployment.RecordedIds;
 import io.streamwright.runtime.disk.StateDirectory;
-import io.streamwright.runtime.shadow.ShadowStart;
 import io.streamwright.runtime.topics.TopicSetup;
 import io.streamwright.savepoint.Savepoints;
 import io.streamwright.task.StandbyTask;
+import io.streamwright.task.TaskDefinition;
 import io.streamwright.task.fill.Fills;
 import io.streamwright.task.replay.ReplayState;
 import io.streamwright.task.replay.ReplayTopic;
@@ -52,6 +51,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -61,6 +61,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -81,12 +82,9 @@ public final class SimulatedApp implements AutoCloseable {
     private final Map<TaskId, Set<TopicPartition>> changelogs = new HashMap<>();
     private final Map<TaskId, Set<String>> sinks = new HashMap<>();
 
-    private SteppedMember.Application application;
-    private UnaryOperator<LogClient> user = UnaryOperator.identity();
+    private SimulatedProgram application;
+
     private UnaryOperator<LogClient> ofTools = UnaryOperator.identity();
-    private boolean isDeploying;
-    private Optional<FillEnd> fillEnd = Optional.empty();
-    private LogClient logOfChecks;
     private List<TaskSpec> tasks = List.of();
 
     /** Creates an empty cluster and one instance that is not started. The seed decides the order of turns and messages. */
@@ -97,7 +95,7 @@ public final class SimulatedApp implements AutoCloseable {
     private SimulatedApp(Topology topology, Map<?, ?> settings, Path directory, Turns turns, String instancePrefix) {
         Properties all = new Properties();
         all.put(StreamsConfig.APPLICATION_ID_CONFIG, "app");
-        all.put(StreamsConfig.BOOTSTRAP_SERVERS_CONFIG, "memory:simulation");
+        all.put(StreamsConfig.BOOTSTRAP_SERVERS_CONFIG, "simulation:9092");
         all.put(StreamsConfig.DEFAULT_KEY_SERDE_CLASS_CONFIG, Serdes.StringSerde.class);
         all.put(StreamsConfig.DEFAULT_VALUE_SERDE_CLASS_CONFIG, Serdes.LongSerde.class);
         all.putAll(settings);
@@ -105,7 +103,7 @@ public final class SimulatedApp implements AutoCloseable {
         this.instancePrefix = instancePrefix;
         this.cluster = turns.cluster();
         this.timeline = cluster.timeline();
-        this.application = SteppedMember.Application.of(topology, new StreamsConfig(all), timeline);
+        this.application = SimulatedProgram.of(topology, new StreamsConfig(all), timeline);
         this.directory = directory;
         addInstance();
     }
@@ -130,7 +128,7 @@ public final class SimulatedApp implements AutoCloseable {
     public void rename(String id) {
         Map<String, Object> settings = new HashMap<>(application.config().originals());
         settings.put(StreamsConfig.APPLICATION_ID_CONFIG, id);
-        application = new SteppedMember.Application(blueprint(), new StreamsConfig(settings), timeline);
+        application = new SimulatedProgram(blueprint(), new StreamsConfig(settings), timeline);
         instances.forEach(SimulatedInstance::loseDisk);
         cluster.deleteOffsets();
     }
@@ -139,7 +137,7 @@ public final class SimulatedApp implements AutoCloseable {
     public void removeSetting(String name) {
         Map<String, Object> settings = new HashMap<>(application.config().originals());
         settings.remove(name);
-        application = new SteppedMember.Application(blueprint(), new StreamsConfig(settings), timeline);
+        application = new SimulatedProgram(blueprint(), new StreamsConfig(settings), timeline);
     }
 
     // ---- topics
@@ -185,7 +183,7 @@ public final class SimulatedApp implements AutoCloseable {
     /** Adds an instance that is not started. */
     public void addInstance() {
         String name = instancePrefix + (char) ('a' + instances.size());
-        var instance = new SimulatedInstance(name, () -> application, cluster, directory.resolve(name), this::runFor);
+        var instance = new SimulatedInstance(name, () -> application, cluster, directory.resolve(name), turns.seed());
         instances.add(instance);
         turns.add(instance);
     }
@@ -203,78 +201,58 @@ public final class SimulatedApp implements AutoCloseable {
 
     /** Returns whether the running code is that of a worker or committer, and not of a tool or audit. */
     public boolean isInInstance() {
-        return turns.isInInstance();
+        return turns.isInInstance() && !isDeploying();
     }
 
     /** Returns whether the running code is that of the checks at a start. */
     public boolean isDeploying() {
-        return isDeploying && !isInInstance();
+        return turns.isInInstance() && turns.stepping().isStarting();
     }
 
     /** Returns an object that stands for the process whose code is running. */
     public Object steppingProcess() {
-        return turns.stepping().member();
+        return turns.stepping().process();
     }
 
     /**
-     * Checks and records a topology as a start does, and starts all instances with it. They must be down.
+     * Starts all instances with a topology, and runs until the first has started, whose tasks are not open yet. They must be down.
      *
-     * @throws IncompatibleDeploymentException if it is refused
+     * @throws IncompatibleDeploymentException if all are refused
      */
     public void deploy(Topology topology) {
-        deploy(SteppedMember.Application.of(topology, application.config(), timeline));
+        deploy(SimulatedProgram.of(topology, application.config(), timeline));
     }
 
     /** Deploys a changed copy of the {@link #blueprint}. */
     public void deploy(Blueprint changed) {
-        deploy(new SteppedMember.Application(changed, application.config(), timeline));
+        deploy(new SimulatedProgram(changed, application.config(), timeline));
     }
 
-    private void deploy(SteppedMember.Application next) {
-        isDeploying = true;
-        Optional.ofNullable(logOfChecks).ifPresent(LogClient::close);
-        fillEnd = Optional.empty();
-        LogClient log = Proxies.mapping(
-                LogClient.class, user.apply(cluster.connect("deployment")), "openWriter", this::withBlockingCommit);
-        logOfChecks = log;
-        try {
-            var topics = new TopicSetup(log, false, 1);
-            Optional<ShadowStart> shadow = ShadowTopics.of(next.config())
-                    .map(any -> new ShadowStart(next.blueprint(), next.config(), log))
-                    .filter(start -> !start.isLive());
-            shadow.ifPresent(ShadowStart::createCopies);
-            TaskLayout layout =
-                    LayoutResolver.resolve(next.blueprint(), id(), topics, InternalTopicSettings.of(next.config()));
-            var check = new DeploymentCheck(next.blueprint(), layout, next.config(), log, timeline);
-            shadow.ifPresent(start -> start.record(layout, timeline.nowMs()));
-            check.verify();
-            new RecordedIds(log, id())
-                    .assignAround(() -> topics.createMissing(layout.internalTopics()), layout, next.config(), timeline);
-            check.record();
-            fillEnd = Optional.of(check.fillEnd());
-            application = new SteppedMember.Application(
-                    next.blueprint(),
-                    next.config(),
-                    timeline,
-                    check.keyWatches(),
-                    check.topicId(),
-                    check.fills(),
-                    check.editedStores());
-        } finally {
-            isDeploying = false;
+    private void deploy(SimulatedProgram next) {
+        SimulatedProgram former = application;
+        application = next;
+        Map<SimulatedInstance, RuntimeException> refusals = new LinkedHashMap<>();
+        instances.forEach(instance -> instance.start(failure -> refusals.put(instance, failure)));
+        long endMs = elapsedMs() + Turns.MAX_WAIT_MS;
+        interruptWhen(() -> {
+            assertThat(elapsedMs()).as("the end of the first start").isLessThan(endMs);
+            return refusals.size() == instances.size() || instances.stream().anyMatch(SimulatedInstance::hasStarted);
+        });
+        if (refusals.size() == instances.size()) {
+            application = former;
+            throw Iterables.getLast(refusals.values());
         }
-        start();
+        refusals.values().forEach(SimulatedInstance::reportStop);
+        instances.forEach(SimulatedInstance::requireStart);
+        lookUpTasks();
     }
 
-    /** Removes the last deployment's fill from its record if it has ended, which a real instance tries every second. */
-    public void checkEndOfFill() {
-        fillEnd.ifPresent(end -> end.poll(Runnable::run));
-    }
-
-    /** Restricts the application's present instances, and the checks of its starts. */
+    /** Restricts the application's present instances. */
     public void runAs(RestrictedLog restricted) {
-        user = restricted::around;
-        instances.forEach(instance -> instance.wrapClients(user));
+        for (SimulatedInstance instance : instances) {
+            instance.wrapClients(restricted::around);
+            instance.wrapBookkeeping(restricted::around);
+        }
     }
 
     /** Returns the application's settings, with a state directory that no instance uses. */
@@ -385,16 +363,28 @@ public final class SimulatedApp implements AutoCloseable {
         });
     }
 
-    /** Starts all instances. */
+    /** Begins the starts of all instances. */
     public void start() {
         instances.forEach(SimulatedInstance::start);
-        SteppedMember any = instances.get(0).member();
-        tasks = any.allTasks().stream()
-                .sorted(Comparator.comparing(TaskSpec::id))
-                .toList();
-        for (TaskSpec task : tasks) {
-            changelogs.put(task.id(), any.changelogsOf(task));
-            sinks.put(task.id(), findSinks(task));
+        lookUpTasks();
+    }
+
+    private void lookUpTasks() {
+        try (LogClient log = cluster.connect(COPIES)) {
+            TaskLayout layout = LayoutResolver.resolve(
+                    blueprint(), id(), new TopicSetup(log, false, 1), InternalTopicSettings.of(application.config()));
+            TaskDefinitions definitions = application.definitions(directory.resolve(COPIES), log);
+            tasks = layout.tasks().stream()
+                    .sorted(Comparator.comparing(TaskSpec::id))
+                    .toList();
+            for (TaskSpec task : tasks) {
+                changelogs.put(
+                        task.id(),
+                        definitions.stores(task).stream()
+                                .flatMap(store -> store.changelog().stream())
+                                .collect(Collectors.toSet()));
+                sinks.put(task.id(), findSinks(task));
+            }
         }
     }
 
@@ -416,8 +406,12 @@ public final class SimulatedApp implements AutoCloseable {
         return application.blueprint();
     }
 
-    public Fills fills() {
-        return application.fills();
+    /** Returns the fills of the instances that have started. */
+    public List<Fills> fills() {
+        return instances.stream()
+                .filter(SimulatedInstance::hasStarted)
+                .map(SimulatedInstance::fills)
+                .toList();
     }
 
     public Object setting(String name) {
@@ -452,7 +446,9 @@ public final class SimulatedApp implements AutoCloseable {
     /** Opens empty stores for a task, which the caller must close. */
     public StandbyTask openCopy(TaskSpec task) {
         try (LogClient log = cluster.connect("copies")) {
-            return application.openCopy(task, directory.resolve(COPIES), log);
+            return application
+                    .definitions(directory.resolve(COPIES), log)
+                    .openStandby(task, TaskDefinition.GlobalStores.NONE);
         }
     }
 

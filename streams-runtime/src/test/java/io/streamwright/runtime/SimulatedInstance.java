@@ -1,44 +1,46 @@
 package io.streamwright.runtime;
 
-import io.streamwright.log.FetchedRecords;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.simulated.Proxies;
 import io.streamwright.log.simulated.SimulatedClient;
 import io.streamwright.log.simulated.SimulatedCluster;
+import io.streamwright.log.simulated.SimulatedThread;
 import io.streamwright.processor.StateStore;
-import io.streamwright.runtime.deployment.DeploymentTopic;
 import io.streamwright.runtime.disk.StateDirectory;
 import io.streamwright.task.Task;
-import io.streamwright.task.replay.ReplayTopic;
+import io.streamwright.task.fill.Fills;
 import io.streamwright.transaction.ErrorListener;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.Metric;
 import org.apache.kafka.common.MetricName;
-import org.apache.kafka.common.TopicPartition;
 
 /** One machine of a {@link SimulatedApp}: its disk, and the process that currently runs on it. */
 public final class SimulatedInstance {
+    static final String NEVER_STOPS = "no instance stops for a fault that is not its own";
+
     private final String name;
-    private final Supplier<SteppedMember.Application> app;
+    private final SplittableRandom latencies;
+    private final Supplier<SimulatedProgram> app;
     private final SimulatedCluster cluster;
     private final Path directory;
     private final BackgroundRequests background;
     private final Queue<Runnable> blockingCalls = new ArrayDeque<>();
 
     private Function<LogClient, LogClient> wrapper = Function.identity();
+    private Function<LogClient, LogClient> ofBookkeeping = Function.identity();
     private ErrorListener errors = ErrorListener.NONE;
     private UnaryOperator<LogClient> ofRequests = SimulatedInstance::withFrequentLookups;
     private int disksLost;
@@ -52,29 +54,29 @@ public final class SimulatedInstance {
     private SimulatedClient client;
 
     /** Null while no process runs. */
-    private SteppedMember member;
+    private SimulatedProcess process;
+
+    private SimulatedProgram.Failures failures;
+    private Consumer<RuntimeException> onFailedStart;
 
     SimulatedInstance(
-            String name,
-            Supplier<SteppedMember.Application> app,
-            SimulatedCluster cluster,
-            Path directory,
-            LongConsumer runFor) {
+            String name, Supplier<SimulatedProgram> app, SimulatedCluster cluster, Path directory, long seed) {
+        this.latencies = new SplittableRandom(seed + name.hashCode());
         this.name = name;
         this.app = app;
         this.cluster = cluster;
         this.directory = directory;
-        this.background = new BackgroundRequests(cluster.timeline(), durationMs -> {
-            runFor.accept(durationMs);
-            while (isUp() && !client.isRunning()) {
-                runFor.accept(1);
-            }
-        });
+        this.background = new BackgroundRequests(cluster.timeline());
     }
 
     /** Puts a wrapper between the cluster and the processes that start from now on. */
     public void wrapClients(UnaryOperator<LogClient> newWrapper) {
         wrapper = wrapper.andThen(newWrapper);
+    }
+
+    /** The same for the client of the checks at a start, the deployment topic and the status. */
+    public void wrapBookkeeping(UnaryOperator<LogClient> newWrapper) {
+        ofBookkeeping = ofBookkeeping.andThen(newWrapper);
     }
 
     /** Tells a listener of the errors that tasks get from the log, in the processes that start from now on. */
@@ -95,31 +97,53 @@ public final class SimulatedInstance {
 
     // ---- life cycle
 
+    /** Begins a start, which goes on in the next steps and must succeed. */
     public void start() {
-        client = cluster.connect(disk());
-        LogTopics topics = background.disturb(client.topics());
-        LogClient log = wrapper.apply(Proxies.mapping(LogClient.class, client, "topics", plain -> topics));
-        try {
-            member = new SteppedMember(
-                    app.get(),
-                    new SteppedMember.Run(new UUID(name.hashCode(), disksLost), directory, errors),
-                    log,
-                    new SteppedMember.RequestSource(ofRequests.apply(log), readHistory(log)),
-                    background,
-                    blockingCalls::add);
-        } catch (RuntimeException failure) {
-            client.close(); // or its member would go on replacing that of the next start
-            throw failure;
-        }
+        start(SimulatedInstance::reportStop);
     }
 
-    private DeploymentTopic.Entries readHistory(LogClient log) {
-        TopicPartition name = DeploymentTopic.partitionOf(app.get().config().applicationId());
-        if (!log.topics().names().contains(name.topic())) {
-            return new DeploymentTopic.Entries(List.of(), OptionalLong.empty());
+    void start(Consumer<RuntimeException> onFailure) {
+        SimulatedProgram program = app.get();
+        client = cluster.connect(disk());
+        failures = new SimulatedProgram.Failures();
+        onFailedStart = onFailure;
+        process = new SimulatedProcess(
+                program.services(new UUID(name.hashCode(), disksLost), directory, errors, failures),
+                program.config(),
+                connect(),
+                background,
+                blockingCalls::add);
+    }
+
+    /** Makes a failure of the running start a violation. */
+    void requireStart() {
+        onFailedStart = SimulatedInstance::reportStop;
+    }
+
+    static void reportStop(RuntimeException failure) {
+        throw new Violation(NEVER_STOPS, failure.toString(), failure);
+    }
+
+    private LogClient connect() {
+        int oneSlowMessageIn = List.of(15, 60, 1_000).get(latencies.nextInt(3));
+        LogClient blocking = new BlockingLog(cluster.timeline(), () -> travel(oneSlowMessageIn)).around(client);
+        LogClient bookkeeping = Proxies.mapping(
+                LogClient.class, ofBookkeeping.apply(ofRequests.apply(blocking)), "blockingCalls", any -> background);
+        LogTopics topics = background.disturb(blocking.topics());
+        LogClient log = wrapper.apply(Proxies.mapping(LogClient.class, blocking, "topics", plain -> topics));
+        return Proxies.around(
+                LogClient.class,
+                log,
+                (method, arguments, call) -> method.equals("forBookkeeping") ? bookkeeping : call.get());
+    }
+
+    /** Lets the others run during some requests of a start. Few take time, or the input would end before it. */
+    private void travel(int oneSlowMessageIn) {
+        if (isStarting() && latencies.nextInt(oneSlowMessageIn) == 0) {
+            cluster.timeline().sleep(Turns.STEP_MS);
+        } else if (isStarting() && latencies.nextInt(4) == 0) {
+            SimulatedThread.await(() -> true);
         }
-        FetchedRecords all = cluster.partition(name).read(0, Integer.MAX_VALUE);
-        return new DeploymentTopic.Entries(all.records(), OptionalLong.of(all.nextOffset()));
     }
 
     /** Returns the name of its disk, which is also the {@code group.instance.id} that is kept there. */
@@ -127,21 +151,30 @@ public final class SimulatedInstance {
         return name + disksLost;
     }
 
+    /** Returns whether a process exists, which may still be starting. */
     public boolean isUp() {
-        return member != null;
+        return process != null;
+    }
+
+    public boolean isStarting() {
+        return isUp() && !process.hasStarted();
+    }
+
+    public boolean hasStarted() {
+        return isUp() && process.hasStarted();
     }
 
     /** Ends the process at once. Its requests that are under way still arrive, and its stores keep their last commit. */
     public void crash() {
         client.close();
-        background.dropJobs();
+
         workerStalledUntilMs = 0;
         committersStalledUntilMs = 0;
         requestsStalledUntilMs = 0;
         isClosing = false;
-        SteppedMember stopped = member;
-        member = null;
-        stopped.close();
+        SimulatedProcess stopped = process;
+        process = null;
+        background.killDuring(stopped::kill);
         blockingCalls.clear();
     }
 
@@ -154,7 +187,9 @@ public final class SimulatedInstance {
     /** Lets the process commit, leave the group and end, in the next steps. */
     public void requestClose() {
         isClosing = true;
-        member.worker().requestClose();
+        if (hasStarted()) {
+            process.app().requestClose();
+        }
     }
 
     /** Stops all threads, as a garbage collection does. */
@@ -182,7 +217,9 @@ public final class SimulatedInstance {
     }
 
     public void requestRebalance() {
-        member.membership().requestRound();
+        if (hasStarted()) {
+            process.membership().requestRound();
+        }
     }
 
     public SimulatedClient client() {
@@ -197,28 +234,58 @@ public final class SimulatedInstance {
 
     /** Lets each thread take a step, or not, and returns whether they may have more to do. */
     boolean step(SplittableRandom random) {
-        if (!isUp() || !client.isRunning() || member.membership().generation() < 0) {
+        if (!isUp() || !client.isRunning()) {
             return false;
         }
-        long nowMs = cluster.timeline().elapsedMs();
-        member.stepFailover();
-        if (nowMs >= requestsStalledUntilMs) {
-            member.stepRequests();
+        if (isStarting()) {
+            return stepStart();
         }
-        boolean worked = nowMs >= committersStalledUntilMs && (random.nextInt(8) == 0 || member.stepCommitters());
+        boolean worked = stepThreads(random);
+        failures.first().ifPresent(SimulatedInstance::reportStop);
+        return worked;
+    }
+
+    private boolean stepStart() {
+        boolean worked = true;
+        try {
+            worked = process.stepStart();
+        } catch (RuntimeException failure) {
+            failures.shutDown(failure);
+        }
+        Optional<RuntimeException> failure = failures.first();
+        if (failure.isPresent()) {
+            cluster.timeline().note(disk() + " does not start: " + failure.get());
+            crash();
+            onFailedStart.accept(failure.get());
+        } else if (hasStarted()) {
+            cluster.timeline().note(disk() + " has started");
+            if (isClosing) {
+                requestClose();
+            }
+        }
+        return worked;
+    }
+
+    private boolean stepThreads(SplittableRandom random) {
+        long nowMs = cluster.timeline().elapsedMs();
+        process.stepFailover();
+        if (nowMs >= requestsStalledUntilMs) {
+            process.stepFollowers();
+        }
+        boolean worked = nowMs >= committersStalledUntilMs && (random.nextInt(8) == 0 || process.stepCommitters());
         if (nowMs >= blockingCallsStalledUntilMs && !blockingCalls.isEmpty()) {
             blockingCalls.remove().run();
             worked = true;
         }
-        if (member.globals().isPresent()) {
-            worked |= random.nextInt(8) == 0 || member.stepGlobals();
+        if (process.globals().isPresent()) {
+            worked |= random.nextInt(8) == 0 || process.stepGlobals();
         }
         if (nowMs >= workerStalledUntilMs) {
-            worked |= random.nextInt(8) == 0
-                    || (member.hasStartedWorker() && member.worker().step());
-            if (isClosing && (!member.hasStartedWorker() || member.worker().isDone())) {
+            worked |=
+                    random.nextInt(8) == 0 || process.worker().map(Worker::step).orElse(false);
+            if (isClosing && process.worker().map(Worker::isDone).orElse(true)) {
                 cluster.timeline().note(disk() + " has closed");
-                member.membership().close();
+                process.membership().close();
                 crash();
             }
         }
@@ -226,19 +293,18 @@ public final class SimulatedInstance {
     }
 
     void stepBackground() {
-        if (isUp() && client.isRunning()) {
-            // Futile lookups would use up the delays that are meant for other requests.
-            if (cluster.topics()
-                    .describe(new ReplayTopic(app.get().config().applicationId()).name())
-                    .isPresent()) {
-                member.pollReplays();
-            }
+        if (hasStarted() && client.isRunning()) {
+            process.stepPeriodicJobs();
             background.step();
         }
     }
 
     public boolean isPausedByCommand() {
-        return isUp() && member.isPaused();
+        return isUp()
+                && process.services()
+                        .board()
+                        .control()
+                        .isPaused(cluster.timeline().monotonicMs());
     }
 
     public boolean isClosing() {
@@ -249,7 +315,7 @@ public final class SimulatedInstance {
     public boolean isSteady() {
         return isUp()
                 && !isClosing
-                && member.hasStartedWorker()
+                && process.worker().isPresent()
                 && blockingCalls.isEmpty()
                 && cluster.timeline().elapsedMs() >= requestsStalledUntilMs
                 && cluster.timeline().elapsedMs() >= Math.max(workerStalledUntilMs, committersStalledUntilMs)
@@ -264,19 +330,24 @@ public final class SimulatedInstance {
 
     /** Returns the tasks that the process has, including closed ones that it has not given up yet. */
     public Collection<Task> tasks() {
-        return isUp() ? member.worker().tasks() : List.of();
+        return isUp() ? process.worker().<Collection<Task>>map(Worker::tasks).orElse(List.of()) : List.of();
     }
 
     public StateStore globalStore(String store) {
-        return member.globals().orElseThrow().task().stores().get(store);
+        return process.globals().orElseThrow().task().stores().get(store);
     }
 
-    SteppedMember member() {
-        return member;
+    /** Returns what the tasks of a started process must fill. */
+    public Fills fills() {
+        return process.app().parts().verified().deployment().fills();
+    }
+
+    SimulatedProcess process() {
+        return process;
     }
 
     public Map<MetricName, ? extends Metric> metrics() {
-        return isUp() ? member.metrics().metrics() : Map.of();
+        return isUp() ? process.services().metrics().metrics() : Map.of();
     }
 
     @Override

@@ -18,6 +18,7 @@ final class Turns {
     private static final long CALM_STEP_MS = 250;
     private static final int MAX_ROUNDS = 100_000;
 
+    private final long seed;
     private final SplittableRandom random;
     private final SimulatedCluster cluster;
     private final Timeline timeline;
@@ -31,6 +32,7 @@ final class Turns {
     private long activeMs;
 
     Turns(long seed) {
+        this.seed = seed;
         random = new SplittableRandom(seed);
         cluster = new SimulatedCluster(random.nextLong());
         timeline = cluster.timeline();
@@ -47,6 +49,10 @@ final class Turns {
 
     void remove(SimulatedInstance instance) {
         instances.remove(instance);
+    }
+
+    long seed() {
+        return seed;
     }
 
     boolean isInInstance() {

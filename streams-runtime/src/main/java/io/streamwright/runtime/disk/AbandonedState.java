@@ -1,15 +1,13 @@
 package io.streamwright.runtime.disk;
 
-import io.streamwright.errors.StreamsException;
 import io.streamwright.loop.Causes;
 import io.streamwright.loop.Clock;
-import io.streamwright.loop.LoopThread;
 import io.streamwright.processor.TaskId;
+import io.streamwright.transaction.committer.Loops;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -30,19 +28,20 @@ public final class AbandonedState implements AutoCloseable {
 
     private static final Duration LOOK_AT_MOST_EVERY = Duration.ofMillis(100);
     private static final Duration LOOK_AT_LEAST_EVERY = Duration.ofMinutes(1);
-    private static final Duration CLOSE_LIMIT = Duration.ofSeconds(30);
 
     private final StateDirectory directory;
     private final TaskDirectories users;
     private final Duration delay;
     private final Clock clock;
     private final Consumer<TaskId> onDeleted;
-    private final CountDownLatch closing = new CountDownLatch(1);
+
     /** When each task was first seen unassigned. */
     private final Map<TaskId, Long> awaySinceNanos = new HashMap<>();
 
     private @Nullable Set<TaskId> here;
-    private @Nullable LoopThread thread;
+
+    // Volatile: set without the lock, which a deletion holds.
+    private volatile boolean isClosed;
 
     /** Creates a cleaner, which deletes nothing until both {@link #start} and {@link #tasksHere} are called. */
     public AbandonedState(
@@ -60,21 +59,11 @@ public final class AbandonedState implements AutoCloseable {
         awaySinceNanos.keySet().removeAll(tasks);
     }
 
-    /** Starts the periodic cleanup thread. */
-    public synchronized void start(String threadName) {
-        thread = LoopThread.start(threadName, this::run);
-    }
-
-    private void run() {
+    /** Starts the periodic cleanup. */
+    public void start(Loops loops) {
         long everyMs =
                 Math.max(LOOK_AT_MOST_EVERY.toMillis(), Math.min(LOOK_AT_LEAST_EVERY.toMillis(), delay.toMillis() / 2));
-        try {
-            while (!closing.await(everyMs, TimeUnit.MILLISECONDS)) {
-                look();
-            }
-        } catch (InterruptedException end) {
-            LOG.warn("state of tasks that have left is deleted no more: the thread was interrupted", end);
-        }
+        loops.repeat("cleaner", everyMs, clock, this::look);
     }
 
     /**
@@ -86,13 +75,13 @@ public final class AbandonedState implements AutoCloseable {
             for (TaskId task : directory.tasks()) {
                 look(task);
             }
-        } catch (StreamsException e) {
+        } catch (RuntimeException e) {
             LOG.warn("state of tasks that have left stays for now: {}", Causes.message(e), e);
         }
     }
 
     private synchronized void look(TaskId task) {
-        if (here == null || here.contains(task) || closing.getCount() == 0) {
+        if (here == null || here.contains(task) || isClosed) {
             return;
         }
         long nowNanos = clock.nanoTime();
@@ -123,16 +112,12 @@ public final class AbandonedState implements AutoCloseable {
         }
     }
 
-    /** Stops the thread, with a bounded wait for any deletion in progress. */
+    /** Waits for any deletion in progress, and allows no further one. */
     @Override
     public void close() {
-        closing.countDown();
-        LoopThread started;
+        isClosed = true;
         synchronized (this) {
-            started = thread;
-        }
-        if (started != null && !started.join(CLOSE_LIMIT)) {
-            LOG.warn("state in {} is still being deleted after {}", directory.path(), CLOSE_LIMIT);
+            here = null;
         }
     }
 }

@@ -1,82 +1,79 @@
 package io.streamwright.runtime.status;
 
 import com.google.common.collect.Maps;
-import com.google.common.util.concurrent.Uninterruptibles;
 import io.streamwright.assign.TaskSpec;
 import io.streamwright.log.LogClient;
-import io.streamwright.loop.LoopThread;
 import io.streamwright.processor.TaskId;
 import io.streamwright.task.TaskStatus;
-import java.time.Duration;
+import io.streamwright.transaction.committer.Loops;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicPartition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread that drives the {@link LogProbe}, {@link Standstills} and the {@link PeriodicSummary}, so that they go on
- * while workers are held up. Thread-safe.
+ * The loop that drives the {@link LogProbe}, {@link Standstills} and the {@link PeriodicSummary}, so that they go on
+ * while workers are held up. Confined to its thread.
  */
-public final class StatusLoop implements AutoCloseable {
+public final class StatusLoop {
 
     private static final Logger LOG = LoggerFactory.getLogger(StatusLoop.class);
 
     private static final long TICK_MS = 250;
     private static final int TICKS_PER_SECOND = 4;
-    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
     private final StatusSources sources;
     private final LogClient log;
     private final PeriodicSummary summary;
     private final Standstills standstills;
     private final Runnable everySecond;
-    private final CountDownLatch closing = new CountDownLatch(1);
-    /** Each task's status when its commit count last changed. Confined to the thread. */
+
+    /** Each task's status when its commit count last changed. */
     private final Map<TaskId, TaskStatus> atLastCommit = new HashMap<>();
 
-    private final LoopThread thread;
+    private long tick;
 
     /**
-     * Starts the thread.
+     * Creates a loop that is not started.
      *
      * @param everySecond other periodic work of the instance, which must not block
      */
-    public StatusLoop(String name, StatusSources sources, LogClient log, long summaryIntervalMs, Runnable everySecond) {
+    public StatusLoop(StatusSources sources, LogClient log, long summaryIntervalMs, Runnable everySecond) {
         this.everySecond = everySecond;
         this.sources = sources;
         this.log = log;
         this.summary = new PeriodicSummary(sources, summaryIntervalMs);
         this.standstills = new Standstills(sources);
-        this.thread = LoopThread.start(name, this::run);
     }
 
-    private void run() {
-        for (long tick = 0; !Uninterruptibles.awaitUninterruptibly(closing, TICK_MS, TimeUnit.MILLISECONDS); tick++) {
-            try {
-                sources.board().hungWorkers().logChanges();
-                if (tick % TICKS_PER_SECOND == 0) {
-                    everySecond.run();
-                }
-                LogProbe probe = sources.board().probe();
-                probe.served(newlyCommitted());
-                if (probe.isDue()) {
-                    probe.start(log, positions());
-                }
-                sources.board().markers().startIfDue(log, sources.clock());
-                if (tick % TICKS_PER_SECOND == 1) { // in another tick than user code, which may throw
-                    standstills.check();
-                }
-                summary.logIfDue();
-            } catch (Throwable e) { // user code runs here too, and hangs must still be reported after its errors
-                LOG.warn("cannot update the status; processing is not affected", e);
+    public void start(Loops loops) {
+        loops.repeat("status", TICK_MS, sources.clock(), this::update);
+    }
+
+    private void update() {
+        try {
+            sources.board().hungWorkers().logChanges();
+            if (tick % TICKS_PER_SECOND == 0) {
+                everySecond.run();
             }
+            LogProbe probe = sources.board().probe();
+            probe.served(newlyCommitted());
+            if (probe.isDue()) {
+                probe.start(log, positions());
+            }
+            sources.board().markers().startIfDue(log, sources.clock());
+            if (tick % TICKS_PER_SECOND == 1) { // in another tick than user code, which may throw
+                standstills.check();
+            }
+            summary.logIfDue();
+        } catch (Throwable e) { // user code runs here too, and hangs must still be reported after its errors
+            LOG.warn("cannot update the status; processing is not affected", e);
         }
+        tick++;
     }
 
     /** Returns the inputs that have advanced in the tasks that have committed since the last call. */
@@ -109,13 +106,5 @@ public final class StatusLoop implements AutoCloseable {
             sources.localTasks().anyInput().ifPresent(input -> positions.put(input, Long.MAX_VALUE));
         }
         return positions;
-    }
-
-    @Override
-    public void close() {
-        closing.countDown();
-        if (!thread.join(CLOSE_TIMEOUT)) {
-            LOG.debug("a look-up of end offsets is still waiting for the log");
-        }
     }
 }

@@ -1,12 +1,13 @@
 package io.streamwright.runtime.topics;
 
+import com.google.common.math.LongMath;
 import io.streamwright.StreamsConfig;
 import io.streamwright.errors.StreamsException;
-import io.streamwright.loop.LoopThread;
+import io.streamwright.loop.Clock;
 import io.streamwright.loop.Signal;
+import io.streamwright.transaction.committer.Loops;
+import io.streamwright.transaction.committer.SteppedLoop;
 import java.time.Duration;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigDef;
@@ -16,11 +17,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks for changes of topics and partitions, on a thread of its own: at an interval, and when a topic turns out to be missing.
+ * Checks for changes of topics and partitions: at an interval, and when a topic turns out to be missing.
  *
- * <p>Thread-safe: the only shared state is a latch and a signal.
+ * <p>Confined to its thread, except for {@link #errorOccurred} and {@link #close}.
  */
-public final class TopicWatcher implements AutoCloseable {
+public final class TopicWatcher implements SteppedLoop, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(TopicWatcher.class);
 
     /**
@@ -29,28 +30,33 @@ public final class TopicWatcher implements AutoCloseable {
      */
     public static final Duration MIN_INTERVAL = Duration.ofMillis(100);
 
-    /**
-     * How long {@link #close} waits for the thread. A lookup that is still blocked ends when the log client is closed
-     * afterwards.
-     */
-    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
-
     /** The least time between two checks that errors cause, since every retry repeats its error. */
     private static final long ERROR_INTERVAL_MS = 1_000;
 
-    private final Signal due = new Signal();
-    private final CountDownLatch closing = new CountDownLatch(1);
-    private final LoopThread thread;
+    private final long intervalMs;
+    private final Clock clock;
+    private final Runnable check;
+    private final Consumer<RuntimeException> onFailure;
+    private final Signal signal = new Signal();
+    private long checkedMs;
+
+    // Volatile: set by other threads.
+    private volatile boolean hasMissingTopic;
+    private volatile boolean isClosed;
 
     /**
-     * Starts a thread that runs {@code check} once per {@code interval}.
+     * Creates a loop that runs {@code check} once per {@code interval}.
      *
      * @param check looks for topic changes; if it throws a Kafka {@code ApiException}, it runs again at the next
      *     interval
-     * @param onFailure receives any other failure, which ends the thread
+     * @param onFailure receives any other failure, which ends the loop
      */
-    public TopicWatcher(String threadName, Duration interval, Runnable check, Consumer<RuntimeException> onFailure) {
-        thread = LoopThread.start(threadName, () -> run(interval, check, onFailure));
+    public TopicWatcher(Duration interval, Clock clock, Runnable check, Consumer<RuntimeException> onFailure) {
+        this.intervalMs = interval.toMillis();
+        this.clock = clock;
+        this.check = check;
+        this.onFailure = onFailure;
+        this.checkedMs = clock.monotonicMs();
     }
 
     /** Returns the lowest {@code metadata.max.age.ms} of the application's clients, but at least {@link #MIN_INTERVAL}. */
@@ -68,45 +74,47 @@ public final class TopicWatcher implements AutoCloseable {
         return Duration.ofMillis(Math.max(MIN_INTERVAL.toMillis(), ageMs));
     }
 
+    public void start(Loops loops) {
+        loops.start("topics", this, signal);
+    }
+
     /** Brings the next check forward if the error is about a missing topic. */
     public void errorOccurred(Throwable error) {
         if (error instanceof UnknownTopicOrPartitionException) {
-            due.raise();
-        }
-    }
-
-    private void run(Duration interval, Runnable check, Consumer<RuntimeException> onFailure) {
-        try {
-            long pauseMs = Math.min(ERROR_INTERVAL_MS, interval.toMillis());
-            while (!closing.await(pauseMs, TimeUnit.MILLISECONDS)) {
-                due.await(interval.toMillis() - pauseMs);
-                if (closing.getCount() > 0) {
-                    attempt(check);
-                }
-            }
-        } catch (Throwable failure) {
-            if (closing.getCount() == 0) {
-                LOG.debug("the last topic check failed during shutdown", failure);
-            } else {
-                onFailure.accept(new StreamsException("cannot follow changes of topics: " + failure, failure));
-            }
-        }
-    }
-
-    private static void attempt(Runnable check) {
-        try {
-            check.run();
-        } catch (ApiException failure) {
-            LOG.warn("cannot check for new topics and partitions, will retry: {}", failure.toString());
+            hasMissingTopic = true;
+            signal.raise();
         }
     }
 
     @Override
-    public void close() {
-        closing.countDown();
-        due.raise();
-        if (!thread.join(CLOSE_TIMEOUT)) {
-            LOG.debug("a topic check is still waiting for the log");
+    public long step(long nowMs) {
+        if (nowMs < dueMs()) {
+            return dueMs();
         }
+        hasMissingTopic = false;
+        try {
+            check.run();
+        } catch (ApiException failure) {
+            LOG.warn("cannot check for new topics and partitions, will retry: {}", failure.toString());
+        } catch (Throwable failure) {
+            if (isClosed) {
+                LOG.debug("the last topic check failed during shutdown", failure);
+            } else {
+                onFailure.accept(new StreamsException("cannot follow changes of topics: " + failure, failure));
+            }
+            return ENDED;
+        }
+        checkedMs = clock.monotonicMs();
+        return dueMs();
+    }
+
+    private long dueMs() {
+        return LongMath.saturatedAdd(checkedMs, hasMissingTopic ? Math.min(ERROR_INTERVAL_MS, intervalMs) : intervalMs);
+    }
+
+    /** Reports no further failure. A lookup that is still blocked ends when the log client is closed. */
+    @Override
+    public void close() {
+        isClosed = true;
     }
 }

@@ -12,5 +12,5 @@ public interface SteppedLoop {
     long step(long nowMs);
 
     /** Fails the work in progress and releases the resources, at the end or after a step has thrown. */
-    void reset(RuntimeException cause);
+    default void reset(RuntimeException cause) {}
 }

@@ -172,10 +172,13 @@ public final class SimulatedClient implements LogClient, GroupCommitSupport {
         throw new UnsupportedOperationException("every member takes part in rebalances");
     }
 
-    /** Returns at once. The membership has a negative generation until its first rebalance is complete. */
+    /** A {@link SimulatedThread} waits for its first assignment, as on Kafka. The test's thread gets a negative generation until then. */
     @Override
     public GroupMembership join(MemberOptions options, GroupParticipant participant) {
         member = new SimulatedMember(cluster, this, options.groupId(), participant);
+        if (SimulatedThread.isCurrent()) {
+            member.awaitFirstAssignment();
+        }
         return member;
     }
 

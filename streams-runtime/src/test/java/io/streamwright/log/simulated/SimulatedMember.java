@@ -26,6 +26,7 @@ final class SimulatedMember implements GroupMembership {
     private boolean wantsRound;
     private boolean staysOut;
     private boolean isClosed;
+    private boolean isJoining;
     private long dueMs;
 
     /** Null unless an assignment is on its way. */
@@ -48,7 +49,7 @@ final class SimulatedMember implements GroupMembership {
 
     /** Returns whether the member has its assignment for the group's generation, and wants no other. */
     boolean isCurrent() {
-        return generation == group().generation() && !mustJoin();
+        return !isJoining && generation == group().generation() && !mustJoin();
     }
 
     private boolean mustJoin() {
@@ -59,6 +60,10 @@ final class SimulatedMember implements GroupMembership {
     boolean step() {
         long nowMs = cluster.timeline().elapsedMs();
         if (!isRunning() || nowMs < dueMs) {
+            return false;
+        }
+        if (isJoining && (assignment != null || generation >= 0)) {
+            group().heartbeat(joinedAs);
             return false;
         }
         if (assignment != null) {
@@ -74,6 +79,14 @@ final class SimulatedMember implements GroupMembership {
         awaitsAssignment = true;
         joinedAs = group().join(this, joinedAs, participant.introduce());
         return true;
+    }
+
+    /** Applies the first assignment on the calling thread, because that may block. Heartbeats go on meanwhile. */
+    void awaitFirstAssignment() {
+        isJoining = true;
+        SimulatedThread.await(() -> assignment != null && cluster.timeline().elapsedMs() >= dueMs);
+        adopt(assignment);
+        isJoining = false;
     }
 
     void withdraw() {

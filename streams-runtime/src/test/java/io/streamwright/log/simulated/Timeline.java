@@ -68,5 +68,11 @@ public final class Timeline implements Clock {
         return TimeUnit.MILLISECONDS.toNanos(elapsedMs);
     }
 
+    @Override
+    public void sleep(long durationMs) {
+        long endMs = elapsedMs + durationMs;
+        SimulatedThread.await(() -> elapsedMs >= endMs);
+    }
+
     private record Action(long timeMs, long number, Runnable action) {}
 }

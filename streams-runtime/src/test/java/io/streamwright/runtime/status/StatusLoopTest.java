@@ -1,19 +1,21 @@
 package io.streamwright.runtime.status;
 
-import static org.awaitility.Awaitility.await;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.streamwright.log.LogClient;
 import io.streamwright.log.Logs;
 import io.streamwright.loop.ManualClock;
 import io.streamwright.runtime.query.LocalTasks;
 import io.streamwright.testing.Warnings;
+import io.streamwright.transaction.committer.SteppedLoops;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 final class StatusLoopTest {
     @Test
-    @SuppressWarnings({"try", "NullAway"}) // the loop runs on its own thread, and reads the rest only for a summary
+    @SuppressWarnings({"try", "NullAway"}) // the loop reads the rest only for a summary
     void userCodeThrowsAnError_hangsAreStillReported() {
         var clock = new ManualClock();
         var board = new StatusBoard(clock);
@@ -25,8 +27,13 @@ final class StatusLoopTest {
         try (LogClient log = Logs.installed().open("memory:status-loop", Map.of());
                 HungWorkers.Watch watch = board.hungWorkers().watch("worker", 1_000, Path.of("state"))) {
             Warnings.infoOf(HungWorkers.class, hangs -> {
-                try (var loop = new StatusLoop("status", sources, log, -1, failing)) {
-                    await().until(() -> hangs.get().contains("Worker worker hangs"));
+                try (var loops = new SteppedLoops()) {
+                    new StatusLoop(sources, log, -1, failing).start(loops);
+                    for (long timeMs : List.of(250L, 1_250L)) {
+                        clock.setMs(timeMs);
+                        loops.step(clock.monotonicMs());
+                    }
+                    assertThat(hangs.get()).contains("Worker worker hangs");
                 }
             });
         }

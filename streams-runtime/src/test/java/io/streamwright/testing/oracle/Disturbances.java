@@ -155,6 +155,18 @@ final class Disturbances {
         }
     }
 
+    /** Lets a partition lose its leader for a moment of the coming starts. */
+    void interruptAPartition(Dice dice) {
+        Partition partition = dice.oneIn(2) ? cluster.offsetsPartition() : dice.pick(cluster.partitions());
+        after(dice.between(0, 300), () -> {
+            if (partition.isWritable()) {
+                note(partition + " has no leader");
+                partition.become(Availability.NO_LEADER);
+                cluster.timeline().after(300, () -> partition.become(Availability.AVAILABLE));
+            }
+        });
+    }
+
     /** Drops the faults that have not begun, and starts no instance that is down. */
     void cancel() {
         cancellations++;
@@ -302,19 +314,11 @@ final class Disturbances {
         after(downMs, () -> start(instance));
     }
 
-    /** A real start repeats its lookups in the application's own topics, so this one waits for them. */
     private void start(SimulatedInstance instance) {
-        if (cluster.partitions().stream().anyMatch(partition -> isReadAtStart(partition) && !partition.isWritable())) {
-            after(250, () -> start(instance));
-        } else if (!instance.isUp()) {
+        if (!instance.isUp()) {
             note(instance + " starts");
             instance.start();
         }
-    }
-
-    private boolean isReadAtStart(Partition partition) {
-        return partition.name().topic().contains("-streamwright-")
-                || (partition == cluster.offsetsPartition() && app.setting(StreamsConfig.SHADOW_OF_CONFIG) != null);
     }
 
     private void restart(SimulatedInstance instance, Dice dice) {

@@ -173,12 +173,14 @@ final class Evolution implements AutoCloseable {
             settle();
         }
         Map<String, Integer> before = views.countRecords();
-        stop(dice.oneIn(2) && choices.takes(step + "-crash"));
-        if (dice.oneIn(2) && choices.takes(step + "-ended")) {
-            app.checkEndOfFill();
-        }
+        boolean crashes = dice.oneIn(2) && choices.takes(step + "-crash");
+        boolean losesLeader = dice.oneIn(2) && choices.takes(step + "-outage");
+        stop(crashes);
         if (dice.oneIn(2) && !pausesInput && choices.has(Feature.FORWARDED_EDITS) && choices.takes(step + "-restore")) {
             editAndRestore(step);
+        }
+        if (losesLeader) {
+            disturbances.interruptAPartition(choices.dice(step + "-outage"));
         }
         deployOrGoBack(versions.next(deployed, step));
         slowRows = !dice.oneIn(3) && choices.takes(step + "-slow") ? 20 : 0;
@@ -204,15 +206,15 @@ final class Evolution implements AutoCloseable {
         views.compare(view -> !current().dependsOn(view, Operator.SUPPRESS));
     }
 
-    /** Transactions may stay open. Partitions must be available, because no time passes while a start checks them. */
+    /** Transactions may stay open, and partitions unavailable. */
     private void stop(boolean crashes) {
         note(crashes ? "all crash" : "all close");
         disturbances.cancel();
         app.stop(crashes);
-        app.runUntil("all partitions are available", app.cluster()::isAvailable);
     }
 
     private void editAndRestore(String step) throws IOException {
+        app.runUntil("all partitions are available", app.cluster()::isAvailable);
         note("savepoint and restore");
         app.cluster().writeSkippedMarkers();
         Path savepoints = Files.createDirectories(directory.resolve("savepoints"));

@@ -4,6 +4,7 @@ import com.google.common.collect.Sets;
 import io.streamwright.runtime.SimulatedApp;
 import io.streamwright.store.TypedStore;
 import io.streamwright.task.fill.Fill;
+import io.streamwright.task.fill.Fills;
 import io.streamwright.topology.TableOperator.Kind;
 import java.util.Set;
 
@@ -31,9 +32,13 @@ enum TableDefect {
                 .forEach(store -> ((TypedStore<?, ?>) store).watchWrites(null));
     }
 
-    /** Tasks open only after the first step of a deployment. */
     private static void leaveEmpty(SimulatedApp app, Set<Kind> kinds) {
-        Fill fill = app.fills().plan().fill();
+        app.fills().forEach(fills -> leaveEmpty(app, fills, kinds));
+    }
+
+    /** A deployment ends its step before tasks open. */
+    private static void leaveEmpty(SimulatedApp app, Fills fills, Set<Kind> kinds) {
+        Fill fill = fills.plan().fill();
         Set<String> others = Sets.filter(
                 fill.targets(),
                 store -> app.blueprint()
@@ -42,7 +47,7 @@ enum TableDefect {
                         .filter(table -> kinds.contains(table.kind()))
                         .isEmpty());
         if (!others.equals(fill.targets())) {
-            app.fills().follow(new Fill(fill.id(), others, fill.cleared(), fill.quiet(), fill.outdatedBelow()));
+            fills.follow(new Fill(fill.id(), others, fill.cleared(), fill.quiet(), fill.outdatedBelow()));
         }
     }
 }

@@ -1,0 +1,44 @@
+package io.streamwright.runtime;
+
+import io.streamwright.transaction.RetryPolicy;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Runs the requests of a start. Each step must be repeatable, since it runs again after a retriable error. */
+record StartSteps(AppServices services) {
+
+    /** Runs a step, and shows it in the status meanwhile. */
+    <T> T call(String action, Supplier<T> step) {
+        services.board().startupStep(Optional.of(action));
+        try {
+            return retried(action, step);
+        } finally {
+            services.board().startupStep(Optional.empty());
+        }
+    }
+
+    void run(String action, Runnable step) {
+        call(action, withResult(step));
+    }
+
+    /** Runs a step within a rebalance. The status does not show it, because the start may have ended by then. */
+    void runInRebalance(String action, Runnable step) {
+        retried(action, withResult(step));
+    }
+
+    private <T> T retried(String action, Supplier<T> step) {
+        return RetryPolicy.call(
+                services.settings().workers().errors(),
+                services.clock(),
+                services.supervisor()::isActive,
+                action,
+                step);
+    }
+
+    private static Supplier<Boolean> withResult(Runnable step) {
+        return () -> {
+            step.run();
+            return true;
+        };
+    }
+}

@@ -1,0 +1,141 @@
+package io.streamwright.runtime;
+
+import io.streamwright.StreamsConfig;
+import io.streamwright.log.GroupMembership;
+import io.streamwright.log.LogClient;
+import io.streamwright.log.simulated.SimulatedThread;
+import io.streamwright.loop.Signal;
+import io.streamwright.task.graph.SharedWork;
+import io.streamwright.transaction.committer.Loops;
+import io.streamwright.transaction.committer.SteppedLoop;
+import io.streamwright.transaction.committer.SteppedLoops;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+
+/** One run of a {@link SimulatedInstance}: the {@link InstanceStart} of production, and a turn for each thread that it would start. It runs no standby tasks. */
+final class SimulatedProcess {
+    private final AppServices services;
+    private final Cleanup cleanup = new Cleanup();
+    private final SteppedLoops committers = new SteppedLoops();
+    private final SteppedLoops failover = new SteppedLoops();
+    private final SteppedLoops followers = new SteppedLoops();
+    private final SteppedLoops periodic = new SteppedLoops();
+    private final SimulatedThread start;
+
+    // Null until the start has come that far.
+    private RunningApp app;
+    private Globals globals;
+    private Worker worker;
+
+    private record Globals(GlobalLoop loop, Runnable startWorkers) {}
+
+    SimulatedProcess(
+            AppServices services, StreamsConfig config, LogClient log, Executor background, Executor blockingCalls) {
+        this.services = services;
+        var threads = new InstanceThreads(
+                new LoopsByName(),
+                periodic,
+                background,
+                new SharedWork(blockingCalls),
+                started -> {
+                    worker = started;
+                    started.start();
+                },
+                (loop, startWorkers, abandonWorkers) -> globals = new Globals(loop, startWorkers));
+        start = new SimulatedThread(
+                () -> app = new InstanceStart(services, config, log, threads, cleanup).run(() -> false));
+    }
+
+    /** Lets the start run until it waits, and throws its failure. */
+    boolean stepStart() {
+        boolean worked = start.step();
+        if (hasStarted()) {
+            app.start();
+        }
+        return worked;
+    }
+
+    boolean hasStarted() {
+        return app != null;
+    }
+
+    RunningApp app() {
+        return app;
+    }
+
+    AppServices services() {
+        return services;
+    }
+
+    GroupMembership membership() {
+        return app.parts().joined().membership();
+    }
+
+    /** Returns the worker, once the global stores are restored. */
+    Optional<Worker> worker() {
+        return Optional.ofNullable(worker);
+    }
+
+    Optional<GlobalLoop> globals() {
+        return Optional.ofNullable(globals).map(Globals::loop);
+    }
+
+    boolean stepGlobals() {
+        boolean worked = nowMs() >= globals.loop.waitsUntilMs()
+                && globals.loop.step(nowMs()); // a step would sleep during a backoff
+        if (worker == null && globals.loop.isReady()) {
+            globals.startWorkers.run();
+        }
+        return worked;
+    }
+
+    void stepFollowers() {
+        followers.step(nowMs());
+    }
+
+    void stepFailover() {
+        failover.step(nowMs());
+    }
+
+    void stepPeriodicJobs() {
+        periodic.step(nowMs());
+    }
+
+    boolean stepCommitters() {
+        return committers.step(nowMs());
+    }
+
+    private long nowMs() {
+        return services.clock().monotonicMs();
+    }
+
+    /** Releases the stores without a commit. The client must be dead, so that the cluster learns nothing. */
+    void kill() {
+        start.kill();
+        if (hasStarted()) {
+            app.parts().workers().abandon();
+        }
+        worker().ifPresent(Worker::close);
+        globals().ifPresent(GlobalLoop::close);
+        cleanup.run();
+    }
+
+    /** Lets the threads stall one by one. */
+    private final class LoopsByName implements Loops {
+        @Override
+        public void start(String name, SteppedLoop machine, Signal signal) {
+            SteppedLoops loops = switch (name) {
+                case "failover" -> failover;
+                case "requests", "shadow" -> followers;
+                default -> committers;
+            };
+            loops.start(name, machine, signal);
+        }
+
+        @Override
+        public void close() {
+            List.of(failover, followers, committers).forEach(Loops::close);
+        }
+    }
+}
