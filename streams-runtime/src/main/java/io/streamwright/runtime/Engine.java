@@ -1,7 +1,5 @@
 package io.streamwright.runtime;
 
-import io.streamwright.task.input.Orders.Hold;
-import io.streamwright.runtime.orders.InstanceOrders;
 import com.google.common.collect.Sets;
 import io.streamwright.Dialect;
 import io.streamwright.StreamsConfig;
@@ -17,6 +15,7 @@ import io.streamwright.processor.TaskId;
 import io.streamwright.runtime.deployment.RecordedIds;
 import io.streamwright.runtime.deployment.SubstituteIds;
 import io.streamwright.runtime.offsets.OffsetHistory;
+import io.streamwright.runtime.orders.InstanceOrders;
 import io.streamwright.runtime.topics.RecordPurge;
 import io.streamwright.runtime.topics.TopicSetup;
 import io.streamwright.store.Restorer;
@@ -27,17 +26,21 @@ import io.streamwright.task.GlobalTask;
 import io.streamwright.task.InstanceServices;
 import io.streamwright.task.StandbyTask;
 import io.streamwright.task.Task;
+import io.streamwright.task.TaskAccess;
 import io.streamwright.task.TaskAssembly;
 import io.streamwright.task.TaskDefinition;
 import io.streamwright.task.fault.RunHistory;
 import io.streamwright.task.graph.SharedWork;
 import io.streamwright.task.input.MetadataLimit;
+import io.streamwright.task.input.Orders.Hold;
 import io.streamwright.task.input.TaskInput;
 import io.streamwright.task.output.Redirection;
 import io.streamwright.task.replay.ReplayFeed;
+import io.streamwright.task.replay.TaskReplays;
 import io.streamwright.task.time.TimeSettings;
 import io.streamwright.task.time.UpstreamMonitor;
 import io.streamwright.topology.ShadowTopics;
+import io.streamwright.topology.SinkTopic;
 import io.streamwright.transaction.RowPicker;
 import io.streamwright.transaction.TransactionEvent;
 import io.streamwright.transaction.TransactionResources;
@@ -72,6 +75,7 @@ final class Engine {
     private final TaskWriters writers;
     private final int initialTasks;
     private final UpstreamMonitor upstream;
+    private final ReplayFeed replays;
     private final InstanceServices forTasks;
     private final Set<String> repartitionTopics;
     private final RecordPurge purge;
@@ -124,10 +128,12 @@ final class Engine {
                 background);
         upstream.awaitRows((task, committed) -> definitions.fills().plan().owesRows(task.id(), committed));
         InstanceOrders orders = services.board().control();
-upstream.ignoreSilenceWhile(() -> orders.latest().holds(Hold.WALL_CLOCK));
+        upstream.ignoreSilenceWhile(() -> orders.latest().holds(Hold.WALL_CLOCK));
         this.repartitionTopics = services.topology().repartitionTopics().values().stream()
                 .map(topic -> topic.topic().resolve(settings.applicationId()))
                 .collect(Collectors.toUnmodifiableSet());
+        this.replays = new ReplayFeed(
+                services.topology(), config, log.forBookkeeping(), background == null ? Runnable::run : background);
         this.forTasks = new InstanceServices(
                 upstream,
                 new MetadataLimit(log),
@@ -136,13 +142,10 @@ upstream.ignoreSilenceWhile(() -> orders.latest().holds(Hold.WALL_CLOCK));
                 history,
                 services.localTasks().partitioner(),
                 background == null ? Optional.empty() : ShadowTopics.of(config).map(names -> redirectTo(names, orders)),
-                definitions.fills(),
                 orders,
-                new ReplayFeed(
-                        services.topology(),
-                        config,
-                        log.forBookkeeping(),
-                        background == null ? Runnable::run : background));
+                this::connectSources,
+                (source, headers) -> replays.paths().describe(source, SinkTopic.sinkIn(headers)),
+                replays::lookUp);
         this.purge = new RecordPurge(
                 log.topics(),
                 log.blockingCalls(),
@@ -156,8 +159,13 @@ upstream.ignoreSilenceWhile(() -> orders.latest().holds(Hold.WALL_CLOCK));
         this.globalLoop = globalTask.map(task -> new GlobalLoop(layout.get().globalInputs(), task, log, services));
     }
 
+    private void connectSources(TaskAccess task) {
+        definitions.fills().connect(task);
+        TaskReplays.connect(replays, task);
+    }
+
     private Redirection redirectTo(ShadowTopics names, InstanceOrders orders) {
-orders.beginAsShadow();
+        orders.beginAsShadow();
         return new Redirection(
                 Sets.union(repartitionTopics, Set.of(names.id() + Subscription.REPLAYS_TOPIC_SUFFIX)),
                 Sets.filter(services.topology().outputs(names.id()), names::isCopy),
@@ -197,7 +205,7 @@ orders.beginAsShadow();
     }
 
     ReplayFeed replays() {
-        return forTasks.replays();
+        return replays;
     }
 
     UpstreamMonitor upstream() {

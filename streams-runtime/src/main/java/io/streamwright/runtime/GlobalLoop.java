@@ -91,7 +91,7 @@ final class GlobalLoop implements AutoCloseable {
                         ? new WithoutRetries(services.supervisor())
                         : services.supervisor());
         retries.reportStuckTo(services.board().control()::awaitGlobalStores);
-this.metrics = services.metrics().taskGroup(name, TaskEnvironment.GLOBAL);
+        this.metrics = services.metrics().taskGroup(name, TaskEnvironment.GLOBAL);
         task.publishMetrics(metrics);
         services.localTasks().opened(task);
         services.supervisor().addInitialThread(name);

@@ -70,7 +70,6 @@ final class Lifecycle implements Supervisor {
     private volatile @Nullable RunningApp app;
     private volatile @Nullable String groupShutdownReason;
     private volatile @Nullable StreamsUncaughtExceptionHandler handler;
-    
 
     /**
      * Creates the application's state machine in state {@code CREATED}.

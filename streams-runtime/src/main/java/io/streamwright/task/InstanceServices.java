@@ -1,23 +1,27 @@
 package io.streamwright.task;
 
-import io.streamwright.task.input.Orders;
 import io.streamwright.log.OutputPartitioner;
 import io.streamwright.task.fault.RunHistory;
-import io.streamwright.task.fill.Fills;
 import io.streamwright.task.graph.SharedWork;
 import io.streamwright.task.graph.Tracing;
-
 import io.streamwright.task.input.MetadataLimit;
+import io.streamwright.task.input.Orders;
 import io.streamwright.task.output.Redirection;
-import io.streamwright.task.replay.ReplayFeed;
+import io.streamwright.task.sink.ReplayedRows;
 import io.streamwright.task.time.UpstreamMonitor;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import org.apache.kafka.common.header.Header;
 
 /**
  * What all tasks of an instance share.
  *
  * @param upstream reports how far in event time upstream tasks have written the repartition topics
  * @param redirection present in a shadow
+ * @param connectSources gives a new task its sources of work from outside the core
+ * @param describeRows returns the headers with which a dead letter names the tables behind a record, given its source node and headers
  */
 public record InstanceServices(
         UpstreamMonitor upstream,
@@ -27,7 +31,7 @@ public record InstanceServices(
         RunHistory history,
         OutputPartitioner partitioner,
         Optional<Redirection> redirection,
-        Fills fills,
         Orders.Source orders,
-
-        ReplayFeed replays) {}
+        Consumer<TaskAccess> connectSources,
+        BiFunction<String, Header[], Map<String, String>> describeRows,
+        ReplayedRows.Searches searches) {}

@@ -1,6 +1,5 @@
 package io.streamwright.task;
 
-import io.streamwright.task.input.Orders.Hold;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import com.google.common.primitives.Longs;
@@ -16,8 +15,6 @@ import io.streamwright.store.committed.KeyBytes;
 import io.streamwright.task.fault.RecordFaults;
 import io.streamwright.task.fault.Setbacks;
 import io.streamwright.task.fault.Verdicts;
-import io.streamwright.task.fill.FillRouter;
-import io.streamwright.task.graph.BeforeInput;
 import io.streamwright.task.graph.ProcessorGraph;
 import io.streamwright.task.graph.TaskContext;
 import io.streamwright.task.graph.WorkUnits;
@@ -25,19 +22,19 @@ import io.streamwright.task.graph.WorkUnits.EarlierEffects;
 import io.streamwright.task.input.InputQueue;
 import io.streamwright.task.input.InputQueues;
 import io.streamwright.task.input.OffsetKeeper;
+import io.streamwright.task.input.Orders.Hold;
 import io.streamwright.task.input.TableGate;
 import io.streamwright.task.input.TaskInputs;
-import io.streamwright.task.replay.TaskReplays;
 import io.streamwright.task.time.EventTime;
 import io.streamwright.topology.Prefetch;
 import io.streamwright.transaction.TransactionError;
 import io.streamwright.transaction.TransactionParticipant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Future;
+import java.util.function.BiPredicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -46,6 +43,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Passes a task's queued input through its processors in timestamp order.
+ *
+ * <p>Other work comes from its {@link WorkSources}, and all restrictions from its {@link TaskOrders}.
  *
  * <p>All progress is part of the task's transaction, and is committed or rolled back with it.
  *
@@ -83,23 +82,18 @@ final class RecordPipeline implements TransactionParticipant {
     private final InputQueues queues;
     private final WorkUnits units;
     private final StoreFeeds feeds;
-    private final List<BeforeInput> beforeInput = new ArrayList<>();
+    private final UnitAccounts accounts;
+    private final WorkSources sources;
 
     private Delivery delivery = this::deliver;
 
-    /** Null unless an input can have the rows of a fill. */
-    private @Nullable FillRouter router;
+    /** Tests for input records that advance no time; null if there can be none. */
+    private @Nullable BiPredicate<TopicPartition, LogRecord> timeless;
 
-    /** Null until a processor has calls or timers. */
+    /** One of the sources, whose timers also depend on the next record. Null until a processor has calls or timers. */
     private @Nullable StepsBetweenRecords steps;
 
-    /** Null until a dead letter of this task is replayed. */
-    private @Nullable TaskReplays replays;
-
-    /** The number of records processed, aborted ones included. */
-    private long records;
-
-    /** The number of those that were processed while another input had none. */
+    /** The number of records that were processed while another input had none. */
     private long enforcedRecords;
 
     /** The number of successful commits, including those with nothing to write. */
@@ -108,12 +102,7 @@ final class RecordPipeline implements TransactionParticipant {
     /** Whether processors wrote to stores in {@code init}, and no transaction was opened since. */
     private boolean hasInitWrites;
 
-    /** Whether {@link #pendingBeforeInput} is present. */
-    private boolean isBeforeInput;
-
-    private long recordsAtSeal;
     private boolean commitsStart;
-    private boolean isInRecord;
 
     RecordPipeline(
             TaskContext context,
@@ -130,6 +119,8 @@ final class RecordPipeline implements TransactionParticipant {
         this.units = new WorkUnits(context, faults);
         this.budget = budget;
         this.feeds = feeds;
+        this.accounts = context.rollback().register(new UnitAccounts(context, faults, budget));
+        this.sources = new WorkSources(context, graph.tables(), budget, accounts, this::flushCaches);
         this.time = intake.time();
         this.offsets = intake.offsets();
         this.tables = intake.tables();
@@ -142,7 +133,8 @@ final class RecordPipeline implements TransactionParticipant {
 
     private void useSteps() {
         if (steps == null) {
-            steps = context.rollback().register(new StepsBetweenRecords(context, faults, time, budget));
+            steps = context.rollback().register(new StepsBetweenRecords(context, faults, time, budget, accounts));
+            sources.add(steps);
         }
     }
 
@@ -151,21 +143,12 @@ final class RecordPipeline implements TransactionParticipant {
         delivery = wrapper.apply(delivery);
     }
 
-    /** Adds work that comes before all input, and after the work that was added earlier. */
-    void runBeforeInput(BeforeInput work) {
-        beforeInput.add(work);
+    void exemptFromTime(BiPredicate<TopicPartition, LogRecord> records) {
+        timeless = timeless == null ? records : timeless.or(records);
     }
 
-    Optional<BeforeInput> pendingBeforeInput() {
-        return beforeInput.stream().filter(BeforeInput::isPending).findFirst();
-    }
-
-    void takeReplays(TaskReplays queued) {
-        replays = queued;
-    }
-
-    void routeInput(FillRouter newRouter) {
-        router = newRouter;
+    WorkSources sources() {
+        return sources;
     }
 
     /** Returns whether {@link #process} has anything to do. */
@@ -173,8 +156,8 @@ final class RecordPipeline implements TransactionParticipant {
         if (!orders.apply()) {
             return false;
         }
-        if (isBeforeInput) {
-            return steps == null || steps.work.takesInput() || steps.work.untilDueMs() == 0;
+        if (sources.hasExclusive()) {
+            return sources.isDue(nowMs);
         }
         time.poll(
                 nowMs,
@@ -187,10 +170,9 @@ final class RecordPipeline implements TransactionParticipant {
         return commitsStart
                 || hasInitWrites
                 || time.hasWork(nowMs)
-                || (replays != null && mayReplay(replays, nowMs))
-                || (steps != null && steps.work.untilDueMs() == 0)
+                || sources.isDue(nowMs)
                 || (!context.clocks().isPaused()
-                        && (steps == null || steps.work.takesInput())
+                        && !sources.holdsInput()
                         && inputs.mayProcess(nowMs)
                         && (tables == null || tables.mayProcess()))
                 || punctuations.untilWallClockMs() == 0
@@ -206,8 +188,8 @@ final class RecordPipeline implements TransactionParticipant {
             return Long.MAX_VALUE;
         }
         return Longs.min(
-                isBeforeInput ? Long.MAX_VALUE : punctuations.untilWallClockMs(),
-                steps == null ? Long.MAX_VALUE : steps.work.untilDueMs(),
+                sources.hasExclusive() ? Long.MAX_VALUE : punctuations.untilWallClockMs(),
+                sources.untilDueMs(),
                 time.needsReadings() ? EventTime.POLL_INTERVAL_MS : Long.MAX_VALUE);
     }
 
@@ -217,7 +199,7 @@ final class RecordPipeline implements TransactionParticipant {
      * @return whether it has processed an input record
      */
     boolean process(long nowMs, long deadlineMs) {
-        long recordsBefore = records;
+        long recordsBefore = accounts.records();
         hasInitWrites = false;
         time.transactionOpened(nowMs);
         budget.startEmission();
@@ -225,15 +207,14 @@ final class RecordPipeline implements TransactionParticipant {
             commitsStart = false;
             context.requestCommit();
         }
-        if (isBeforeInput) {
-            processBeforeInput(deadlineMs);
+        if (sources.runExclusive(nowMs, deadlineMs)) {
             return false;
         }
         punctuations.byWallClock();
         if (budget.isIsolating()) {
             return false;
         }
-        boolean takesInput = replays == null || processReplays(replays, nowMs, deadlineMs);
+        boolean takesInput = sources.runBeforeRecords(nowMs, deadlineMs);
         int clockStride = 1;
         while (takesInput
                 && !context.clocks().isPaused()
@@ -244,70 +225,7 @@ final class RecordPipeline implements TransactionParticipant {
         if (context.clocks().isPaused()) {
             context.requestCommit(); // the commit continues the emission
         }
-        return records > recordsBefore;
-    }
-
-    private boolean mayReplay(TaskReplays queued, long nowMs) {
-        return !orders.holds(Hold.REPLAYS)
-                && queued.poll(nowMs)
-                && !context.clocks().isPaused()
-                && (steps == null || steps.work.takesInput());
-    }
-
-    /** Returns whether the turn and the transaction have room for input. */
-    private boolean processReplays(TaskReplays queued, long nowMs, long deadlineMs) {
-        while (mayReplay(queued, nowMs)) {
-            graph.tables().forwardQueued();
-            budget.startEmission();
-            budget.size.taken();
-            queued.runNext(this::processReplayed);
-            faults.check();
-            if (budget.isCacheFull()) {
-                flushCaches();
-            }
-            if (budget.isFull() || context.clock().monotonicMs() >= deadlineMs) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    /** Leaves the task's offsets and times as they are. */
-    private void processReplayed(InputQueue single) {
-        LogRecord raw = single.nextRaw();
-        Record<@Nullable Object, @Nullable Object> record = single.take();
-        context.cursor().enterRecord(single.partition(), raw, record.timestamp());
-        context.setbacks().search().taken(single.partition(), raw.offset());
-        isInRecord = true;
-        delivery.deliver(single, raw, record);
-        isInRecord = false;
-        context.recordFinished();
-        records++;
-    }
-
-    private void processBeforeInput(long deadlineMs) {
-        BeforeInput work = pendingBeforeInput().orElseThrow();
-        do {
-            if (steps == null || steps.work.takesInput()) {
-                work.runNext();
-                budget.size.taken();
-                faults.check();
-                context.setbacks().stepFinished();
-            } else if (steps.runNext()) { // a call has reached its limit
-                flushCaches();
-            } else {
-                return;
-            }
-            if (budget.isCacheFull()) {
-                flushCaches();
-            }
-        } while (work.isPending() && !budget.isFull() && context.clock().monotonicMs() < deadlineMs);
-        holdWhileBeforeInput();
-    }
-
-    private void holdWhileBeforeInput() {
-        isBeforeInput = pendingBeforeInput().isPresent();
-        context.clocks().hold(isBeforeInput);
+        return accounts.records() > recordsBefore;
     }
 
     /** Forwards every update of a table, also those that processors have written. */
@@ -334,11 +252,10 @@ final class RecordPipeline implements TransactionParticipant {
             if (graph.tables().forwardQueued() && context.clocks().isPaused()) {
                 return false;
             }
-            if (steps == null || !steps.runNext()) {
+            if (!sources.runBetweenRecords()) {
                 // Nothing is fetched during a turn, so the decision holds until a queue runs empty.
                 int nonEmptyQueues = queues.nonEmptyCount();
-                if ((steps != null && !steps.work.takesInput())
-                        || (nonEmptyQueues != checkedQueues && !inputs.mayProcess(nowMs))) {
+                if (sources.holdsInput() || (nonEmptyQueues != checkedQueues && !inputs.mayProcess(nowMs))) {
                     return false;
                 }
                 checkedQueues = nonEmptyQueues;
@@ -388,33 +305,36 @@ final class RecordPipeline implements TransactionParticipant {
 
     private void processNext(InputQueue queue) {
         LogRecord raw = queue.nextRaw();
-        boolean isOldRow = router != null && router.isRow(queue.partition(), raw);
-        if (isOldRow) {
+        boolean isTimeless = timeless != null && timeless.test(queue.partition(), raw);
+        if (isTimeless) {
             time.mark(queue);
         }
         Record<@Nullable Object, @Nullable Object> next = queue.take();
         long timestamp = next.timestamp();
         context.cursor().enterRecord(queue.partition(), raw, timestamp);
-        if (isOldRow) {
+        if (isTimeless) {
             time.resetToMark(queue);
         } else {
             time.onRecord(timestamp);
         }
-        if (taken.next() && !isOldRow) {
+        if (taken.next() && !isTimeless) {
             latenessMs.record((double) Math.max(0, context.time().streamTime() - timestamp));
         }
-        budget.startEmission();
-        budget.size.taken();
-        Setbacks setbacks = context.setbacksIfAny();
-        if (setbacks != null) {
-            setbacks.search().taken(queue.partition(), raw.offset());
-        }
-        isInRecord = true;
+        accounts.recordStarted(queue.partition(), raw.offset());
         delivery.deliver(queue, raw, next);
         punctuations.byStreamTime();
-        isInRecord = false;
-        context.recordFinished();
-        records++;
+        accounts.recordFinished();
+    }
+
+    /** Processes the next record of a queue that is not the task's. Leaves the task's offsets and times as they are. */
+    void processExtra(InputQueue queue) {
+        LogRecord raw = queue.nextRaw();
+        Record<@Nullable Object, @Nullable Object> next = queue.take();
+        context.cursor().enterRecord(queue.partition(), raw, next.timestamp());
+        var unused = context.setbacks(); // so that the search for a poison record knows this one
+        accounts.recordStarted(queue.partition(), raw.offset());
+        delivery.deliver(queue, raw, next);
+        accounts.recordFinished();
     }
 
     private void deliver(InputQueue queue, LogRecord raw, Record<@Nullable Object, @Nullable Object> record) {
@@ -424,7 +344,7 @@ final class RecordPipeline implements TransactionParticipant {
                 earlier,
                 faults.skipsWholeRecords(),
                 () -> queue.source().process(record))) {
-            if (!context.isReplaying()) {
+            if (queues.all().contains(queue)) { // an extra record has moved no time
                 time.resetToMark(queue);
             }
             context.cursor().moveTo(null);
@@ -458,7 +378,7 @@ final class RecordPipeline implements TransactionParticipant {
 
     @Override
     public Map<TopicPartition, OffsetAndMetadata> consumedOffsets() {
-        return offsets.toCommit(records != recordsAtSeal);
+        return offsets.toCommit(accounts.hasRecordsSinceSeal());
     }
 
     @Override
@@ -466,7 +386,6 @@ final class RecordPipeline implements TransactionParticipant {
         context.rollback().sealed();
         queues.all().forEach(InputQueue::sealed);
         context.transactionBeginsAt(nextOffsets);
-        recordsAtSeal = records;
         hasInitWrites = false;
     }
 
@@ -482,7 +401,8 @@ final class RecordPipeline implements TransactionParticipant {
     /** Prepares the rewind that undoes a skipped record. */
     void rewindingToSkip() {
         context.work().rewindingToSkip(true);
-        if (context.setbacks().rewindingToSkip(isInRecord, context.work().isDelayedByRewind())) {
+        if (context.setbacks()
+                .rewindingToSkip(accounts.isInRecord(), context.work().isDelayedByRewind())) {
             budget.size.halve();
         }
         long maxBytes = budget.maxKeptInputBytes() / queues.all().size();
@@ -523,7 +443,7 @@ final class RecordPipeline implements TransactionParticipant {
         feeds.close();
         time.close();
         try {
-            beforeInput.forEach(BeforeInput::close);
+            sources.close();
         } finally {
             graph.close();
         }
@@ -549,10 +469,9 @@ final class RecordPipeline implements TransactionParticipant {
         context.cursor().moveTo(null); // the processors have closed
         feeds.close(); // restoration has finished
         context.rollback().rewound();
-        isInRecord = false;
         commitsStart |= offsets.rewind(committed, graph::init);
         hasInitWrites = context.hasWrites();
-        holdWhileBeforeInput();
+        sources.chooseExclusive();
     }
 
     // ---- status
@@ -568,7 +487,7 @@ final class RecordPipeline implements TransactionParticipant {
 
     /** Returns how many input records and results of calls were processed, aborted ones included. */
     long recordsAndResults() {
-        return steps == null ? records : records + steps.work.results();
+        return accounts.records() + context.work().results();
     }
 
     /** Returns the work that the task has done since it was created. */
@@ -576,7 +495,11 @@ final class RecordPipeline implements TransactionParticipant {
         TaskStores stores = context.stores();
         SampledTimer timer = punctuations.timer;
         return new TaskWork(
-                records, timer.count(), timer.estimatedNanos(), stores.restoredRecords(), stores.restoredBatches());
+                accounts.records(),
+                timer.count(),
+                timer.estimatedNanos(),
+                stores.restoredRecords(),
+                stores.restoredBatches());
     }
 
     /** Adds the metrics of punctuations, records and nodes. */
@@ -590,10 +513,5 @@ final class RecordPipeline implements TransactionParticipant {
         group.totalAndRate(
                 "enforced-processing", "records processed while another input had none", () -> enforcedRecords);
         graph.publishMetrics(group, queues.all());
-    }
-
-    /** Passes an input record through the processors. */
-    interface Delivery {
-        void deliver(InputQueue queue, LogRecord raw, Record<@Nullable Object, @Nullable Object> record);
     }
 }

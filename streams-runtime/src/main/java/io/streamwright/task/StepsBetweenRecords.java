@@ -3,13 +3,17 @@ package io.streamwright.task;
 import io.streamwright.task.fault.RecordFaults;
 import io.streamwright.task.graph.BackgroundWork;
 import io.streamwright.task.graph.OperatorSteps;
+import io.streamwright.task.graph.OperatorWait;
 import io.streamwright.task.graph.TaskContext;
+import io.streamwright.task.graph.WorkSource;
 import io.streamwright.task.graph.WorkUnits.EarlierEffects;
 import io.streamwright.task.input.InputQueue;
 import io.streamwright.task.rollback.TransactionalState;
 import io.streamwright.task.time.EventTime;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * Runs the results of calls and the timers of a task between its input records. A task has this only if a processor has such work.
@@ -18,11 +22,11 @@ import java.util.Map;
  *
  * <p>Confined to the task's thread.
  */
-final class StepsBetweenRecords implements TransactionalState {
+final class StepsBetweenRecords implements WorkSource, TransactionalState {
     final BackgroundWork work;
 
     private final TaskContext context;
-    private final RecordFaults faults;
+    private final UnitAccounts accounts;
     private final EventTime time;
     private final TransactionBudget budget;
     private final OperatorSteps steps;
@@ -31,25 +35,46 @@ final class StepsBetweenRecords implements TransactionalState {
     private final Map<InputQueue, Long> uncommitted = new HashMap<>();
     private final Map<InputQueue, Long> sealed = new HashMap<>();
 
-    StepsBetweenRecords(TaskContext context, RecordFaults faults, EventTime time, TransactionBudget budget) {
+    StepsBetweenRecords(
+            TaskContext context, RecordFaults faults, EventTime time, TransactionBudget budget, UnitAccounts accounts) {
         this.work = context.work();
         this.context = context;
-        this.faults = faults;
+        this.accounts = accounts;
         this.time = time;
         this.budget = budget;
         this.steps = new OperatorSteps(context, faults);
     }
 
-    /** Forwards the result of a call or fires a timer, and returns whether there was one. */
-    boolean runNext() {
-        budget.startEmission();
-        if (!steps.runNext()) {
-            return false;
-        }
-        budget.size.taken();
-        faults.check();
-        context.setbacks().stepFinished();
-        return true;
+    @Override
+    public Precedence precedence() {
+        return Precedence.BETWEEN_RECORDS;
+    }
+
+    @Override
+    public boolean isDue(long nowMs) {
+        return untilDueMs() == 0;
+    }
+
+    @Override
+    public long untilDueMs() {
+        return work.untilDueMs();
+    }
+
+    /** Returns whether an operator has reached its limit of calls. */
+    @Override
+    public boolean holdsInput() {
+        return !work.takesInput();
+    }
+
+    /** Forwards the result of a call, or fires a timer. */
+    @Override
+    public Unit runNext() {
+        return steps.runNext() ? Unit.STEP : Unit.NONE;
+    }
+
+    @Override
+    public Optional<OperatorWait> describeWait(UnaryOperator<String> labels) {
+        return work.waiting(labels);
     }
 
     /** Returns whether a timer must fire before the queue's next record. */
@@ -73,7 +98,7 @@ final class StepsBetweenRecords implements TransactionalState {
     boolean fireTimers() {
         context.setbacks().approachingRecord();
         long deadlineMs = context.clock().monotonicMs() + TransactionBudget.MAX_EMISSION_MS;
-        while (runNext()) {
+        while (accounts.runNextOf(this)) {
             if (budget.isFull()
                     || context.clocks().isPaused()
                     || context.clock().monotonicMs() >= deadlineMs) {

@@ -74,7 +74,7 @@ public final class Task {
     private final TaskContext context;
     private final RecordPipeline pipeline;
     private final TaskIntake intake;
-private final TaskOrders orders;
+    private final TaskOrders orders;
     private final RecordFaults faults;
     private final TransactionBudget budget;
     private final TaskWriter writer;
@@ -87,7 +87,7 @@ private final TaskOrders orders;
     private long lastStepMs;
     private boolean started;
     private boolean closeRequested;
-    
+
     private long closingSinceMs = NEVER;
     private long resumeAtMs = Long.MIN_VALUE;
     private long commitIntervalMs;
@@ -123,7 +123,7 @@ private final TaskOrders orders;
             UnaryOperator<String> labels) {
         this.pipeline = pipeline;
         this.intake = intake;
-this.orders = intake.orders();
+        this.orders = intake.orders();
         this.faults = faults;
         this.budget = budget;
         this.writer = resources.writer();
@@ -141,7 +141,7 @@ this.orders = intake.orders();
     public boolean step(long nowMs) {
         owner.check();
         lastStepMs = nowMs;
-orders.turnStarted(nowMs);
+        orders.turnStarted(nowMs);
         watch.turnStarted(nowMs);
         try {
             return switch (phase) {
@@ -536,9 +536,9 @@ orders.turnStarted(nowMs);
         return isRunning() && context.work().untilDueMs() == 0;
     }
 
-    /** Returns whether the task is filling a store or applying edits. */
+    /** Returns whether a source of work must finish before the task takes input. */
     public boolean hasWorkBeforeInput() {
-        return context.clocks().isHeld();
+        return pipeline.sources().hasExclusive();
     }
 
     /** Returns whether a commit is in flight. */

@@ -16,12 +16,12 @@ import io.streamwright.task.input.TaskInputs;
 import io.streamwright.task.output.Output;
 import io.streamwright.task.output.TransactionOutput;
 import io.streamwright.task.output.TransactionOutput.Appending;
-import io.streamwright.topology.SinkTopic;
 import io.streamwright.transaction.TransactionEvent;
 import io.streamwright.transaction.TransactionResources;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
@@ -71,18 +71,16 @@ public record TaskAssembly(
             var feeds = new StoreFeeds(definition, settings, context);
             TaskIntake intake = TaskIntake.of(inputs, definition, context, instance);
             var pipeline = new RecordPipeline(context, graph, faults, intake, budget, feeds);
-            var features = new TaskFeatures(definition, instance, context, graph, intake, pipeline);
+            Executor worker = action -> events.accept(nowMs -> action.run());
+            var features = new TaskFeatures(definition, instance, context, graph, intake, pipeline, output, worker);
             trace.ifPresent(features::traceRecords);
             if (!instance.orders().latest().writesCopies()) {
                 features.connectSink();
             }
-            if (instance.fills().concern(definition.subTopology())) {
-                features.connectFill(instance.fills().plan());
-            }
+            instance.connectSources().accept(features);
             features.connectEdits();
             definition.restoredThrough().forEach((store, keeper) -> features.recordSkips(store, keeper, faults));
-            context.work()
-                    .connect(instance.work(), action -> events.accept(nowMs -> action.run()), features::catchUpOf);
+            context.work().connect(instance.work(), features::post, features::catchUpOf);
             var task = new Task(
                     settings,
                     context,
@@ -95,9 +93,6 @@ public record TaskAssembly(
                     definition.subTopology()::label);
             // The dead letters of a failed task commit apart from its work, so no span could learn their outcome.
             trace.ifPresent(spans -> spans.omitSendsWhile(task::isWritingDeadLetters));
-            Runnable connect = () -> events.accept(nowMs -> features.connectReplays(output));
-            context.rollback()
-                    .register(instance.replays().subscribe(definition.inputs().keySet(), connect));
             return task;
         } catch (Throwable e) {
             context.stores().close();
@@ -120,10 +115,10 @@ public record TaskAssembly(
                 environment.applicationId(),
                 instance.history(),
                 Maps.toMap(definition.inputs().keySet(), input.lookups()::topicId));
-        deadLetters.describeRows((partition, headers) -> Optional.ofNullable(
-                        definition.inputs().get(partition))
-                .map(source -> instance.replays().paths().describe(source, SinkTopic.sinkIn(headers)))
-                .orElse(Map.of()));
+        deadLetters.describeRows(
+                (partition, headers) -> Optional.ofNullable(definition.inputs().get(partition))
+                        .map(source -> instance.describeRows().apply(source, headers))
+                        .orElse(Map.of()));
         var faults = new RecordFaults(handlers, output, deadLetters);
         var scope = new SkipScope(definition, settings);
         scope.warnIfNarrowed();

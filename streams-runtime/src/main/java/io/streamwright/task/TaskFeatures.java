@@ -1,41 +1,47 @@
 package io.streamwright.task;
 
-import io.streamwright.task.input.Orders.Hold;
 import com.google.common.base.Suppliers;
 import io.streamwright.log.LogRecord;
 import io.streamwright.processor.api.Record;
 import io.streamwright.store.RowEdits;
 import io.streamwright.store.TaskStore;
 import io.streamwright.task.fault.RecordFaults;
-import io.streamwright.task.fill.FillPlan;
-import io.streamwright.task.fill.FillRouter;
-import io.streamwright.task.fill.TaskFill;
 import io.streamwright.task.graph.ForwardedEdits;
+import io.streamwright.task.graph.NodeCalls;
 import io.streamwright.task.graph.ProcessorGraph;
 import io.streamwright.task.graph.SkipRecorder;
 import io.streamwright.task.graph.TaskContext;
 import io.streamwright.task.graph.TaskEnvironment;
 import io.streamwright.task.graph.TaskTrace;
+import io.streamwright.task.graph.WorkSource;
 import io.streamwright.task.input.CatchUp;
 import io.streamwright.task.input.InputQueue;
+import io.streamwright.task.input.OffsetKeeper;
+import io.streamwright.task.input.Orders.Hold;
 import io.streamwright.task.output.Output;
-import io.streamwright.task.replay.TaskReplays;
 import io.streamwright.task.sink.TaskSink;
 import io.streamwright.task.time.NodeTime;
+import java.util.Collection;
 import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.function.BiPredicate;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /** Connects optional features to the parts of one task. Confined to the task's thread. */
-final class TaskFeatures {
+final class TaskFeatures implements TaskAccess {
     private final TaskDefinition definition;
     private final InstanceServices instance;
     private final TaskContext context;
     private final ProcessorGraph graph;
     private final TaskIntake intake;
     private final RecordPipeline pipeline;
+    private final Output output;
+    private final Executor worker;
 
     TaskFeatures(
             TaskDefinition definition,
@@ -43,13 +49,17 @@ final class TaskFeatures {
             TaskContext context,
             ProcessorGraph graph,
             TaskIntake intake,
-            RecordPipeline pipeline) {
+            RecordPipeline pipeline,
+            Output output,
+            Executor worker) {
         this.definition = definition;
         this.instance = instance;
         this.context = context;
         this.graph = graph;
         this.intake = intake;
         this.pipeline = pipeline;
+        this.output = output;
+        this.worker = worker;
     }
 
     void traceRecords(TaskTrace trace) {
@@ -71,23 +81,10 @@ final class TaskFeatures {
                                 context::requestCommit,
                                 environment.configs(),
                                 environment.clock()::nowMs,
-                                instance.replays()::lookUp))));
+                                instance.searches()))));
         context.connectSink(sink);
         if (pipeline.inputs().stream().anyMatch(TaskSink::isSinkTopic)) {
             var unused = sink.get();
-        }
-    }
-
-    void connectFill(FillPlan plan) {
-        var router = new FillRouter(plan, definition.subTopology(), context, graph.calls());
-        pipeline.runBeforeInput(intake.offsets()
-                .add(new TaskFill(
-                        plan, context, intake.inputs().queues().all(), router, graph.calls(), pipeline::flushCaches)));
-        if (router.hasInputs()) {
-            pipeline.routeInput(router);
-            pipeline.wrapDelivery(
-                    plain -> (InputQueue queue, LogRecord raw, Record<@Nullable Object, @Nullable Object> record) ->
-                            router.takeInput(queue.partition(), raw, record, () -> plain.deliver(queue, raw, record)));
         }
     }
 
@@ -98,25 +95,9 @@ final class TaskFeatures {
                 .flatMap(name -> RowEdits.editedBy(name).stream())
                 .collect(Collectors.toSet());
         if (!edited.isEmpty()) {
-            pipeline.runBeforeInput(
+            addSource(
                     context.rollback().register(new ForwardedEdits(edited, definition.subTopology(), context, graph)));
         }
-    }
-
-    void connectReplays(Output output) {
-        var replays = new TaskReplays(
-                instance.replays(),
-                definition.inputs(),
-                intake.inputs().queues().all(),
-                context,
-                graph.calls(),
-                output);
-        pipeline.takeReplays(context.rollback().register(replays));
-        pipeline.wrapDelivery(
-                plain -> (InputQueue queue, LogRecord raw, Record<@Nullable Object, @Nullable Object> record) -> {
-                    replays.noteInput(queue.partition(), raw);
-                    plain.deliver(queue, raw, record);
-                });
     }
 
     void recordSkips(String store, String keeper, RecordFaults faults) {
@@ -132,7 +113,7 @@ final class TaskFeatures {
         TaskEnvironment environment = context.environment();
         var catchUp = new CatchUp<>(Long.MIN_VALUE);
         return wallClockMs -> {
-            if (intake.orders().holds(Hold.WALL_CLOCK)) {
+            if (holds(Hold.WALL_CLOCK)) {
                 return false;
             }
             if (catchUp.reached() < wallClockMs) {
@@ -142,5 +123,72 @@ final class TaskFeatures {
             }
             return catchUp.reached() >= wallClockMs;
         };
+    }
+
+    // ---- for features outside the core
+
+    @Override
+    public TaskDefinition definition() {
+        return definition;
+    }
+
+    @Override
+    public TaskContext context() {
+        return context;
+    }
+
+    @Override
+    public Collection<InputQueue> queues() {
+        return intake.inputs().queues().all();
+    }
+
+    @Override
+    public NodeCalls nodes() {
+        return graph.calls();
+    }
+
+    @Override
+    public Output output() {
+        return output;
+    }
+
+    @Override
+    public boolean holds(Hold hold) {
+        return intake.orders().holds(hold);
+    }
+
+    @Override
+    public void post(Runnable action) {
+        worker.execute(action);
+    }
+
+    @Override
+    public void addSource(WorkSource source) {
+        pipeline.sources().add(source);
+    }
+
+    @Override
+    public void addKeeper(OffsetKeeper keeper) {
+        intake.offsets().add(keeper);
+    }
+
+    @Override
+    public void wrapDelivery(UnaryOperator<Delivery> wrapper) {
+        pipeline.wrapDelivery(wrapper);
+    }
+
+    @Override
+    public void exemptFromTime(BiPredicate<TopicPartition, LogRecord> records) {
+        pipeline.exemptFromTime(records);
+    }
+
+    @Override
+    public void processExtra(InputQueue queue) {
+        pipeline.processExtra(queue);
+    }
+
+    @Override
+    public void flushCaches() {
+        pipeline.flushCaches();
     }
 }

@@ -1,12 +1,10 @@
 package io.streamwright.task;
 
-import io.streamwright.task.input.Orders.Hold;
-import io.streamwright.task.input.Orders;
 import io.streamwright.task.input.DrainMark;
-
-import io.streamwright.task.input.InputLimits;
 import io.streamwright.task.input.InputQueues;
 import io.streamwright.task.input.OffsetKeeper;
+import io.streamwright.task.input.Orders;
+import io.streamwright.task.input.Orders.Hold;
 import io.streamwright.task.input.SavedTimes;
 import io.streamwright.task.input.TableGate;
 import io.streamwright.task.time.EventTime;
@@ -30,7 +28,7 @@ final class TaskOrders implements OffsetKeeper {
     private final @Nullable TableGate tables;
 
     private Orders applied = Orders.NONE;
-private boolean holdsRecords;
+    private boolean holdsRecords;
 
     private Optional<DrainMark> saved = Optional.empty();
     private boolean hasOpened;
@@ -52,14 +50,16 @@ private boolean holdsRecords;
     }
 
     /** Decides whether the task {@link #holdsRecords} until its next turn. Unlike the other orders, that needs no open task. */
-void turnStarted(long nowMs) {
-Orders latest = source.latest();
-holdsRecords = latest.holds(Hold.RECORDS) || latest.isQuiet(nowMs);
-}
+    void turnStarted(long nowMs) {
+        Orders latest = source.latest();
+        holdsRecords = latest.holds(Hold.RECORDS) || latest.isQuiet(nowMs);
+    }
 
-boolean holdsRecords() { return holdsRecords; }
+    boolean holdsRecords() {
+        return holdsRecords;
+    }
 
-/** Applies the latest orders. Returns false if they are not known yet, so that the task must do nothing. */
+    /** Applies the latest orders. Returns false if they are not known yet, so that the task must do nothing. */
     @SuppressWarnings("ReferenceEquality") // the orders are replaced whenever they change
     boolean apply() {
         if (refresh != null && !refresh.isDone()) {
@@ -72,7 +72,7 @@ boolean holdsRecords() { return holdsRecords; }
 
             queues.all().forEach(queue -> queue.limitBy(latest.limits()));
             time.obey(latest);
-}
+        }
         return true;
     }
 
@@ -80,7 +80,9 @@ boolean holdsRecords() { return holdsRecords; }
         return refresh == null;
     }
 
-    boolean holds(Hold hold) { return applied.holds(hold); }
+    boolean holds(Hold hold) {
+        return applied.holds(hold);
+    }
 
     /** Returns whether a command waits for the task's work, which must then not wait for the commit interval. */
     boolean isAwaited(long nowMs) {

@@ -130,9 +130,7 @@ public final class TaskReporter {
         TransactionCounters counters = transaction.counters();
         if (nowMs >= timeDueMs || counters != countersAtTime) {
             time = intake.time().status(labels);
-            operatorWait = context.clocks().isHeld()
-                    ? pipeline.pendingBeforeInput().map(work -> work.describe(labels))
-                    : context.work().waiting(labels);
+            operatorWait = pipeline.sources().describeWait(labels);
             countersAtTime = counters;
             timeDueMs = nowMs + TIME_STATUS_INTERVAL_MS;
         }

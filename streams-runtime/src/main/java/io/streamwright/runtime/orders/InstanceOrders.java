@@ -23,7 +23,7 @@ import org.apache.kafka.common.TopicPartition;
 public final class InstanceOrders implements Orders.Source {
     private Optional<Drain> drain = Optional.empty();
     private long savepointUntilMs = Long.MIN_VALUE;
-    
+
     private boolean awaitsGlobalStores;
     private boolean beganAsShadow;
     private boolean isLive;
@@ -31,7 +31,7 @@ public final class InstanceOrders implements Orders.Source {
 
     // Volatile: read by the workers.
     private volatile boolean isPausedByUser;
-private volatile Orders latest = Orders.NONE;
+    private volatile Orders latest = Orders.NONE;
     private volatile Supplier<Future<?>> refresher = Futures::immediateVoidFuture;
 
     private void publish() {
@@ -44,7 +44,9 @@ private volatile Orders latest = Orders.NONE;
             held.add(Hold.WALL_CLOCK);
             held.add(Hold.REPLAYS);
             // A cut has the original's last offsets, which a shadow's limits may still lack.
-            limits = cut().isPresent() ? drain.get().limits() : drain.get().limits().within(limits);
+            limits = cut().isPresent()
+                    ? drain.get().limits()
+                    : drain.get().limits().within(limits);
         }
         if (cut().isPresent()) {
             held.add(Hold.EVENT_TIME);

@@ -1,6 +1,5 @@
 package io.streamwright.runtime.reading;
 
-import java.util.function.Consumer;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.streamwright.errors.ErrorCategory;
 import io.streamwright.errors.StreamsException;
@@ -14,6 +13,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.InterruptException;
@@ -43,8 +43,8 @@ public final class FollowerRetries {
     private final Semaphore wakeups = new Semaphore(0);
     private long notBeforeMs = Long.MIN_VALUE;
     private boolean justFailed;
-private boolean stuck;
-private Consumer<Boolean> onStuck = any -> {};
+    private boolean stuck;
+    private Consumer<Boolean> onStuck = any -> {};
 
     /**
      * Creates the retry state for a thread that updates standby or global stores. The first attempt is not delayed.
@@ -156,13 +156,18 @@ private Consumer<Boolean> onStuck = any -> {};
     }
 
     private void setStuck(boolean isStuck) {
-if (stuck != isStuck) { stuck = isStuck; onStuck.accept(isStuck); }
-}
+        if (stuck != isStuck) {
+            stuck = isStuck;
+            onStuck.accept(isStuck);
+        }
+    }
 
-/** Reports each change of {@link #isStuck}, before a handler can delay that. */
-public void reportStuckTo(Consumer<Boolean> listener) { onStuck = listener; }
+    /** Reports each change of {@link #isStuck}, before a handler can delay that. */
+    public void reportStuckTo(Consumer<Boolean> listener) {
+        onStuck = listener;
+    }
 
-/**
+    /**
      * Returns whether the stores have failed, and have not caught up since. A read that is being retried does not count,
      * because it only adds to their usual lag.
      */

@@ -360,8 +360,7 @@ final class Diagnosis {
     }
 
     private Optional<Wait> drained(TaskStatus status) {
-        return sources.board().control().isDrained()
-                        && !status.workload().hasDueRecords()
+        return sources.board().control().isDrained() && !status.workload().hasDueRecords()
                 ? found(
                         Kind.DRAINED,
                         sources.board()

@@ -1,12 +1,11 @@
 package io.streamwright.runtime.status;
 
-import io.streamwright.runtime.orders.InstanceOrders;
 import io.streamwright.assign.TaskSpec;
 import io.streamwright.loop.Clock;
 import io.streamwright.processor.TaskId;
+import io.streamwright.runtime.orders.InstanceOrders;
 import io.streamwright.task.TaskStatus;
 import io.streamwright.task.graph.TaskWatch;
-
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

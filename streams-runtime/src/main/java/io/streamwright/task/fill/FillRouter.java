@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It stands between a task's nodes only once it has something to decide. Confined to the task's thread.
  */
-public final class FillRouter implements Router {
+final class FillRouter implements Router {
     private final FillPlan plan;
     private final NodeCalls nodes;
     private final StoreAccess stores;
@@ -63,7 +63,7 @@ public final class FillRouter implements Router {
     private Set<String> skipped = Set.of();
     private boolean passesGate;
 
-    public FillRouter(FillPlan plan, SubTopology part, TaskContext task, NodeCalls nodes) {
+    FillRouter(FillPlan plan, SubTopology part, TaskContext task, NodeCalls nodes) {
         this.plan = plan;
         this.nodes = nodes;
         this.stores = new StoreAccess(task);
@@ -87,12 +87,12 @@ public final class FillRouter implements Router {
     }
 
     /** Returns whether the task reads a topic that can have the rows of a fill. */
-    public boolean hasInputs() {
+    boolean hasInputs() {
         return !filledThrough.isEmpty();
     }
 
     /** Returns whether an input record is the row of a fill. */
-    public boolean isRow(TopicPartition input, LogRecord record) {
+    boolean isRow(TopicPartition input, LogRecord record) {
         return routeIn(input, record) != null;
     }
 
@@ -106,7 +106,7 @@ public final class FillRouter implements Router {
     }
 
     /** Runs the processing of an input record. */
-    public void takeInput(TopicPartition input, LogRecord raw, Record<?, ?> record, Runnable process) {
+    void takeInput(TopicPartition input, LogRecord raw, Record<?, ?> record, Runnable process) {
         byte[] header = routeIn(input, raw);
         Long outdatedBelow = plan.fill().outdatedBelow().get(input);
         boolean isOutdated = outdatedBelow != null && raw.offset() != Offer.NO_OFFSET && raw.offset() < outdatedBelow;

@@ -4,16 +4,14 @@ import static java.util.Objects.requireNonNull;
 
 import io.streamwright.processor.TaskId;
 import io.streamwright.store.ListedKeys.Listed;
-import io.streamwright.task.graph.BeforeInput;
-import io.streamwright.task.graph.NodeCalls;
+import io.streamwright.task.TaskAccess;
 import io.streamwright.task.graph.OperatorWait;
-import io.streamwright.task.graph.TaskContext;
-import io.streamwright.task.input.InputQueue;
+import io.streamwright.task.graph.WorkSource;
 import io.streamwright.task.input.OffsetKeeper;
 import io.streamwright.task.input.SavedTimes;
 import io.streamwright.topology.OperatorWork;
-import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -29,20 +27,17 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Confined to the task's thread.
  */
-public final class TaskFill implements BeforeInput, OffsetKeeper {
+final class TaskFill implements WorkSource, OffsetKeeper {
     private static final Logger LOG = LoggerFactory.getLogger(TaskFill.class);
     private static final long LOG_INTERVAL_MS = 10_000;
     private static final String STAGE = "fill/stage";
 
     private final FillPlan plan;
-    private final TaskContext task;
+    private final TaskAccess task;
     private final TaskId id;
     private final List<Stage> stages;
-    private final Collection<InputQueue> inputs;
     private final StoreAccess stores;
     private final FillRouter router;
-    private final NodeCalls nodes;
-    private final Runnable flushCaches;
 
     private long sentId = SavedTimes.NONE;
     private long outputsHash;
@@ -56,22 +51,13 @@ public final class TaskFill implements BeforeInput, OffsetKeeper {
     /** Null until the current stage runs. */
     private @Nullable StageRun run;
 
-    public TaskFill(
-            FillPlan plan,
-            TaskContext task,
-            Collection<InputQueue> inputs,
-            FillRouter router,
-            NodeCalls nodes,
-            Runnable flushCaches) {
+    TaskFill(FillPlan plan, TaskAccess task, FillRouter router) {
         this.plan = plan;
         this.task = task;
-        this.id = task.environment().taskId();
+        this.id = task.context().environment().taskId();
         this.stages = plan.stagesOf(id);
-        this.inputs = inputs;
-        this.stores = new StoreAccess(task);
+        this.stores = new StoreAccess(task.context());
         this.router = router;
-        this.nodes = nodes;
-        this.flushCaches = flushCaches;
     }
 
     @Override
@@ -120,24 +106,34 @@ public final class TaskFill implements BeforeInput, OffsetKeeper {
     }
 
     @Override
-    public boolean isPending() {
+    public Precedence precedence() {
+        return Precedence.EXCLUSIVE;
+    }
+
+    @Override
+    public boolean isDue(long nowMs) {
+        return holdsInput();
+    }
+
+    @Override
+    public boolean holdsInput() {
         return scan != null;
     }
 
     @Override
-    public void runNext() {
+    public Unit runNext() {
         Stage stage = stages.get(index);
         KeyScan keys = requireNonNull(scan);
         if (run == null) {
-            flushCaches.run();
-            run = new StageRun(stage, plan, stores, nodes, router);
+            task.flushCaches();
+            run = new StageRun(stage, plan, stores, task.nodes(), router);
         }
         Listed<Object> key = keys.next();
         if (key != null) {
             run.run(key);
-            return;
+            return Unit.STEP;
         }
-        flushCaches.run();
+        task.flushCaches();
         LOG.info(
                 "task {} has {} {}: {} rows of store {} were read",
                 id,
@@ -146,12 +142,16 @@ public final class TaskFill implements BeforeInput, OffsetKeeper {
                 keys.taken(),
                 stage.keyStore());
         enter(index + 1);
+        return Unit.STEP;
     }
 
     @Override
-    public OperatorWait describe(UnaryOperator<String> labels) {
-        return new OperatorWait(
-                OperatorWork.Kind.FILL, labels.apply(stages.get(index).node()), progress());
+    public Optional<OperatorWait> describeWait(UnaryOperator<String> labels) {
+        if (!holdsInput()) {
+            return Optional.empty();
+        }
+        return Optional.of(new OperatorWait(
+                OperatorWork.Kind.FILL, labels.apply(stages.get(index).node()), progress()));
     }
 
     private String progress() {
@@ -176,7 +176,7 @@ public final class TaskFill implements BeforeInput, OffsetKeeper {
             logProgress();
         } else if (sentId != SavedTimes.NONE) {
             saved.put(FillPlan.SENT, sentId);
-            if (inputs.stream()
+            if (task.queues().stream()
                     .anyMatch(queue ->
                             queue.consumedOffset() < plan.fill().outdatedBelow().getOrDefault(queue.partition(), 0L))) {
                 saved.put(FillPlan.SKIPS, 1);
@@ -185,7 +185,7 @@ public final class TaskFill implements BeforeInput, OffsetKeeper {
     }
 
     private void logProgress() {
-        long nowMs = task.clock().monotonicMs();
+        long nowMs = task.context().clock().monotonicMs();
         if (nowMs >= logAtMs) {
             logAtMs = nowMs + LOG_INTERVAL_MS;
             LOG.info("task {} {}", id, progress());

@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Confined to the task's thread.
  */
-public final class ForwardedEdits implements BeforeInput, TransactionalState {
+public final class ForwardedEdits implements WorkSource, TransactionalState {
     private static final Logger LOG = LoggerFactory.getLogger(ForwardedEdits.class);
     private static final int BATCH_EDITS = 64;
 
@@ -70,7 +70,17 @@ public final class ForwardedEdits implements BeforeInput, TransactionalState {
     }
 
     @Override
-    public boolean isPending() {
+    public Precedence precedence() {
+        return Precedence.EXCLUSIVE;
+    }
+
+    @Override
+    public boolean isDue(long nowMs) {
+        return holdsInput();
+    }
+
+    @Override
+    public boolean holdsInput() {
         while (!unfinished.isEmpty() && !hasNextIn(unfinished.element())) {
             unfinished.remove();
             lastKey = null;
@@ -93,7 +103,7 @@ public final class ForwardedEdits implements BeforeInput, TransactionalState {
     }
 
     @Override
-    public void runNext() {
+    public Unit runNext() {
         String store = unfinished.element();
 
         KeyValue<Bytes, byte[]> next = batch.remove();
@@ -115,6 +125,7 @@ public final class ForwardedEdits implements BeforeInput, TransactionalState {
                     store);
             task.requestCommit();
         }
+        return Unit.STEP;
     }
 
     private void apply(String store, LogRecord edit) {
@@ -129,12 +140,15 @@ public final class ForwardedEdits implements BeforeInput, TransactionalState {
     }
 
     @Override
-    public OperatorWait describe(UnaryOperator<String> labels) {
+    public Optional<OperatorWait> describeWait(UnaryOperator<String> labels) {
+        if (!holdsInput()) {
+            return Optional.empty();
+        }
         String store = unfinished.element();
-        return new OperatorWait(
+        return Optional.of(new OperatorWait(
                 OperatorWork.Kind.FILL,
                 labels.apply(requireNonNull(nodes.get(store))),
-                "forwards the edits of store " + store + " from a savepoint");
+                "forwards the edits of store " + store + " from a savepoint"));
     }
 
     @Override

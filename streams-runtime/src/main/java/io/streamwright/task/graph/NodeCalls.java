@@ -70,7 +70,6 @@ public final class NodeCalls {
                         .accept(withHeaders.apply(new RecordHeaders(raw.headers())
                                 .remove(DeadLetterHeaders.REPLAY_MARK)
                                 .toArray())));
-        task.setbacks().stepFinished();
     }
 
     /** Runs {@code work}, during which no record reaches the named nodes. */

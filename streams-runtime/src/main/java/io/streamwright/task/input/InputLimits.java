@@ -2,8 +2,6 @@ package io.streamwright.task.input;
 
 import com.google.common.collect.Maps;
 import java.util.Map;
-import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
@@ -20,13 +18,9 @@ import org.apache.kafka.common.TopicPartition;
  * @param areFinal whether the other ends will not rise, so that no record need wait for those beyond them
  */
 public record InputLimits(
-        Predicate<String> isLimited,
-        Map<TopicPartition, Long> endOffsets,
-        Set<String> intermediate,
-        boolean areFinal) {
+        Predicate<String> isLimited, Map<TopicPartition, Long> endOffsets, Set<String> intermediate, boolean areFinal) {
     public static final long NO_END = Long.MAX_VALUE;
-    public static final InputLimits NONE =
-            new InputLimits(topic -> false, Map.of(), Set.of(), false);
+    public static final InputLimits NONE = new InputLimits(topic -> false, Map.of(), Set.of(), false);
 
     public InputLimits {
         endOffsets = Map.copyOf(endOffsets);
@@ -53,13 +47,11 @@ public record InputLimits(
     }
 
     /** Returns these limits, lowered to those of {@code outer}. */
-public InputLimits within(InputLimits outer) {
-return new InputLimits(
+    public InputLimits within(InputLimits outer) {
+        return new InputLimits(
                 isLimited.or(outer.isLimited),
                 Maps.transformEntries(endOffsets, (partition, end) -> Math.min(end, outer.limitOf(partition))),
                 intermediate,
                 areFinal);
     }
-
-    
 }

@@ -82,7 +82,7 @@ public final class ReplayFeed {
     }
 
     /** Runs an action once, on any thread, when one of a task's inputs has a queued record. The task must register the result. */
-    public TransactionalState subscribe(Set<TopicPartition> inputs, Runnable action) {
+    TransactionalState subscribe(Set<TopicPartition> inputs, Runnable action) {
         subscribers.put(action, inputs);
         notifyIfQueued(action, inputs);
         return new TransactionalState() {

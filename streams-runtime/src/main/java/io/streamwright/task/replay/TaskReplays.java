@@ -14,14 +14,16 @@ import io.streamwright.log.LogRecord;
 import io.streamwright.log.client.DeadLetterHeaders;
 import io.streamwright.log.client.HeldRecord;
 import io.streamwright.processor.api.Record;
+import io.streamwright.task.TaskAccess;
 import io.streamwright.task.graph.NodeCalls;
 import io.streamwright.task.graph.TaskContext;
+import io.streamwright.task.graph.WorkSource;
 import io.streamwright.task.input.InputQueue;
 import io.streamwright.task.input.InputSource;
+import io.streamwright.task.input.Orders.Hold;
 import io.streamwright.task.output.Output;
 import io.streamwright.task.rollback.TransactionalState;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +31,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.function.Consumer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
@@ -49,12 +50,13 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Confined to the task's thread.
  */
-public final class TaskReplays implements TransactionalState {
+public final class TaskReplays implements WorkSource, TransactionalState {
     private static final Logger LOG = LoggerFactory.getLogger(TaskReplays.class);
     private static final long LOAD_INTERVAL_MS = 100;
     private static final long BACKOFF_MS = 2_000;
 
     private final ReplayFeed feed;
+    private final TaskAccess task;
     private final Map<TopicPartition, String> sources;
     private final Map<TopicPartition, InputQueue> queues;
     private final TaskContext context;
@@ -80,24 +82,35 @@ public final class TaskReplays implements TransactionalState {
 
     private record RowKey(TopicPartition input, @Nullable Bytes key) {}
 
-    /** Takes the name of the source node of each input. */
-    public TaskReplays(
-            ReplayFeed feed,
-            Map<TopicPartition, String> sources,
-            Collection<InputQueue> queues,
-            TaskContext context,
-            NodeCalls nodes,
-            Output output) {
+    private TaskReplays(ReplayFeed feed, TaskAccess task) {
         this.feed = feed;
-        this.sources = sources;
-        this.queues = Maps.uniqueIndex(queues, InputQueue::partition);
-        this.context = context;
-        this.nodes = nodes;
-        this.entries = output.topic(feed.topic.name());
+        this.task = task;
+        this.sources = task.definition().inputs();
+        this.queues = Maps.uniqueIndex(task.queues(), InputQueue::partition);
+        this.context = task.context();
+        this.nodes = task.nodes();
+        this.entries = task.output().topic(feed.topic.name());
+    }
+
+    /** Makes a new task take its replays, as soon as the feed has one for it. */
+    public static void connect(ReplayFeed feed, TaskAccess task) {
+        Runnable start = () -> new TaskReplays(feed, task).start();
+        task.context()
+                .rollback()
+                .register(feed.subscribe(task.definition().inputs().keySet(), () -> task.post(start)));
+    }
+
+    private void start() {
+        task.addSource(context.rollback().register(this));
+        task.wrapDelivery(
+                plain -> (InputQueue queue, LogRecord raw, Record<@Nullable Object, @Nullable Object> record) -> {
+                    noteInput(queue.partition(), raw);
+                    plain.deliver(queue, raw, record);
+                });
     }
 
     /** Notes an input record that is about to be processed. */
-    public void noteInput(TopicPartition input, LogRecord record) {
+    private void noteInput(TopicPartition input, LogRecord record) {
         if (!isOvertaken.isEmpty() && !context.isReplaying()) {
             isOvertaken.replace(keyOf(input, record), true);
         }
@@ -108,8 +121,23 @@ public final class TaskReplays implements TransactionalState {
         return new RowKey(input, key == null ? null : Bytes.wrap(key));
     }
 
+    @Override
+    public Precedence precedence() {
+        return Precedence.BEFORE_RECORDS;
+    }
+
+    @Override
+    public boolean holdsInput() {
+        return false;
+    }
+
+    @Override
+    public boolean isDue(long nowMs) {
+        return !task.holds(Hold.REPLAYS) && poll(nowMs);
+    }
+
     /** Continues to load records without blocking, and returns whether one is ready. */
-    public boolean poll(long nowMs) {
+    private boolean poll(long nowMs) {
         try {
             if (batch.isEmpty() && loading == null && nowMs >= notBeforeMs && feed.hasQueued(sources.keySet())) {
                 loading = feed.load(sources.keySet(), awaitedOffset);
@@ -153,30 +181,25 @@ public final class TaskReplays implements TransactionalState {
         return paths.computeIfAbsent(start, feed.paths()::from);
     }
 
-    /**
-     * Takes the record that is ready, in the open transaction.
-     *
-     * @param processor processes the only record of a queue
-     */
-    public void runNext(Consumer<InputQueue> processor) {
+    @Override
+    public Unit runNext() {
         Replay replay = batch.get(outcomes.size());
         RowPaths.Path path = pathOf(replay);
         ReplayState outcome = path.gates().isEmpty() ? ReplayState.APPLIED : outcomeOfRow(replay, path);
         InputQueue input = requireNonNull(queues.get(replay.input()));
+        Unit unit = Unit.LEFT_OUT;
         if (outcome == ReplayState.APPLIED) {
-            nodes.without(
-                    filledSince(replay),
-                    () -> apply(replay, input.source().forReplay(replay.record().offset()), processor));
+            unit = apply(replay, input.source().forReplay(replay.record().offset()), filledSince(replay));
         } else if (outcome == ReplayState.SUPERSEDED && path.hasOtherUses()) {
-            nodes.without(path.gates(), () -> apply(replay, input.node(), processor));
+            unit = apply(replay, input.node(), path.gates());
         }
-
         KafkaException refusal = entries.send(
                 0, context.clock().nowMs(), replay.id().asBytes(), ReplayTopic.encode(outcome), LogRecord.NO_HEADERS);
         if (refusal != null) {
             throw new StreamsException("a replayed record cannot be noted in topic " + feed.topic.name(), refusal);
         }
         outcomes.add(outcome);
+        return unit;
     }
 
     /** Returns the aggregations that are newer than an update of their table. They began with rows that included it. */
@@ -203,7 +226,7 @@ public final class TaskReplays implements TransactionalState {
                 : objections.join().getOrDefault(replay.id(), ReplayState.APPLIED);
     }
 
-    private void apply(Replay replay, InputSource source, Consumer<InputQueue> processor) {
+    private Unit apply(Replay replay, InputSource source, Set<String> excluded) {
         LogRecord original = replay.record();
         // The serialized input follows a record into calls and to the handlers, so a new dead letter finds the mark
         // there.
@@ -214,17 +237,20 @@ public final class TaskReplays implements TransactionalState {
         var raw = new LogRecord(
                 original.offset(), original.timestamp(), copyOf(original.key()), copyOf(original.value()), marked);
         if (!replay.holder().isEmpty()) {
-            nodes.resume(new HeldRecord(replay.holder(), replay.id().toString(), replay.source(), raw.offset()), raw);
-            return;
+            var held = new HeldRecord(replay.holder(), replay.id().toString(), replay.source(), raw.offset());
+            nodes.without(excluded, () -> nodes.resume(held, raw));
+            return Unit.STEP;
         }
         var single = new InputQueue(replay.source(), source);
         single.reset(raw.offset(), requireNonNull(queues.get(replay.input())).partitionTime());
         single.add(new FetchedRecords(replay.source(), List.of(raw), raw.offset() + 1), Long.MAX_VALUE);
         Record<?, ?> decoded = single.peek();
-        if (decoded != null) {
-            decoded.headers().remove(DeadLetterHeaders.REPLAY_MARK);
-            context.replaying(() -> processor.accept(single));
+        if (decoded == null) {
+            return Unit.LEFT_OUT;
         }
+        decoded.headers().remove(DeadLetterHeaders.REPLAY_MARK);
+        nodes.without(excluded, () -> context.replaying(() -> task.processExtra(single)));
+        return Unit.RECORD;
     }
 
     private static byte @Nullable [] copyOf(byte @Nullable [] bytes) {

@@ -1,16 +1,15 @@
 package io.streamwright.task.time;
 
-import io.streamwright.task.input.Orders.Hold;
-import io.streamwright.task.input.Orders;
 import static io.streamwright.task.time.Watermark.UNKNOWN;
 
 import com.google.common.collect.Maps;
 import com.google.common.math.LongMath;
 import io.streamwright.processor.TaskId;
 import io.streamwright.task.input.CatchUp;
-
 import io.streamwright.task.input.InputLimits;
 import io.streamwright.task.input.InputQueue;
+import io.streamwright.task.input.Orders;
+import io.streamwright.task.input.Orders.Hold;
 import io.streamwright.task.input.SavedTimes;
 import io.streamwright.task.input.TableGate;
 import io.streamwright.task.input.TaskTime;
@@ -33,7 +32,6 @@ import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Propagates event time through one task: from its input partitions to its operators, and on to the repartition topics
@@ -89,7 +87,7 @@ public final class EventTime implements TableGate.Upstream {
     private OptionalLong passAfterMs = OptionalLong.empty();
 
     private boolean holdsWallClock;
-private boolean transactionOpen;
+    private boolean transactionOpen;
     private long markedNewestMs;
     private long markedPartitionTimeMs;
 
@@ -197,11 +195,12 @@ private boolean transactionOpen;
     }
 
     /** Stops the times that the orders hold, and lets the others go on. It takes effect in the next commit. */
-public void obey(Orders orders) {
-holdsWallClock = orders.holds(Hold.WALL_CLOCK);
-int partition = queues.iterator().next().partition().partition();
-Map<String, Long> floors = orders.holds(Hold.EVENT_TIME) ? orders.timeFloors().row(partition) : null;
-if (clocks.isCut() && floors == null) {
+    public void obey(Orders orders) {
+        holdsWallClock = orders.holds(Hold.WALL_CLOCK);
+        int partition = queues.iterator().next().partition().partition();
+        Map<String, Long> floors =
+                orders.holds(Hold.EVENT_TIME) ? orders.timeFloors().row(partition) : null;
+        if (clocks.isCut() && floors == null) {
             progress = Progress.NONE; // so that the next poll finds what has become due
         }
         clocks.cutAt(floors);

@@ -41,8 +41,7 @@ final class IdleAdvance {
         boolean hadOutage = reading.outages() != last.outages();
         long nowMs = reading.wallClockMs();
         last = reading;
-        if (queue.consumedOffset() < reading.endOffset(queue.partition())
-                || holdsWallClock) {
+        if (queue.consumedOffset() < reading.endOffset(queue.partition()) || holdsWallClock) {
             silentAtPosition = -1;
         } else if (!isSilent || hadOutage) {
             silentAtPosition = position;
