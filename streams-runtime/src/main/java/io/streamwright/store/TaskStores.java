@@ -498,6 +498,12 @@ public final class TaskStores implements AutoCloseable {
         return store == null ? 0 : store.bytes().iterators().opened();
     }
 
+    /** Like {@link #scansOf}, but counts lookups too. */
+    public long readsOf(String name) {
+        OpenStore store = stores.get(name);
+        return store == null ? 0 : store.bytes().reads();
+    }
+
     /** Returns the number of iterators that processors and queries have open. */
     public int openIterators() {
         int open = view.openIterators();

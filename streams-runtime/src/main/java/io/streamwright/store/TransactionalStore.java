@@ -60,6 +60,7 @@ public class TransactionalStore implements StoreBytes {
 
     private byte @Nullable [] oftenValue;
     private long generation;
+    private long lookups;
     private boolean closed;
 
     /** Keeps data derived from a store consistent across rollbacks and restores. Called on the store's thread. */
@@ -94,6 +95,7 @@ public class TransactionalStore implements StoreBytes {
     @Override
     public byte @Nullable [] get(Bytes key) {
         check();
+        lookups++;
         if (prefetcher != null) {
             prefetcher.read(key);
         }
@@ -314,6 +316,7 @@ public class TransactionalStore implements StoreBytes {
     @Override
     public long approximateEntries() {
         check();
+        lookups++;
         long entries = committed.approximateEntries();
         List<Change> older = committing == null ? List.of() : committing.slice(KeyRange.ALL, true);
         for (Change change : MergedIterator.merge(older, open.slice(KeyRange.ALL, true), true)) {
@@ -449,6 +452,11 @@ public class TransactionalStore implements StoreBytes {
 
     OpenIterators iterators() {
         return iterators;
+    }
+
+    /** Returns the number of lookups and scans so far. */
+    long reads() {
+        return lookups + iterators.opened();
     }
 
     /** Closes the store and any leaked iterators. */

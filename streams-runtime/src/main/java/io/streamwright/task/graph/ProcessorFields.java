@@ -7,89 +7,113 @@ import io.streamwright.store.TypedStore;
 import io.streamwright.topology.UndoLog;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.math.BigDecimal;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * The fields of a user's processor that keeps nothing of a record in them, except which store they refer to. Any other processor
- * needs a rewind after a skip: its fields may mirror the skipped record's writes, and recreating it alone would lose what the
- * earlier records have left there. Static fields count too, because {@code init} may rebuild them.
+ * The fields of a user's processor. The undo log covers them if each holds an immutable value, the context or a built-in store, since
+ * a record can then change them only by assignments. Static fields count too, because {@code init} may rebuild them.
  */
 final class ProcessorFields {
-    private static final Logger LOG = LoggerFactory.getLogger(ProcessorFields.class);
+
     private static final Set<Class<?>> BASE_CLASSES =
             Set.of(Object.class, ContextualProcessor.class, ContextualFixedKeyProcessor.class);
-    private static final Set<Class<?>> CONSTANT_TYPES = Set.of(String.class, Duration.class, Logger.class);
+    private static final Set<Class<?>> IMMUTABLE_TYPES =
+            Set.of(String.class, BigDecimal.class, Instant.class, Duration.class, Logger.class);
 
     private final Object processor;
 
-    /** The fields that are not constants. */
+    private final List<Field> values = new ArrayList<>();
+
+    /** The fields that held the context or a store after {@code init}. */
     private final List<Field> references = new ArrayList<>();
 
-    private ProcessorFields(Object processor) {
+    private final Optional<String> uncovered;
+
+    /** Inspects a processor that is initialized. */
+    ProcessorFields(Object processor) {
         this.processor = processor;
+        this.uncovered = inspect();
     }
 
-    /** Returns null unless each field of an initialized processor is surely a constant, its context or a built-in store. */
-    static @Nullable ProcessorFields ifUndoable(Object processor) {
-        var fields = new ProcessorFields(processor);
+    private Optional<String> inspect() {
         try {
             for (Class<?> type = processor.getClass(); !BASE_CLASSES.contains(type); type = type.getSuperclass()) {
-                Arrays.stream(type.getDeclaredFields())
-                        .filter(field -> !isConstant(field) && !isConstantEnum(field))
-                        .forEach(fields.references::add);
+                for (Field field : type.getDeclaredFields()) {
+                    boolean isValue = isImmutable(field.getType()) || isImmutableEnum(field.getType());
+                    if (isValue && isFinal(field)) {
+                        continue;
+                    }
+                    if (isShared(field) || !field.trySetAccessible() || !(isValue || belongsToTask(get(field)))) {
+                        return Optional.of("field " + type.getName() + "." + field.getName());
+                    }
+                    (isValue ? values : references).add(field);
+                }
             }
+            return Optional.empty();
         } catch (LinkageError unreadable) {
-            LOG.debug("the fields of {} cannot be read", processor.getClass(), unreadable);
-            return null;
+            return Optional.of("unreadable fields (" + unreadable + ")");
         }
-        for (Field field : fields.references) {
-            if (isStatic(field) || !field.trySetAccessible() || !belongsToTask(fields.get(field))) {
-                LOG.debug("a skip may need a rewind, because of the field {}", field);
-                return null;
-            }
-        }
-        return fields;
+    }
+
+    /** Names a field that the undo log does not cover, if there is one. */
+    Optional<String> uncovered() {
+        return uncovered;
+    }
+
+    /** Returns whether the fields can hold anything of a record. */
+    boolean mayChange() {
+        return uncovered.isPresent() || !values.isEmpty();
     }
 
     /** Adds the steps that undo what the next record assigns. */
     void saveTo(UndoLog undo) {
+        for (Field field : values) {
+            Object value = get(field);
+            undo.add(() -> set(field, value));
+        }
         for (Field field : references) {
             Object value = get(field);
             if (!belongsToTask(value)) {
                 undo.giveUp();
-            } else if (!Modifier.isFinal(field.getModifiers())) {
+            } else if (!isFinal(field)) {
                 undo.add(() -> set(field, value));
             }
         }
     }
 
-    private static boolean isConstant(Field field) {
-        Class<?> type = Primitives.unwrap(field.getType());
-        return Modifier.isFinal(field.getModifiers()) && (type.isPrimitive() || CONSTANT_TYPES.contains(type));
+    private static boolean isImmutable(Class<?> type) {
+        return Primitives.unwrap(type).isPrimitive() || IMMUTABLE_TYPES.contains(type);
     }
 
     /** An enum can also be a singleton with state. */
-    private static boolean isConstantEnum(Field field) {
-        Class<?> type = field.getType();
-        return Modifier.isFinal(field.getModifiers())
-                && type.isEnum()
+    private static boolean isImmutableEnum(Class<?> type) {
+        return type.isEnum()
                 && Stream.<Class<?>>concat(
                                 Stream.of(type),
                                 Arrays.stream(type.getEnumConstants()).map(Object::getClass))
                         .flatMap(body -> Arrays.stream(body.getDeclaredFields()))
-                        .allMatch(part -> part.isEnumConstant() || part.isSynthetic() || isConstant(part));
+                        .allMatch(part -> part.isEnumConstant()
+                                || part.isSynthetic()
+                                || (isFinal(part) && isImmutable(part.getType())));
     }
 
-    private static boolean isStatic(Field field) {
-        return Modifier.isStatic(field.getModifiers());
+    private static boolean isFinal(Field field) {
+        return Modifier.isFinal(field.getModifiers());
+    }
+
+    /** Undoing an assignment could lose that of another thread. */
+    private static boolean isShared(Field field) {
+        return Modifier.isStatic(field.getModifiers()) || Modifier.isVolatile(field.getModifiers());
     }
 
     private static boolean belongsToTask(@Nullable Object value) {

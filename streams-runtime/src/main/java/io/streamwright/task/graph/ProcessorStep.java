@@ -23,7 +23,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The graph node that runs one processor. A processor instance lives from {@link #init} to {@link #close}: its fields
@@ -32,6 +35,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to the task's thread.
  */
 final class ProcessorStep extends GraphNode {
+    private static final Logger LOG = LoggerFactory.getLogger(ProcessorStep.class);
+
     private final ProcessorNode definition;
     private final NodeContext context;
     private final TaskContext task;
@@ -52,8 +57,10 @@ final class ProcessorStep extends GraphNode {
     /** Whether the undo log covers all that the processor keeps of a record. */
     private boolean isUndoable;
 
-    /** The fields of a user's processor, if the undo log covers them. */
+    /** The fields of a user's processor, if a skip must undo them and {@code init} does not rebuild them. */
     private @Nullable ProcessorFields fields;
+
+    private boolean hasWarnedOfFields;
 
     /** The running processor, if it emits at commits. */
     private @Nullable EmitOnCommit holder;
@@ -122,7 +129,8 @@ final class ProcessorStep extends GraphNode {
             created = (Processor<@Nullable Object, @Nullable Object, Object, Object>) instance;
         }
         running = created;
-        long scansBefore = scans();
+        long scansBefore = count(task.stores()::scansOf);
+        long readsBefore = count(task.stores()::readsOf);
         try {
             created.init(context);
         } catch (Throwable e) {
@@ -135,26 +143,29 @@ final class ProcessorStep extends GraphNode {
             }
             throw e;
         }
-        boolean hasScanned = scans() > scansBefore;
-        if (hasScanned) {
+        if (count(task.stores()::scansOf) > scansBefore) {
             task.punctuations().expectRebuildBy(this);
         }
         holder = instance instanceof EmitOnCommit emitter ? emitter : null;
         boolean emitsOnCommit = holder != null || !decorated.isEmpty();
         keepsAcceptedRecords = faults.skipsWholeRecords() && !(instance instanceof Undoable) && !time().isBuiltIn();
-        // What init has scanned is kept somewhere, perhaps in another class.
-        fields = keepsAcceptedRecords && !context.host().hasWork() && !hasScanned
-                ? ProcessorFields.ifUndoable(instance)
-                : null;
-        isUndoable = instance instanceof Undoable operator ? operator.isUndoable() : fields != null;
+        // What init has read is kept somewhere, perhaps in another class, and a rewind rebuilds it.
+        boolean mirrorsStores = keepsAcceptedRecords && count(task.stores()::readsOf) > readsBefore;
+        fields = keepsAcceptedRecords && !mirrorsStores ? new ProcessorFields(instance) : null;
+        isUndoable = instance instanceof Undoable operator
+                ? operator.isUndoable()
+                : fields != null
+                        && fields.uncovered().isEmpty()
+                        && !context.host().hasWork();
         holdsRecords = emitsOnCommit || (time().isBuiltIn() && !stores().isEmpty());
-        hasUnseenWrites =
-                (emitsOnCommit && !time().isBuiltIn()) || stores().stream().anyMatch(task.stores()::isCustom);
+        hasUnseenWrites = mirrorsStores
+                || (emitsOnCommit && !time().isBuiltIn())
+                || stores().stream().anyMatch(task.stores()::isCustom);
         task.cursor().moveTo(null);
     }
 
-    private long scans() {
-        return stores().stream().mapToLong(task.stores()::scansOf).sum();
+    private long count(ToLongFunction<String> ofStore) {
+        return stores().stream().mapToLong(ofStore).sum();
     }
 
     private Object newInstance(Supplier<?> supplier) {
@@ -173,6 +184,7 @@ final class ProcessorStep extends GraphNode {
             context.noteEffect();
         }
         prepareUndo(undo);
+        long effectsBefore = task.cursor().effects();
         try {
             current.process(record);
             if (holdsRecords || keepsAcceptedRecords) {
@@ -189,10 +201,35 @@ final class ProcessorStep extends GraphNode {
             }
             boolean isWrapped =
                     e instanceof ClassCastException && !followsSource && Dialect.CURRENT.wrapsLikeKafkaStreams();
-            faults.unprocessed(task.faultContext(this), record, isWrapped ? new StreamsException(e) : e);
+            reject(record, isWrapped ? new StreamsException(e) : e, effectsBefore);
             // The exception may have come from a descendant, so move the cursor back to this node.
             task.cursor().moveTo(this);
             task.cursor().timestamp(record.timestamp());
+        }
+    }
+
+    /**
+     * Asks the handler about the processor's own failure. That alone causes no rewind, which would cost each validating processor what
+     * committed records have left in its fields. So the user must know if the undo log does not cover those.
+     */
+    private void reject(Record<?, ?> record, Exception failure, long effectsBefore) {
+        try {
+            faults.unprocessed(task.faultContext(this), record, failure);
+        } catch (RecordSkippedException skipped) {
+            if (fields != null
+                    && fields.mayChange()
+                    && !undo.isRecording()
+                    && task.cursor().effects() == effectsBefore
+                    && !hasWarnedOfFields) {
+                hasWarnedOfFields = true;
+                LOG.warn(
+                        "processor {} of task {} has rejected a record, and the skip may not undo what it has changed in its {}."
+                                + " Validate records before changing fields, or keep that state in a store (logged once)",
+                        name(),
+                        task.environment().taskId(),
+                        fields.uncovered().orElse("fields"));
+            }
+            throw skipped;
         }
     }
 

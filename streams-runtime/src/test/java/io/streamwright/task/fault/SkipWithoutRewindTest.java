@@ -24,12 +24,14 @@ import io.streamwright.state.Stores;
 import io.streamwright.state.VersionedKeyValueStore;
 import io.streamwright.state.WindowStore;
 import io.streamwright.testing.LongRuns;
+import io.streamwright.testing.Warnings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.serialization.Serdes;
@@ -163,7 +165,7 @@ final class SkipWithoutRewindTest {
     }
 
     @Test
-    void processorInheritsACounter_rewindUndoesItsCount() {
+    void processorInheritsACounter_skipUndoesItsCount() {
         assertThat(outputOf(Numbers::new)).containsExactly("k=1", "k=2", "k=3");
     }
 
@@ -190,11 +192,51 @@ final class SkipWithoutRewindTest {
     @Test
     void recordFailsBehindItsProcessor_rewindUndoesTheCount() {
         assertThat(outputOf(
-                        Numbers::new,
+                        NumbersInAnObject::new,
                         (in, processed) -> processed
                                 .peek((key, value) -> failIf(key.equals("x")))
                                 .to("out")))
                 .containsExactly("k=1", "k=2", "k=3");
+    }
+
+    @Test
+    void processorCopiesARowIntoAnotherClass_rewindRebuildsIt() {
+        assertThat(outputOf(ForeignMirror::new)).containsExactly("k=1", "k=12", "k=123");
+    }
+
+    @Test
+    void processorAssignsItsFieldsAndThenThrows_skipUndoesThem() {
+        assertThat(warningsOfRejecting(AssignsFirst::new, "k=1:1", "k=2:12", "k=3:123"))
+                .isEmpty();
+    }
+
+    @Test
+    void processorChangesItsMirrorAndThenThrows_rewindRebuildsIt() {
+        assertThat(warningsOfRejecting(MirrorsFirst::new, "k=1", "k=12", "k=123"))
+                .isEmpty();
+    }
+
+    @Test
+    void processorWithAListThrows_keepsItsCommittedRecordsAndWarnsOnce() {
+        assertThat(warningsOfRejecting(ValidatesFirst::new, "k=[1]", "k=[1, 2]", "k=[1, 2, 3]"))
+                .singleElement()
+                .asString()
+                .contains("ValidatesFirst.seen", "Validate");
+    }
+
+    /** Commits after each record, so a rewind would lose the fields. */
+    private static List<String> warningsOfRejecting(
+            ProcessorSupplier<String, String, String, String> processor, String... output) {
+        var builder = new StreamsBuilder();
+        builder.addStateStore(
+                Stores.keyValueStoreBuilder(Stores.inMemoryKeyValueStore("rows"), Serdes.String(), Serdes.String()));
+        builder.<String, String>stream("in").process(processor, "rows").to("out");
+        return Warnings.of("io.streamwright.task.graph.ProcessorStep", () -> {
+            try (var app = new SkippingApp(builder, "record")) {
+                app.pipe("k=1", "x=bad", "k=2", "x=bad", "k=3");
+                assertThat(app.read("out")).containsExactly(output);
+            }
+        });
     }
 
     /** The output must not depend on whether the bad record has an effect outside of the processor. */
@@ -252,6 +294,37 @@ final class SkipWithoutRewindTest {
         @Override
         public void process(Record<String, String> record) {
             context().forward(record.withValue(String.valueOf(++count)));
+        }
+    }
+
+    private static final class NumbersInAnObject extends ContextualProcessor<String, String, String, String> {
+        private final AtomicInteger count = new AtomicInteger();
+
+        @Override
+        public void process(Record<String, String> record) {
+            context().forward(record.withValue(String.valueOf(count.incrementAndGet())));
+        }
+    }
+
+    private static final class AssignsFirst extends Counting {
+        private String all;
+
+        @Override
+        public void process(Record<String, String> record) {
+            all = count++ == 0 ? record.value() : all + record.value();
+            failIf(record.value().equals("bad"));
+            context().forward(record.withValue(count + ":" + all));
+        }
+    }
+
+    private static final class ValidatesFirst extends ContextualProcessor<String, String, String, String> {
+        private final List<String> seen = new ArrayList<>();
+
+        @Override
+        public void process(Record<String, String> record) {
+            failIf(record.value().equals("bad"));
+            seen.add(record.value());
+            context().forward(record.withValue(seen.toString()));
         }
     }
 
@@ -327,11 +400,23 @@ final class SkipWithoutRewindTest {
         abstract StringBuilder copy();
     }
 
-    private static final class ScannedMirror extends Mirror {
+    private static class ForeignMirror extends Mirror {
         @Override
         StringBuilder copy() {
             return StaticMirror.COPY;
         }
+    }
+
+    private static final class MirrorsFirst extends ForeignMirror {
+        @Override
+        public void process(Record<String, String> record) {
+            copy().append(record.value());
+            failIf(record.value().equals("bad"));
+            super.process(record.withValue(""));
+        }
+    }
+
+    private static final class ScannedMirror extends ForeignMirror {
 
         @Override
         String stored() {
