@@ -1,6 +1,8 @@
 package io.streamwright.drain;
 
 import io.streamwright.StreamsConfig;
+import io.streamwright.control.DeploymentImage;
+import io.streamwright.control.Entry;
 import io.streamwright.log.LogProvider;
 import io.streamwright.log.Logs;
 import io.streamwright.log.client.LogInUseException;
@@ -8,8 +10,8 @@ import io.streamwright.reset.running.CommandTime;
 import io.streamwright.reset.running.DrainRun;
 import io.streamwright.reset.running.RunningInstances;
 import io.streamwright.reset.stopped.StoppedApplication;
-import io.streamwright.runtime.deployment.Standing;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -85,7 +87,7 @@ public final class ApplicationDrain {
             progress.accept("asked the instances of application " + application.id() + " to stop reading their inputs");
             run.obstacleAfter(TimeUnit.MILLISECONDS.convert(timeout)).ifPresent(obstacle -> {
                 if (!wasDrained) {
-                    instances.ask(Optional.empty());
+                    instances.commit(List.of(new Entry.Resume()));
                 }
                 throw new DrainException("the drain of application " + application.id() + " was given up, and it "
                         + (wasDrained ? "still reads no input: " : "reads its input again: ") + obstacle);
@@ -119,27 +121,27 @@ public final class ApplicationDrain {
             application.requireKnown(settings.bootstrapServers(), "resumed");
             application.requireWholeState();
             boolean wasDrained = isDrained(application, instances);
-            instances.ask(Optional.empty()); // an open transaction of an instance can hide the drain
+            instances.commit(List.of(new Entry.Resume())); // an open transaction of an instance can hide the drain
             return wasDrained;
         }
     }
 
     private static boolean isDrained(StoppedApplication application, RunningInstances instances) {
-        standingOf(application); // the writer would fence a running switch
+        imageOf(application); // the writer would fence a running switch
         var unused = instances.writer(); // decides the last transaction of a command that was killed
-        return standingOf(application).drain().isPresent();
+        return imageOf(application).drain().isPresent();
     }
 
     /** Refuses an application whose drain only a switch may end. */
-    private static Standing standingOf(StoppedApplication application) {
-        Standing standing = Standing.of(application.log(), application.id());
-        standing.retirement().ifPresent(retirement -> {
+    private static DeploymentImage imageOf(StoppedApplication application) {
+        DeploymentImage image = application.readImage();
+        image.retirement().ifPresent(retirement -> {
             throw new IllegalArgumentException(retirement.explain(application.id()));
         });
-        if (standing.cutFor(application.id()).isPresent()) {
+        if (image.cutFor(application.id()).isPresent()) {
             application.requireNoSwitch();
         }
-        return standing;
+        return image;
     }
 
     private StoppedApplication open(String participle) {

@@ -8,6 +8,7 @@ import com.google.common.collect.Sets;
 import com.google.common.hash.HashCode;
 import com.google.common.primitives.Ints;
 import io.streamwright.StreamsConfig;
+import io.streamwright.control.DeploymentTopic;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.LogTopics;
@@ -23,8 +24,6 @@ import io.streamwright.reset.stopped.OwnTopics;
 import io.streamwright.reset.stopped.Preflight;
 import io.streamwright.reset.stopped.Question;
 import io.streamwright.reset.stopped.StoppedApplication;
-import io.streamwright.runtime.deployment.DeploymentTopic;
-import io.streamwright.runtime.deployment.Standing;
 import io.streamwright.task.replay.Replay;
 import io.streamwright.task.replay.ReplayState;
 import io.streamwright.task.replay.ReplayTopic;
@@ -130,7 +129,7 @@ public final class DeadLetterQueue {
         try (StoppedApplication application = open()) {
             var scan = new DeadLetterScan(
                     application,
-                    Standing.writtenFor(topic, settings, application.log()),
+                    application.writtenFor(topic, settings),
                     accepted.contains(UNORDERED_ROWS),
                     /* isExact= */ false);
             Set<String> doubts = new TreeSet<>();
@@ -151,7 +150,7 @@ public final class DeadLetterQueue {
                             application,
                             new DeadLetterScan(
                                     application,
-                                    Standing.writtenFor(topic, settings, application.log()),
+                                    application.writtenFor(topic, settings),
                                     accepted.contains(UNORDERED_ROWS),
                                     /* isExact= */ false),
                             filter)
@@ -171,8 +170,7 @@ public final class DeadLetterQueue {
             application.requireWholeState();
             // Opening the writer decides the last transaction of any other replay, so it precedes reading its entries.
             try (TransactionalWriter writer = application.openWriter()) {
-                application.requireWholeState();
-                Standing.of(application.log(), application.id()).retirement().ifPresent(retirement -> {
+                application.requireWholeState().retirement().ifPresent(retirement -> {
                     throw new InvalidConfigurationException(retirement.explain(application.id()));
                 });
                 return replay(application, writer, filter);
@@ -188,14 +186,16 @@ public final class DeadLetterQueue {
     private long replay(StoppedApplication application, TransactionalWriter writer, Predicate<DeadLetter> filter) {
         var scan = new DeadLetterScan(
                 application,
-                Standing.writtenFor(topic, settings, application.log()),
+                application.writtenFor(topic, settings),
                 accepted.contains(UNORDERED_ROWS),
                 /* isExact= */ true);
         Multiset<TopicPartition> sources = check(application, scan, filter);
         if (sources.isEmpty()) {
             return 0;
         }
-        Map<String, String> common = DeploymentTopic.of(application.log(), application.id())
+        Map<String, String> common = scan.history()
+                .image()
+                .deployment()
                 .topics()
                 .map(recorded -> recorded.commonWith(settings))
                 .orElse(settings.topicSettings());

@@ -5,6 +5,10 @@ import static org.apache.kafka.common.acl.AclOperation.READ;
 
 import com.google.common.collect.Lists;
 import com.google.common.hash.HashCode;
+import io.streamwright.control.GrownInput;
+import io.streamwright.control.LedgerTopic;
+import io.streamwright.control.Origin;
+import io.streamwright.control.Rewind;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.client.CommittedScan;
@@ -12,15 +16,10 @@ import io.streamwright.log.client.DeadLetterHeaders;
 import io.streamwright.log.client.HeldRecord;
 import io.streamwright.log.client.SubstituteId;
 import io.streamwright.replay.DeadLetter.Status;
-import io.streamwright.reset.stopped.GrownInput;
 import io.streamwright.reset.stopped.History;
-import io.streamwright.reset.stopped.Origin;
 import io.streamwright.reset.stopped.Preflight;
 import io.streamwright.reset.stopped.ReplayLedger;
-import io.streamwright.reset.stopped.Rewind;
 import io.streamwright.reset.stopped.StoppedApplication;
-import io.streamwright.runtime.deployment.DeploymentTopic;
-import io.streamwright.runtime.deployment.LedgerTopic;
 import io.streamwright.runtime.deployment.RecordedIds;
 import io.streamwright.runtime.deployment.ReplayPlacement;
 import io.streamwright.task.replay.LaterRecords;
@@ -110,7 +109,7 @@ final class DeadLetterScan {
         check.need(ledgerTopic, READ); // or replayed records would seem to wait
         TopicPartition replays = new ReplayTopic(application.id()).partition();
         boolean hasReplays = check.presenceOf(replays.topic()) == Preflight.Presence.PRESENT;
-        if (hasReplays || History.hidesReplays(check)) {
+        if (hasReplays || History.hidesReplays(check, application.deploymentTopic()::readIfAllowed)) {
             check.need(replays.topic(), READ);
         }
         check.conclude();
@@ -119,11 +118,10 @@ final class DeadLetterScan {
         this.acceptsUnordered = acceptsUnordered;
         LogTopics topics = application.log().topics();
         Set<String> grown = history.grownInputs().stream()
-                .filter(input -> input.isHashed() && input.appliesTo(application))
+                .filter(input -> input.isHashed() && application.hasGrown(input))
                 .map(GrownInput::topic)
                 .collect(Collectors.toSet());
-        this.placement = new ReplayPlacement(
-                DeploymentTopic.recordsOf(application.log(), application.id()), topics.partitionCounts(grown));
+        this.placement = new ReplayPlacement(history.image().deployment().stores(), topics.partitionCounts(grown));
         this.replaysEndOffset = hasReplays
                 ? requireNonNull((isExact ? topics.endOffsets(Set.of(replays)) : topics.stableOffsets(Set.of(replays)))
                         .get(replays))

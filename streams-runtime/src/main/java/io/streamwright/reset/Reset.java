@@ -10,6 +10,10 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import com.google.common.hash.HashCode;
 import io.streamwright.StreamsConfig;
+import io.streamwright.control.Deployment;
+import io.streamwright.control.DeploymentTopic;
+import io.streamwright.control.RepairMark;
+import io.streamwright.control.Rewind;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.LogTopics;
@@ -22,12 +26,8 @@ import io.streamwright.reset.stopped.OwnTopics;
 import io.streamwright.reset.stopped.Preflight;
 import io.streamwright.reset.stopped.Repair;
 import io.streamwright.reset.stopped.ReplayLedger;
-import io.streamwright.reset.stopped.Rewind;
 import io.streamwright.reset.stopped.StoppedApplication;
 import io.streamwright.reset.stopped.TopicTrial;
-import io.streamwright.runtime.deployment.Deployment;
-import io.streamwright.runtime.deployment.DeploymentTopic;
-import io.streamwright.runtime.deployment.RepairMark;
 import io.streamwright.runtime.disk.StateDirectory;
 import io.streamwright.task.replay.ReplayState;
 import io.streamwright.task.replay.ReplayTopic;
@@ -85,7 +85,7 @@ final class Reset {
 
         this.inputs = new InputCheck(inventory, options.intermediateTopics());
         Map<TopicPartition, Long> offsets = newOffsets();
-        this.rewind = Rewind.ofInputs(application, offsets);
+        this.rewind = application.rewindTo(offsets);
         Path state = settings.stateDirectory().resolve(application.id());
         List<String> notes = notes(inventory.own(), internal, state);
         // An input without offsets, which may have expired, is read from its start.

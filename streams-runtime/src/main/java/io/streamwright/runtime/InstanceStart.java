@@ -3,6 +3,8 @@ package io.streamwright.runtime;
 import io.streamwright.StreamsConfig;
 import io.streamwright.assign.TaskLayout;
 import io.streamwright.assign.TaskSpec;
+import io.streamwright.control.DeploymentTopic;
+import io.streamwright.control.LedgerTopic;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogTopics;
@@ -12,8 +14,6 @@ import io.streamwright.runtime.InstanceParts.Followers;
 import io.streamwright.runtime.InstanceParts.Joined;
 import io.streamwright.runtime.InstanceParts.Verified;
 import io.streamwright.runtime.deployment.DeploymentCheck;
-import io.streamwright.runtime.deployment.DeploymentTopic;
-import io.streamwright.runtime.deployment.LedgerTopic;
 import io.streamwright.runtime.disk.ReplacedState;
 import io.streamwright.runtime.disk.StateDirectory;
 import io.streamwright.runtime.group.LayoutTracker;
@@ -275,7 +275,7 @@ final class InstanceStart {
                 services.board(),
                 services.clock(),
                 workers::wakeup);
-        requests.start(verified.deployment().history(), untracedLoops(verified));
+        requests.start(verified.deployment().image(), untracedLoops(verified));
         return new Followers(requests, original);
     }
 

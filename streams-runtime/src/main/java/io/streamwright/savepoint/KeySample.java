@@ -1,8 +1,8 @@
 package io.streamwright.savepoint;
 
+import io.streamwright.control.Partitioning;
 import io.streamwright.rows.RegistryPrefix;
 import io.streamwright.rows.StoredSerde;
-import io.streamwright.runtime.deployment.Partitioning;
 import io.streamwright.topology.HeldData;
 import java.util.HashSet;
 import java.util.List;

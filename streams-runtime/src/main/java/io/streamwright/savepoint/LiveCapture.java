@@ -8,20 +8,20 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.Multiset;
 import com.google.common.collect.Sets;
 import io.streamwright.StreamsConfig;
+import io.streamwright.control.GroupReading;
+import io.streamwright.control.Origin;
+import io.streamwright.control.OutputEnds;
+import io.streamwright.control.RecordedTopics;
+import io.streamwright.control.Requests;
+import io.streamwright.control.Requests.Stage;
 import io.streamwright.log.LogErrors;
 import io.streamwright.log.LogTopics;
 import io.streamwright.loop.Causes;
 import io.streamwright.reset.running.CommandTime;
-import io.streamwright.reset.running.GroupReading;
 import io.streamwright.reset.running.RunningInstances;
 import io.streamwright.reset.stopped.Inventory;
-import io.streamwright.reset.stopped.Origin;
-import io.streamwright.reset.stopped.OutputEnds;
 import io.streamwright.reset.stopped.Preflight;
 import io.streamwright.reset.stopped.StoppedApplication;
-import io.streamwright.runtime.deployment.RecordedTopics;
-import io.streamwright.runtime.deployment.Requests;
-import io.streamwright.runtime.deployment.Requests.Stage;
 import io.streamwright.savepoint.SavedTopic.Role;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -353,7 +353,8 @@ final class LiveCapture {
 
     private GroupReading read() {
         return GroupReading.take(
-                application,
+                topics,
+                application.id(),
                 Sets.union(layout.inputs(), layout.repartitions()),
                 Sets.union(layout.internal(), layout.deployment()));
     }

@@ -1,7 +1,7 @@
 package io.streamwright.savepoint;
 
-import io.streamwright.runtime.deployment.Partitioning;
-import io.streamwright.runtime.deployment.StoreRecord;
+import io.streamwright.control.Partitioning;
+import io.streamwright.control.StoreRecord;
 import io.streamwright.savepoint.SavedTopic.Role;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,16 +1,17 @@
 package io.streamwright.savepoint;
 
 import com.google.common.collect.Maps;
+import io.streamwright.control.Deployment;
+import io.streamwright.control.Event;
+import io.streamwright.control.RepairMark;
+import io.streamwright.control.Rewind;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.reset.stopped.Repair;
-import io.streamwright.reset.stopped.Rewind;
 import io.streamwright.reset.stopped.StoppedApplication;
-import io.streamwright.runtime.deployment.Deployment;
-import io.streamwright.runtime.deployment.RepairMark;
 import io.streamwright.savepoint.SavedTopic.Role;
 import io.streamwright.task.input.CommittedTime;
 import io.streamwright.task.input.SavedTimes;
@@ -21,6 +22,7 @@ import io.streamwright.topology.SinkDefinition;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -71,7 +73,7 @@ record Restore(
         if (repair.hasHistory()
                 && command == RepairMark.Command.RESCALE
                 && plan.inventory.mark().isEmpty()) {
-            plan.inputs.history().appendSavepoint(first, manifest.createdMs());
+            plan.inputs.history().append(first, new Event.Savepoint(manifest.createdMs(), Optional.empty()));
         }
         try (TransactionalWriter writer = repair.commitMark(first)) {
             repair.delete(writer, membership, plan.deletedTopics);

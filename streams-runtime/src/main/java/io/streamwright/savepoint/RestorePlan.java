@@ -11,20 +11,19 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import com.google.common.primitives.Longs;
 import io.streamwright.StreamsConfig;
+import io.streamwright.control.Origin;
+import io.streamwright.control.Rewind;
 import io.streamwright.log.LogTopics;
 import io.streamwright.reset.StartingPoint;
-import io.streamwright.reset.stopped.GrownInput;
 import io.streamwright.reset.stopped.History;
 import io.streamwright.reset.stopped.InputCheck;
 import io.streamwright.reset.stopped.Inventory;
 import io.streamwright.reset.stopped.Offsets;
-import io.streamwright.reset.stopped.Origin;
 import io.streamwright.reset.stopped.OwnTopics;
 import io.streamwright.reset.stopped.Preflight;
 import io.streamwright.reset.stopped.Question;
 import io.streamwright.reset.stopped.Repair;
 import io.streamwright.reset.stopped.ReplayLedger;
-import io.streamwright.reset.stopped.Rewind;
 import io.streamwright.reset.stopped.StoppedApplication;
 import io.streamwright.runtime.shadow.Copies;
 import io.streamwright.savepoint.SavedTopic.Role;
@@ -153,8 +152,8 @@ final class RestorePlan {
     }
 
     private Rewind rewindOfInputs() {
-        return Rewind.ofInputs(
-                target, Maps.filterKeys(inputOffsets, input -> !options.intermediateTopics.contains(input.topic())));
+        return target.rewindTo(
+                Maps.filterKeys(inputOffsets, input -> !options.intermediateTopics.contains(input.topic())));
     }
 
     /** Refuses to process replayed records twice, also those that other applications have added to the inputs. */
@@ -321,8 +320,7 @@ final class RestorePlan {
     /** Keys follow the default partitioner if a store's rows have. */
     private void noteGrowth(String input, int present) {
         if (grownTopics.containsKey(input)) {
-            inputs.addGrowth(GrownInput.of(
-                    target,
+            inputs.addGrowth(target.growthOf(
                     input,
                     present,
                     manifest.deployment().values().stream()

@@ -1,6 +1,6 @@
 package io.streamwright.savepoint;
 
-import io.streamwright.runtime.deployment.Partitioning;
+import io.streamwright.control.Partitioning;
 import io.streamwright.topology.RowKind;
 import java.util.Arrays;
 import java.util.List;

@@ -3,6 +3,8 @@ package io.streamwright.savepoint;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Sets;
 import io.streamwright.StreamsConfig;
+import io.streamwright.control.Entry;
+import io.streamwright.control.StoreRecord;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.client.TopicCreation;
@@ -10,12 +12,10 @@ import io.streamwright.loop.Clock;
 import io.streamwright.reset.stopped.History;
 import io.streamwright.reset.stopped.Preflight;
 import io.streamwright.reset.stopped.StoppedApplication;
-import io.streamwright.runtime.deployment.Requests;
-import io.streamwright.runtime.deployment.Standing;
-import io.streamwright.runtime.deployment.StoreRecord;
 import io.streamwright.runtime.shadow.ShadowRecord;
 import io.streamwright.topology.ShadowTopics;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -51,8 +51,9 @@ final class ShadowRestore {
                 && manifest.recorded().isComplete();
         this.isLiveWithCopies =
                 wroteOutputs && !manifest.recorded().readCopies(names).isEmpty();
-        this.isShadow =
-                wasShadow && !isLiveWithCopies && !Standing.of(log, names.id()).isLive();
+        this.isShadow = wasShadow
+                && !isLiveWithCopies
+                && !check.application().readImage().isLive();
         if (isShadow && wroteOutputs) {
             check.refuse("application " + names.id()
                     + " was no shadow at this savepoint. Remove shadow.of, or give the shadow another application.id");
@@ -109,12 +110,10 @@ final class ShadowRestore {
     /** Keeps a shadow from making even its first start without the setting, and notes where its comparisons begin. */
     void mark(TopicCreation creation, TransactionalWriter writer) {
         if (isLiveWithCopies
-                && Standing.of(check.application().log(), names.id())
-                        .retirement()
-                        .isEmpty()) { // another cluster lacks its history
+                && check.application().readImage().retirement().isEmpty()) { // another cluster lacks its history
             ShadowRecord.createTopic(names, creation);
             writer.begin();
-            Requests.makeLive(writer, names.id());
+            check.application().deploymentTopic().append(writer, List.of(new Entry.Live()));
             StoppedApplication.commit(writer);
         }
         if (!isShadow) {

@@ -6,7 +6,7 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Sets;
 import com.google.common.collect.TreeMultimap;
-import io.streamwright.runtime.deployment.StoreRecord;
+import io.streamwright.control.StoreRecord;
 import io.streamwright.savepoint.SavedTopic.Role;
 import java.util.Collection;
 import java.util.Collections;

@@ -3,6 +3,8 @@ package io.streamwright.shadow;
 import com.google.common.base.Preconditions;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
+import io.streamwright.control.DeploymentTopic;
+import io.streamwright.control.RecordedTopics;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.client.CommittedScan;
 import io.streamwright.loop.Clock;
@@ -10,8 +12,6 @@ import io.streamwright.loop.Pause;
 import io.streamwright.reset.stopped.Inventory;
 import io.streamwright.reset.stopped.OwnTopics;
 import io.streamwright.reset.stopped.StoppedApplication;
-import io.streamwright.runtime.deployment.DeploymentTopic;
-import io.streamwright.runtime.deployment.RecordedTopics;
 import io.streamwright.runtime.shadow.ShadowRecord;
 import io.streamwright.topology.ShadowTopics;
 import io.streamwright.topology.SinkDefinition;
@@ -104,7 +104,9 @@ final class LagWait {
             return inputs;
         }
         try {
-            return DeploymentTopic.of(shadow.log(), record.original(), entry -> {})
+            return new DeploymentTopic(shadow.log(), record.original())
+                    .read()
+                    .deployment()
                     .topics()
                     .filter(RecordedTopics::isComplete)
                     .<Set<String>>map(recorded -> Sets.difference(inputs, recorded.inputs()))

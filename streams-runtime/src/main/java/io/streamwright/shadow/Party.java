@@ -3,6 +3,10 @@ package io.streamwright.shadow;
 import com.google.common.base.Suppliers;
 import com.google.common.collect.Maps;
 import io.streamwright.StreamsConfig;
+import io.streamwright.control.DeploymentImage;
+import io.streamwright.control.DeploymentTopic;
+import io.streamwright.control.Entry;
+import io.streamwright.control.Requests;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogTopics;
 import io.streamwright.loop.Nonces;
@@ -10,11 +14,9 @@ import io.streamwright.reset.running.CommandTime;
 import io.streamwright.reset.running.DrainRun;
 import io.streamwright.reset.running.RunningInstances;
 import io.streamwright.reset.stopped.StoppedApplication;
-import io.streamwright.runtime.deployment.Deployment;
-import io.streamwright.runtime.deployment.DeploymentTopic;
-import io.streamwright.runtime.deployment.Requests;
-import io.streamwright.runtime.deployment.Standing;
 import io.streamwright.task.input.Cut;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -56,19 +58,15 @@ final class Party implements AutoCloseable {
         return application.log().topics();
     }
 
-    Deployment deployment() {
-        return DeploymentTopic.of(application.log(), id());
-    }
-
-    Standing standing() {
-        return Standing.of(application.log(), id());
+    DeploymentImage readImage() {
+        return application.readImage();
     }
 
     /** Fences other commands, and returns all that they have asked for. */
-    Standing claim() {
+    DeploymentImage claim() {
         var unused = instances.writer();
         settledEnds(Set.of(DeploymentTopic.nameFor(id())));
-        return standing();
+        return readImage();
     }
 
     /** Returns the present ends of some topics, once no transaction is open below them. */
@@ -117,15 +115,13 @@ final class Party implements AutoCloseable {
 
     /** Ends a cut, if there is one. It commits in any case, and so fails if another command has begun. */
     void release(Optional<Cut> cut) {
-        instances.commit(writer -> {
-            Requests.write(writer, id(), Requests.Stage.ENDED, time.clock().nowMs());
-            cut.ifPresent(ended -> Requests.write(
-                    writer,
-                    id(),
-                    ended.wasDrained()
-                            ? Optional.of(new Requests.Drain(Nonces.next(), Map.of(), Set.of(), Optional.empty()))
-                            : Optional.empty()));
-        });
+        List<Entry> entries = new ArrayList<>();
+        entries.add(new Entry.Pause(Requests.Stage.ENDED, time.clock().nowMs()));
+        cut.ifPresent(ended -> entries.add(
+                ended.wasDrained()
+                        ? new Entry.Drain(Nonces.next(), Map.of(), Set.of(), Optional.empty())
+                        : new Entry.Resume()));
+        instances.commit(entries);
     }
 
     @Override

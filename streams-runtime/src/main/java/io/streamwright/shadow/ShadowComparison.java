@@ -6,12 +6,12 @@ import com.google.common.base.Preconditions;
 import com.google.common.collect.Collections2;
 import com.google.common.collect.Sets;
 import io.streamwright.StreamsConfig;
+import io.streamwright.control.DeploymentTopic;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.Logs;
 import io.streamwright.loop.Pause;
 import io.streamwright.reset.stopped.StoppedApplication;
-import io.streamwright.runtime.deployment.Standing;
 import io.streamwright.runtime.shadow.ShadowRecord;
 import io.streamwright.topology.ShadowTopics;
 import java.time.Duration;
@@ -123,7 +123,7 @@ public final class ShadowComparison {
             }
             ShadowRecord shadow = ShadowRecord.require(log, names);
             Preconditions.checkArgument(
-                    !Standing.of(log, names.id()).isLive(),
+                    !new DeploymentTopic(log, names.id()).read().isLive(),
                     "application %s has taken over from %s, so there is nothing to compare",
                     names.id(),
                     shadow.original());

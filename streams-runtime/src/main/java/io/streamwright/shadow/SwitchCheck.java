@@ -4,15 +4,15 @@ import com.google.common.collect.Collections2;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
+import io.streamwright.control.Deployment;
+import io.streamwright.control.DeploymentImage;
+import io.streamwright.control.DeploymentTopic;
+import io.streamwright.control.RecordedTopics;
+import io.streamwright.control.StoreRecord;
 import io.streamwright.log.client.CommittedScan;
 import io.streamwright.reset.stopped.History;
 import io.streamwright.reset.stopped.Inventory;
 import io.streamwright.reset.stopped.Preflight;
-import io.streamwright.runtime.deployment.Deployment;
-import io.streamwright.runtime.deployment.DeploymentTopic;
-import io.streamwright.runtime.deployment.RecordedTopics;
-import io.streamwright.runtime.deployment.Standing;
-import io.streamwright.runtime.deployment.StoreRecord;
 import io.streamwright.runtime.shadow.ShadowRecord;
 import io.streamwright.task.input.CommittedTime;
 import io.streamwright.task.input.SavedTimes;
@@ -94,21 +94,18 @@ final class SwitchCheck {
 
     /** Checks what shows while both run, and returns warnings. */
     List<String> beforeCut() {
-        Standing standing = original.standing();
-        standing.retirement().ifPresent(retirement -> check.refuse(retirement.explain(original.id())));
-        if (standing.cutFor(original.id()).isPresent()
-                || (!standing.isLive()
-                        && standing.retirement().isEmpty()
-                        && original.topics().names().contains(new ShadowTopics(original.id()).mark()))) {
+        DeploymentImage image = original.readImage();
+        image.retirement().ifPresent(retirement -> check.refuse(retirement.explain(original.id())));
+        if (image.cutFor(original.id()).isPresent() || image.role() == DeploymentImage.Role.SHADOW) {
             check.refuse("application " + original.id() + " is a shadow itself. Switch to it first");
         }
-        if (shadow.standing().drain().filter(drain -> drain.cut().isEmpty()).isPresent()) {
+        if (shadow.readImage().drain().filter(drain -> drain.cut().isEmpty()).isPresent()) {
             check.refuse("the shadow is drained, and cannot catch up. Resume it");
         }
         check.conclude();
         checkRunning(original);
         checkRunning(shadow);
-        Deployment own = shadow.deployment();
+        Deployment own = shadow.readImage().deployment();
         if (record.beginning().skipsInput()
                 && !record.beginning().hasState()
                 && own.stores().values().stream().anyMatch(StoreRecord::isStore)) {
@@ -131,9 +128,8 @@ final class SwitchCheck {
         }
         askAboutWallClock(Maps.filterKeys(
                 shadow.application.offsets(), input -> record.inputs().contains(input.topic())));
-        Optional<RecordedTopics> ofOriginal = original.deployment().topics();
         check.conclude();
-        return warnings(ofOriginal);
+        return warnings(own);
     }
 
     private void checkRunning(Party party) {
@@ -149,7 +145,8 @@ final class SwitchCheck {
                             + " runs on Kafka Streams, or another command holds its group. Kafka Streams cannot be drained: move the application under its own id (docs/migration.md)");
         }
 
-        party.deployment()
+        party.readImage()
+                .deployment()
                 .topics()
                 .ifPresent(topics -> refuseSinks(party, topics.internal().keySet()));
     }
@@ -162,9 +159,11 @@ final class SwitchCheck {
                         + original.id() + " (docs/deployment.md)"));
     }
 
-    private List<String> warnings(Optional<RecordedTopics> ofOriginal) {
+    private List<String> warnings(Deployment own) {
+        History history = History.of(original.application.log(), original.id());
+        Optional<RecordedTopics> ofOriginal = history.image().deployment().topics();
         List<String> lines = new ArrayList<>();
-        if (History.of(original.application.log(), original.id()).hasReplays()) {
+        if (history.hasReplays()) {
             lines.add("the shadow lacks any dead letters that " + original.id()
                     + " has replayed since the shadow's beginning");
         }
@@ -180,8 +179,7 @@ final class SwitchCheck {
                 .filter(dropped -> !dropped.isEmpty())
                 .ifPresent(dropped -> lines.add("the shadow does not write the original's outputs " + dropped));
         ofOriginal
-                .flatMap(theirs -> shadow.deployment()
-                        .topics()
+                .flatMap(theirs -> own.topics()
                         .map(ours -> Sets.symmetricDifference(declared(theirs.inputs()), declared(ours.inputs()))))
                 .filter(differing -> !differing.isEmpty())
                 .ifPresent(differing -> lines.add("only one version read " + differing + " at its start"));
@@ -257,7 +255,8 @@ final class SwitchCheck {
     }
 
     private Set<String> readCopies() {
-        return shadow.deployment()
+        return shadow.readImage()
+                .deployment()
                 .topics()
                 .map(topics -> topics.readCopies(names))
                 .orElse(Set.of());

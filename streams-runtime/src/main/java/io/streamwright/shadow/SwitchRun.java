@@ -3,14 +3,14 @@ package io.streamwright.shadow;
 import com.google.common.collect.ImmutableTable;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
+import io.streamwright.control.Deployment;
+import io.streamwright.control.DeploymentImage;
+import io.streamwright.control.Entry;
+import io.streamwright.control.Requests;
+import io.streamwright.control.StoreRecord;
 import io.streamwright.loop.Causes;
 import io.streamwright.reset.running.CommandTime;
 import io.streamwright.reset.stopped.OwnTopics;
-import io.streamwright.runtime.deployment.Deployment;
-import io.streamwright.runtime.deployment.DeploymentTopic;
-import io.streamwright.runtime.deployment.Requests;
-import io.streamwright.runtime.deployment.Standing;
-import io.streamwright.runtime.deployment.StoreRecord;
 import io.streamwright.runtime.shadow.ShadowRecord;
 import io.streamwright.task.input.Cut;
 import io.streamwright.topology.ShadowTopics;
@@ -37,13 +37,13 @@ record SwitchRun(Party original, Party shadow, ShadowRecord record, SwitchOption
     private static final long MOMENT_MS = 1_000;
 
     List<String> plan() {
-        Standing own = shadow.standing();
+        DeploymentImage own = shadow.readImage();
         if (isFinished(own)) {
             return List.of("application " + shadow.id() + " has taken over already");
         }
         SwitchCheck check = check();
         check.requireAccess();
-        if (own.isLive() || retirementIn(original.standing()).isPresent()) {
+        if (own.isLive() || retirementIn(original.readImage()).isPresent()) {
             return List.of("finish the switch, for which application " + original.id() + " is retired already");
         }
         List<String> lines = new ArrayList<>(check.beforeCut());
@@ -56,17 +56,17 @@ record SwitchRun(Party original, Party shadow, ShadowRecord record, SwitchOption
     }
 
     boolean run() {
-        if (isFinished(shadow.standing())) {
+        if (isFinished(shadow.readImage())) {
             return false;
         }
         SwitchCheck check = check();
         check.requireAccess();
-        Standing ofOriginal = original.claim();
-        Standing own = shadow.claim();
+        DeploymentImage ofOriginal = original.claim();
+        DeploymentImage own = shadow.claim();
         if (isFinished(own)) {
             return false;
         }
-        Optional<Requests.Retirement> earlier = retirementIn(ofOriginal);
+        Optional<Entry.Retirement> earlier = retirementIn(ofOriginal);
         boolean isDecided = earlier.isPresent() || own.isLive();
         if (!isDecided) {
             giveUp(ofOriginal, own); // the original must not wait while the shadow catches up
@@ -79,15 +79,14 @@ record SwitchRun(Party original, Party shadow, ShadowRecord record, SwitchOption
                 : cutOrGiveUp(check);
         try {
             if (!isDecided) {
-                original.instances.commit(writer ->
-                        Requests.retire(writer, original.id(), new Requests.Retirement(shadow.id(), options.tables())));
+                original.instances.commit(List.of(new Entry.Retirement(shadow.id(), options.tables())));
                 options.progress().accept("application " + original.id() + " is retired");
             }
             if (!own.isLive()) {
                 goLive(Sets.union(
                         options.tables(),
                         earlier.filter(any -> !options.accepted().contains("uncorrected"))
-                                .map(Requests.Retirement::correctedTables)
+                                .map(Entry.Retirement::correctedTables)
                                 .orElse(Set.of())));
             }
             // Tasks that open later are live anyway, and a shadow that cannot start must get out of its cut to be
@@ -106,8 +105,8 @@ record SwitchRun(Party original, Party shadow, ShadowRecord record, SwitchOption
     }
 
     boolean cancel() {
-        Standing ofOriginal = original.claim();
-        Standing own = shadow.claim();
+        DeploymentImage ofOriginal = original.claim();
+        DeploymentImage own = shadow.claim();
         if (own.isLive() || retirementIn(ofOriginal).isPresent()) {
             throw new SwitchException("the switch cannot be cancelled, because application " + original.id()
                     + " is retired" + (isFinished(own) ? "" : ". Run it again to finish it"));
@@ -119,18 +118,21 @@ record SwitchRun(Party original, Party shadow, ShadowRecord record, SwitchOption
         return new SwitchCheck(original, shadow, record, options);
     }
 
-    private boolean isFinished(Standing own) {
-        return own.retirement().isPresent()
-                || (own.isLive() && own.cutFor(shadow.id()).isEmpty());
+    private boolean isFinished(DeploymentImage own) {
+        return switch (own.role()) {
+            case PRODUCTION, SHADOW -> false;
+            case TAKEN_OVER -> own.cutFor(shadow.id()).isEmpty();
+            case RETIRED -> true;
+        };
     }
 
-    private Optional<Requests.Retirement> retirementIn(Standing ofOriginal) {
+    private Optional<Entry.Retirement> retirementIn(DeploymentImage ofOriginal) {
         return ofOriginal
                 .retirement()
                 .filter(retirement -> retirement.successor().equals(shadow.id()));
     }
 
-    private boolean giveUp(Standing ofOriginal, Standing own) {
+    private boolean giveUp(DeploymentImage ofOriginal, DeploymentImage own) {
         boolean isCut =
                 ofOriginal.cutFor(shadow.id()).or(() -> own.cutFor(shadow.id())).isPresent();
         if (isCut) {
@@ -211,8 +213,9 @@ record SwitchRun(Party original, Party shadow, ShadowRecord record, SwitchOption
     }
 
     private Cut cut(Cut ofOriginal, Cut own, SwitchCheck check) {
-        Map<String, StoreRecord> originalStores = original.deployment().stores();
-        Map<String, StoreRecord> shadowStores = shadow.deployment().stores();
+        Map<String, StoreRecord> originalStores =
+                original.readImage().deployment().stores();
+        Map<String, StoreRecord> shadowStores = shadow.readImage().deployment().stores();
         options.progress().accept("draining both applications at the same offsets");
         original.stopAt(ofOriginal, Map.of());
         while (true) {
@@ -239,16 +242,11 @@ record SwitchRun(Party original, Party shadow, ShadowRecord record, SwitchOption
             options.progress().accept("reading " + table + " and its copy");
             new TableCorrection(shadow, record.beginning(), table).run(options.progress());
         }
-        Deployment recorded = shadow.deployment();
-        shadow.instances.commit(writer -> {
-            Requests.makeLive(writer, shadow.id());
-            recorded.topics()
-                    .ifPresent(topics -> DeploymentTopic.replace(
-                            shadow.application.log(),
-                            shadow.id(),
-                            recorded,
-                            recorded.withTopics(topics.live(new ShadowTopics(shadow.id()))),
-                            writer));
-        });
+        Deployment recorded = shadow.readImage().deployment();
+        List<Entry> entries = new ArrayList<>(List.of(new Entry.Live()));
+        recorded.topics()
+                .map(topics -> recorded.withTopics(topics.live(new ShadowTopics(shadow.id()))))
+                .ifPresent(live -> entries.addAll(recorded.changesTo(live)));
+        shadow.instances.commit(entries);
     }
 }

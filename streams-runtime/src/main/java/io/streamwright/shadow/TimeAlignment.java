@@ -8,7 +8,7 @@ import com.google.common.collect.Iterables;
 import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Sets;
 import com.google.common.collect.Table;
-import io.streamwright.runtime.deployment.StoreRecord;
+import io.streamwright.control.StoreRecord;
 import io.streamwright.task.input.CommittedTime;
 import io.streamwright.task.input.SavedTimes;
 import io.streamwright.task.time.OperatorTime;

@@ -65,7 +65,7 @@ final class ArrowsTest {
                     "io.streamwright.reset..",
                     "io.streamwright.savepoint",
                     "io.streamwright.replay",
-                    "io.streamwright.runtime.deployment",
+                    "io.streamwright.control",
                     "io.streamwright.shadow",
                     "io.streamwright.runtime.shadow")
             .should()

@@ -21,7 +21,7 @@ final class ClassCyclesTest {
     static void runtimeTaskAndStore_haveNoCycleOfMoreThanThreeClasses(JavaClasses classes) {
         MutableGraph<String> uses =
                 GraphBuilder.directed().allowsSelfLoops(true).build();
-        for (JavaClass type : classes.that(resideInAnyPackage("..runtime..", "..task..", "..store.."))) {
+        for (JavaClass type : classes.that(resideInAnyPackage("..runtime..", "..task..", "..store..", "..control.."))) {
             type.getDirectDependenciesFromSelf()
                     .forEach(use -> uses.putEdge(topLevel(type), topLevel(use.getTargetClass())));
         }

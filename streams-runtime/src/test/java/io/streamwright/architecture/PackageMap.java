@@ -59,14 +59,15 @@ final class PackageMap {
             task.output   : PUBLIC topology log transaction task.rollback
             task.fault    : PUBLIC loop metrics log transaction task.input task.output task.rollback
             assign        : PUBLIC topology loop metrics log
+            control       : . errors topology loop log store transaction assign task.input task.fill
             inspect       : PUBLIC topology loop metrics log store transaction task task.input task.fault assign
-            runtime       : PUBLIC topology loop lock metrics log log.embedded log.kafka store store.rocksdb transaction task task.input task.fault assign inspect task.output task.time task.graph task.fill rows task.replay
+            runtime       : PUBLIC topology loop lock metrics log log.embedded log.kafka store store.rocksdb transaction task task.input task.fault assign inspect task.output task.time task.graph task.fill rows task.replay control
             micrometer    : loop runtime
-            reset         : . errors topology loop log assign runtime task.replay task.input
-            savepoint     : . errors topology loop lock log assign task.input task.time task.sink task.timer store dsl runtime reset rows task.replay
-            drain         : . errors log runtime reset
-            replay        : . log runtime reset loop topology task.replay task.sink
-            shadow        : . errors topology loop log runtime reset task.input task.time
+            reset         : . errors topology loop log assign runtime task.replay task.input control
+            savepoint     : . errors topology loop lock log assign task.input task.time task.sink task.timer store dsl runtime reset rows task.replay control
+            drain         : . errors log runtime reset control
+            replay        : . log runtime reset loop topology task.replay task.sink control
+            shadow        : . errors topology loop log runtime reset task.input task.time control
             testing       : PUBLIC topology loop metrics log log.embedded store store.rocksdb transaction task task.input task.fault assign inspect runtime task.time
             cli           : PUBLIC log log.embedded reset savepoint replay drain shadow
             jdbc          : PUBLIC

@@ -7,10 +7,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.streamwright.control.DeploymentTopic;
+import io.streamwright.control.LedgerTopic;
+import io.streamwright.control.StoreRecord;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.Logs;
 import io.streamwright.log.TransactionalWriter;
+import io.streamwright.log.client.CommittedScan;
 import io.streamwright.log.client.DeadLetterHeaders;
 import io.streamwright.log.simulated.RestrictedLog;
 import io.streamwright.replay.DeadLetter;
@@ -20,9 +24,6 @@ import io.streamwright.reset.DisturbedReset;
 import io.streamwright.reset.StartingPoint;
 import io.streamwright.reset.stopped.History;
 import io.streamwright.reset.stopped.StoppedApplication;
-import io.streamwright.runtime.deployment.DeploymentTopic;
-import io.streamwright.runtime.deployment.LedgerTopic;
-import io.streamwright.runtime.deployment.StoreRecord;
 import io.streamwright.savepoint.RestoreOptions;
 import io.streamwright.savepoint.Savepoint;
 import io.streamwright.savepoint.Savepoints;
@@ -109,7 +110,7 @@ class ReleasedHistoryTest {
 
         assertThat(History.of(log, ID).id()).isEqualTo(id);
         assertThat(entries()).containsSequence(before);
-        assertThat(DeploymentTopic.recordsOf(log, ID)).isEmpty();
+        assertThat(new DeploymentTopic(log, ID).read().deployment().stores()).isEmpty();
         assertThat(statuses()).containsOnly(VOID);
     }
 
@@ -205,9 +206,10 @@ class ReleasedHistoryTest {
 
     private List<String> entries() {
         List<LogRecord> all = new ArrayList<>();
-        DeploymentTopic.of(log, ID, all::add);
+        CommittedScan.scan(
+                log, DeploymentTopic.partitionOf(ID), DeploymentTopic.highWatermark(log.topics(), ID), all::add);
         return all.stream()
-                .filter(entry -> !DeploymentTopic.isWitness(entry))
+                .filter(entry -> new String(entry.key(), UTF_8).matches("application history (?!witness$).*"))
                 .map(entry -> new String(entry.value(), UTF_8))
                 .toList();
     }

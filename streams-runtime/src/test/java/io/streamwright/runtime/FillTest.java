@@ -9,6 +9,7 @@ import com.google.common.collect.Maps;
 import io.streamwright.KeyValue;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
+import io.streamwright.control.DeploymentTopic;
 import io.streamwright.errors.IncompatibleDeploymentException;
 import io.streamwright.errors.LogAndContinueProcessingExceptionHandler;
 import io.streamwright.kstream.Aggregator;
@@ -32,7 +33,6 @@ import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.WriterOptions;
 import io.streamwright.processor.ProcessorContext;
-import io.streamwright.runtime.deployment.DeploymentTopic;
 import io.streamwright.savepoint.RestoreOptions;
 import io.streamwright.savepoint.Savepoint;
 import io.streamwright.savepoint.Savepoints;
@@ -545,8 +545,11 @@ final class FillTest {
         try (StreamsApp app = start(counting(() -> {}))) {
             assertThat(app.awaitCaughtUp(AppHarness.LONG)).isTrue();
             await().atMost(AppHarness.LONG)
-                    .until(() ->
-                            !DeploymentTopic.recordsOf(harness.log(), "app").containsKey("application fill"));
+                    .until(() -> !new DeploymentTopic(harness.log(), "app")
+                            .read()
+                            .deployment()
+                            .stores()
+                            .containsKey("application fill"));
         }
         List<String> results = harness.read("new");
 

@@ -7,12 +7,12 @@ import com.google.common.collect.ObjectArrays;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.StreamsConfig;
 import io.streamwright.Topology;
+import io.streamwright.control.DeploymentTopic;
+import io.streamwright.control.Partitioning;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Produced;
 import io.streamwright.log.KeyPartitioner;
-import io.streamwright.runtime.deployment.DeploymentTopic;
-import io.streamwright.runtime.deployment.Partitioning;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
@@ -64,7 +64,12 @@ final class PartitionerSettingsTest {
         assertThat(partitionsOf("out")).containsOnly(SHIFTED);
         assertThat(partitionsOf("app-counts-changelog")).containsOnly(SHIFTED);
         assertThat(partitionsOf("chosen")).containsOnly(HASHED);
-        assertThat(DeploymentTopic.recordsOf(harness.log(), "app").get("counts").partitioning())
+        assertThat(new DeploymentTopic(harness.log(), "app")
+                        .read()
+                        .deployment()
+                        .stores()
+                        .get("counts")
+                        .partitioning())
                 .as("a rescale must ask for the partitioner")
                 .map(Partitioning::owner)
                 .contains(Partitioning.Owner.UNKNOWN);
@@ -74,7 +79,12 @@ final class PartitionerSettingsTest {
     void stateOfAReleaseThatIgnoredTheClass_keepsItsPartitions_untilTheChangeIsAccepted() throws Exception {
         harness.runToEnd(counts());
         String key = "application topics";
-        String recorded = DeploymentTopic.of(harness.log(), "app").others().get(key);
+        String recorded = new DeploymentTopic(harness.log(), "app")
+                .read()
+                .deployment()
+                .others()
+                .get(key)
+                .value();
         harness.write(DeploymentTopic.nameFor("app"), key, recorded.replace("\nignores.partitioner=false", ""));
         harness.runToEnd(counts()); // a run without the setting does not move the rows
 

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.base.Joiner;
 import com.google.common.base.Splitter;
+import io.streamwright.control.DeploymentTopic;
+import io.streamwright.control.LedgerTopic;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.client.DeadLetterHeaders;
@@ -15,8 +17,6 @@ import io.streamwright.reset.ApplicationReset;
 import io.streamwright.reset.DisturbedReset;
 import io.streamwright.reset.StartingPoint;
 import io.streamwright.reset.stopped.StoppedApplication;
-import io.streamwright.runtime.deployment.DeploymentTopic;
-import io.streamwright.runtime.deployment.LedgerTopic;
 import io.streamwright.savepoint.Rescaling;
 import io.streamwright.savepoint.RestoreOptions;
 import io.streamwright.savepoint.Savepoint;

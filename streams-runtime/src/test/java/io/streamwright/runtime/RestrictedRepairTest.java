@@ -14,6 +14,8 @@ import com.google.common.collect.Sets;
 import io.streamwright.StreamsBuilder;
 import io.streamwright.StreamsConfig;
 import io.streamwright.Topology;
+import io.streamwright.control.Deployment;
+import io.streamwright.control.DeploymentTopic;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.TimeWindows;
@@ -30,8 +32,6 @@ import io.streamwright.reset.stopped.ClusterCheck;
 import io.streamwright.reset.stopped.Preflight;
 import io.streamwright.reset.stopped.Question;
 import io.streamwright.reset.stopped.StoppedApplication;
-import io.streamwright.runtime.deployment.Deployment;
-import io.streamwright.runtime.deployment.DeploymentTopic;
 import io.streamwright.savepoint.Rescaling;
 import io.streamwright.savepoint.RestoreOptions;
 import io.streamwright.savepoint.Savepoint;
@@ -484,12 +484,9 @@ final class RestrictedRepairTest {
     private void forgetTopics() {
         try (TransactionalWriter writer = new StoppedApplication("app", harness.log()).openWriter()) {
             writer.begin();
-            DeploymentTopic.replace(
-                    harness.log(),
-                    "app",
-                    DeploymentTopic.of(harness.log(), "app"),
-                    new Deployment(DeploymentTopic.recordsOf(harness.log(), "app"), Map.of()),
-                    writer);
+            var topic = new DeploymentTopic(harness.log(), "app");
+            Deployment recorded = topic.read().deployment();
+            topic.append(writer, recorded.changesTo(new Deployment(recorded.stores(), Map.of())));
             StoppedApplication.commit(writer);
         }
     }

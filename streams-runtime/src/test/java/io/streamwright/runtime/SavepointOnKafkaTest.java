@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.streamwright.StreamsBuilder;
 import io.streamwright.Topology;
+import io.streamwright.control.DeploymentTopic;
 import io.streamwright.errors.LogAndContinueProcessingExceptionHandler;
 import io.streamwright.harness.broker.KafkaBroker;
 import io.streamwright.json.JsonSerde;
@@ -16,7 +17,6 @@ import io.streamwright.processor.api.Record;
 import io.streamwright.replay.DeadLetterQueue;
 import io.streamwright.reset.ApplicationReset;
 import io.streamwright.reset.StartingPoint;
-import io.streamwright.runtime.deployment.DeploymentTopic;
 import io.streamwright.savepoint.RestoreOptions;
 import io.streamwright.savepoint.SavedStore;
 import io.streamwright.savepoint.Savepoint;

@@ -89,7 +89,7 @@ public final class SimulatedInstance {
         ofRequests = UnaryOperator.identity();
     }
 
-    /** Returns a log for which {@link io.streamwright.runtime.deployment.Requests#lookupIntervalMs} is that of the embedded one. */
+    /** Returns a log for which {@link io.streamwright.control.Requests#lookupIntervalMs} is that of the embedded one. */
     public static LogClient withFrequentLookups(LogClient log) {
         LogTopics topics = Proxies.mapping(LogTopics.class, log.topics(), "areMadeByOthers", any -> false);
         return Proxies.mapping(LogClient.class, log, "topics", any -> topics);

@@ -2,12 +2,13 @@ package io.streamwright.reset.running;
 
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
+import io.streamwright.control.Entry;
+import io.streamwright.control.GroupReading;
+import io.streamwright.control.RecordedTopics;
 import io.streamwright.loop.Nonces;
 import io.streamwright.reset.stopped.Inventory;
 import io.streamwright.reset.stopped.Preflight;
 import io.streamwright.reset.stopped.StoppedApplication;
-import io.streamwright.runtime.deployment.RecordedTopics;
-import io.streamwright.runtime.deployment.Requests;
 import io.streamwright.task.input.CommittedTime;
 import io.streamwright.task.input.Cut;
 import io.streamwright.task.input.DrainMark;
@@ -15,6 +16,7 @@ import io.streamwright.task.input.DrainMark.State;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -151,7 +153,7 @@ public final class DrainRun {
     }
 
     public void ask() {
-        instances.ask(Optional.of(new Requests.Drain(id, ends, intermediateTopics(), cut)));
+        instances.commit(List.of(new Entry.Drain(id, ends, intermediateTopics(), cut)));
     }
 
     private GroupReading read() {
@@ -162,7 +164,8 @@ public final class DrainRun {
         answered.clear();
         answered.addAll(marked);
         return GroupReading.take(
-                application,
+                application.log().topics(),
+                application.id(),
                 marked,
                 Set.copyOf(Sets.filter(marked, input -> isInternal(input) || isIntermediate(input))));
     }

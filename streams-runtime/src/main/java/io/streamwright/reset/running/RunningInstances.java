@@ -1,15 +1,14 @@
 package io.streamwright.reset.running;
 
 import com.google.common.collect.Maps;
+import io.streamwright.control.Entry;
+import io.streamwright.control.Requests;
 import io.streamwright.log.TransactionalWriter;
-import io.streamwright.log.client.TopicCreation;
 import io.streamwright.reset.stopped.StoppedApplication;
-import io.streamwright.runtime.deployment.DeploymentTopic;
-import io.streamwright.runtime.deployment.Requests;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -75,21 +74,19 @@ public final class RunningInstances implements AutoCloseable {
     /** Returns the writer of all commands. The first call fences any other command. */
     public TransactionalWriter writer() {
         if (writer == null) {
-            new TopicCreation(application.log().topics(), topicSettings)
-                    .createIfMissing(DeploymentTopic.specFor(application.id(), topicSettings));
+            application.deploymentTopic().createIfMissing(topicSettings);
             writer = application.openWriter(TRANSACTION_TIMEOUT);
         }
         return writer;
     }
 
     public void ask(Requests.Stage stage) {
-        commit(open ->
-                Requests.write(open, application.id(), stage, time.clock().nowMs()));
+        commit(List.of(new Entry.Pause(stage, time.clock().nowMs())));
     }
 
-    /** Asks for a drain, or without one for the end of the last. */
-    public void ask(Optional<Requests.Drain> drain) {
-        commit(open -> Requests.write(open, application.id(), drain));
+    /** Writes entries in one transaction. */
+    public void commit(List<Entry> entries) {
+        commit(open -> application.deploymentTopic().append(open, entries));
     }
 
     /** Writes a request in one transaction. */

@@ -8,11 +8,10 @@ import static org.apache.kafka.common.acl.AclOperation.WRITE;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Sets;
 import io.streamwright.StreamsConfig;
+import io.streamwright.control.DeploymentTopic;
+import io.streamwright.control.RecordedTopics;
 import io.streamwright.log.client.TopicCreation;
 import io.streamwright.loop.Causes;
-import io.streamwright.runtime.deployment.DeploymentTopic;
-import io.streamwright.runtime.deployment.RecordedTopics;
-import io.streamwright.runtime.deployment.Standing;
 import io.streamwright.runtime.group.Failover;
 import io.streamwright.runtime.topics.Limitations;
 import io.streamwright.task.replay.ReplayTopic;
@@ -153,8 +152,7 @@ public record ClusterCheck(
 
     private void needToReplay(Inventory inventory) {
         Optional.ofNullable(settings.deadLetterQueueTopic())
-                .map(topic -> Standing.writtenFor(
-                        topic, settings, inventory.application().log()))
+                .map(topic -> inventory.application().writtenFor(topic, settings))
                 .ifPresent(topic -> inventory.check().need(topic, READ));
         needToReplay(inventory.check(), inventory.stateTopics());
     }

@@ -1,34 +1,34 @@
 package io.streamwright.reset.stopped;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static io.streamwright.control.Events.FIRST_POSITION;
 import static java.util.Objects.requireNonNullElse;
 
-import com.google.common.base.Joiner;
-import com.google.common.base.Splitter;
+import com.google.common.collect.Sets;
 import com.google.common.primitives.Longs;
+import io.streamwright.control.DeploymentImage;
+import io.streamwright.control.DeploymentTopic;
+import io.streamwright.control.Entry;
+import io.streamwright.control.Event;
+import io.streamwright.control.Events;
+import io.streamwright.control.GrownInput;
+import io.streamwright.control.LedgerTopic;
+import io.streamwright.control.Origin;
+import io.streamwright.control.OutputEnds;
+import io.streamwright.control.RecordedTopics;
+import io.streamwright.control.Rewind;
 import io.streamwright.log.LogClient;
-import io.streamwright.log.LogRecord;
 import io.streamwright.log.TransactionalWriter;
-import io.streamwright.log.client.CommittedScan;
 import io.streamwright.log.client.DeadLetterHeaders;
-import io.streamwright.log.client.TopicCreation;
-import io.streamwright.runtime.deployment.Deployment;
-import io.streamwright.runtime.deployment.DeploymentTopic;
-import io.streamwright.runtime.deployment.LedgerTopic;
-import io.streamwright.runtime.deployment.RecordedTopics;
-import io.streamwright.runtime.deployment.Requests;
 import io.streamwright.task.replay.ReplayTopic;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthorizationException;
@@ -42,87 +42,58 @@ import org.apache.kafka.common.errors.AuthorizationException;
  * write under one transactional id, so one that opens its writer before it reads commits only if nothing was added meanwhile.
  *
  * <p>Release 43e9629b kept such entries in the {@link LedgerTopic}. They come first, with their offsets there as positions, and the
- * first command that appends imports them. A value has fields with a space between them:
- *
- * <ul>
- *   <li>{@code begin TOPIC_ID}, with the id of the deployment topic.
- *   <li>{@code savepoint CREATED_MS}, and {@code running} with the {@link OutputEnds} if instances ran.
- *   <li>{@code rewind BACK_TO REPEATS_INTERNAL}, and {@code TOPIC PARTITION TOPIC_ID START END} for each range.
- *   <li>{@code grown TOPIC TOPIC_ID FORMER_COUNT IS_HASHED END_OFFSET...}, for a {@link GrownInput}.
- *   <li>{@code intermediate TOPIC}, for an input whose records a rewind has skipped. It then counts as internal.
- *   <li>{@code topics TEXT}, the {@link RecordedTopics} before a rewind.
- *   <li>{@code ledger TOPIC_ID}, once the ledger has entries for single records.
- *   <li>{@code replays}, if the {@link ReplayTopic} exists from here until the next rewind.
- *   <li>{@code gap}, if entries are lost.
- *   <li>{@code former OFFSET TIME_MS VALUE} for each imported entry, and then {@code imported END_OFFSET}. Only those include {@code
- *       resetting TOPIC_ID}, for a deployment topic that a reset was about to delete.
- * </ul>
+ * first command that appends imports them.
  */
 public final class History {
-    /** The position of offset 0 of the deployment topic, which is behind every offset of a ledger. */
-    private static final long FIRST_POSITION = 1_000_000_000_000L;
-
-    private static final String BEGIN = "begin";
-    private static final String SAVEPOINT = "savepoint";
-    private static final String INTERMEDIATE = "intermediate";
-    private static final String TOPICS = "topics";
-    private static final String LEDGER = "ledger";
-    private static final String REPLAYS = Requests.REPLAYS;
-    private static final String RUNNING = "running";
-    private static final String GAP = "gap";
-    private static final String FORMER = "former";
-    private static final String IMPORTED = "imported";
-    private static final String RESETTING = "resetting";
-    private static final Set<String> FORMER_KINDS =
-            Set.of(SAVEPOINT, Rewind.KIND, GrownInput.KIND, INTERMEDIATE, TOPICS, GAP, RESETTING);
-
     private final StoppedApplication application;
+    private final DeploymentImage image;
     private final String id;
     private final long end;
-    private final NavigableMap<Long, Rewind> rewinds = new TreeMap<>();
-    private final Map<Long, Long> savepointsByCreatedMs = new HashMap<>();
-    private final NavigableMap<Long, OutputEnds> cuts = new TreeMap<>();
-    private final Map<String, String> outputIds = new ConcurrentHashMap<>();
-    private final NavigableMap<Long, Long> firstPositionsByTimeMs = new TreeMap<>();
-    private final Map<String, Long> resetsByFormerId = new HashMap<>();
-    private final List<GrownInput> grownInputs = new ArrayList<>();
+    private final LedgerImport ledger;
+    private final Events events;
+    private final boolean hasGap;
+
+    // Each dead letter needs these, so they are taken from the events once.
+    private final long begin;
+    private final NavigableMap<Long, Rewind> rewinds;
+    private final NavigableMap<Long, OutputEnds> cuts;
+    private final Map<String, Long> resetsByFormerId;
     private final Set<String> intermediate;
+    private final Map<String, String> outputIds = new ConcurrentHashMap<>();
 
-    /** The entries that must precede any other that is appended. */
-    private final List<List<Object>> unwritten = new ArrayList<>();
+    /** The events that must precede any other that is appended. */
+    private final List<Event> unwritten;
 
-    private Optional<RecordedTopics> topics = Optional.empty();
-    private Optional<String> ledgerId = Optional.empty();
-    private long begin = Rewind.NO_ENTRY;
-    private long formerEnd = Rewind.NO_ENTRY;
-    private boolean hasWitness;
-    private boolean hasGap;
-    private long lastReplays = -1;
-
-    History(StoppedApplication application, Set<String> moreIntermediate) {
+    History(StoppedApplication application, DeploymentImage image, Set<String> moreIntermediate) {
         this.application = application;
-        this.intermediate = new HashSet<>(moreIntermediate);
+        this.image = image;
         this.id = application.deploymentId();
-        Deployment deployment = DeploymentTopic.of(application.log(), application.id(), record -> {
-            if (DeploymentTopic.isWitness(record)) {
-                hasWitness = record.value() != null;
-            } else if (!Requests.includes(record)) {
-                add(FIRST_POSITION + record.offset(), record.timestamp(), fieldsOf(record));
-            }
-        });
         this.end = FIRST_POSITION
                 + Math.max(0, DeploymentTopic.highWatermark(application.log().topics(), application.id()));
-        boolean isIntact = readLedger(deployment)
-                && (end == FIRST_POSITION || hasStart(DeploymentTopic.partitionOf(application.id())));
-        if (!isIntact && !hasGap) {
-            hasGap = true;
-            unwritten.add(List.of(GAP));
+        this.ledger = new LedgerImport(application, image, end);
+        this.events = image.events().withLedger(ledger.unimported()).requireReadable();
+        this.begin = events.begin().orElse(Rewind.NO_ENTRY);
+        this.rewinds = events.rewinds();
+        this.cuts = events.cuts();
+        this.resetsByFormerId = events.formerResets();
+        this.intermediate = Set.copyOf(Sets.union(moreIntermediate, events.intermediateTopics()));
+
+        // A copy has other offsets.
+        boolean showsGap = events.hasGap()
+                || !events.originalTopicIds().stream().allMatch(original -> StoppedApplication.mayBeSame(original, id));
+        boolean isIntact = ledger.isIntact()
+                && (end == FIRST_POSITION || application.hasStart(DeploymentTopic.partitionOf(application.id())));
+        this.hasGap = showsGap || !isIntact;
+        this.unwritten = new ArrayList<>(ledger.unwritten());
+        if (hasGap && !showsGap) {
+            unwritten.add(new Event.Gap());
         }
     }
 
     /** Reads an application's history, which is empty if it is missing or the ACLs hide it. */
     public static History of(LogClient log, String applicationId) {
-        return new History(new StoppedApplication(applicationId, log), Set.of());
+        var application = new StoppedApplication(applicationId, log);
+        return new History(application, application.readImage(), Set.of());
     }
 
     /** Reads the history of what may be another user's application. */
@@ -134,88 +105,18 @@ public final class History {
         }
     }
 
-    static List<String> fieldsOf(LogRecord entry) {
-        return Splitter.on(' ').splitToList(new String(requireNonNullElse(entry.value(), new byte[0]), UTF_8));
-    }
-
-    /** Returns whether an entry of the ledger belongs to the history, and not to a single record. */
-    static boolean includes(List<String> fields) {
-        return FORMER_KINDS.contains(fields.get(0));
-    }
-
-    private void add(long position, long timeMs, List<String> fields) {
-        firstPositionsByTimeMs.merge(timeMs, position, Math::min);
-        switch (fields.get(0)) {
-            case BEGIN -> {
-                begin = Math.min(begin, position);
-                hasGap |= !mayBeSame(fields.get(1), id); // a copy has other offsets
-            }
-            case SAVEPOINT -> {
-                savepointsByCreatedMs.put(Long.parseLong(fields.get(1)), position);
-                if (fields.size() > 2) {
-                    cuts.put(position, OutputEnds.fromFields(fields.subList(3, fields.size())));
-                }
-            }
-            case Rewind.KIND -> rewinds.put(position, Rewind.fromFields(fields));
-            case GrownInput.KIND -> grownInputs.add(GrownInput.fromFields(fields));
-            case INTERMEDIATE -> intermediate.add(fields.get(1));
-            case TOPICS ->
-                topics = Optional.of(RecordedTopics.parse(String.join(" ", fields.subList(1, fields.size()))));
-            case LEDGER -> ledgerId = Optional.of(fields.get(1));
-            case REPLAYS -> lastReplays = position;
-            case GAP -> hasGap = true;
-            case FORMER ->
-                add(Long.parseLong(fields.get(1)), Long.parseLong(fields.get(2)), fields.subList(3, fields.size()));
-            case IMPORTED -> formerEnd = Long.parseLong(fields.get(1));
-            case RESETTING -> fields.stream().skip(1).forEach(former -> resetsByFormerId.put(former, position));
-            default ->
-                throw new IllegalArgumentException("the history in topic " + topic() + " has the unknown entry \""
-                        + fields.get(0) + "\". Use the version that wrote it");
+    /** Like the other {@code ifAllowed}, for an image that was read already. The ACLs may still hide the ledger. */
+    static Optional<History> ifAllowed(StoppedApplication application, DeploymentImage image) {
+        try {
+            return Optional.of(new History(application, image, Set.of()));
+        } catch (AuthorizationException refused) {
+            return Optional.empty();
         }
     }
 
-    /** Prepares the import, unless that is done. Returns false if the ledger is not as the history has left it. */
-    private boolean readLedger(Deployment deployment) {
-        TopicPartition ledger = LedgerTopic.of(application.id());
-        if (LedgerTopic.highWatermark(application.log().topics(), application.id()) == LedgerTopic.HIDDEN) {
-            return true;
-        }
-        long endOffset = LedgerTopic.endOffset(application.log().topics(), application.id());
-        boolean isImported = formerEnd != Rewind.NO_ENTRY;
-        Optional<String> expected = isImported ? ledgerId : deployment.formerLedgerId();
-        boolean exists = !application.partitionsOf(Set.of(ledger.topic())).isEmpty();
-        String presentId = exists ? application.topicId(ledger.topic()) : "";
-        // An earlier release may have rewound the application since, at no known position.
-        boolean isInOrder = CommittedScan.scan(application.log(), ledger, endOffset, entry -> {
-            List<String> fields = fieldsOf(entry);
-            firstPositionsByTimeMs.merge(
-                    entry.timestamp(), entry.offset() < formerEnd ? entry.offset() : end, Math::min);
-            if (!includes(fields) && ledgerId.isEmpty()) {
-                ledgerId = Optional.of(presentId);
-                unwritten.add(List.of(LEDGER, presentId));
-            } else if (includes(fields) && !isImported) {
-                add(entry.offset(), entry.timestamp(), fields);
-                unwritten.add(List.of(FORMER, entry.offset(), entry.timestamp(), String.join(" ", fields)));
-            }
-            return !fields.get(0).equals(Rewind.KIND)
-                    || Rewind.fromFields(fields).equals(rewinds.get(entry.offset()));
-        });
-        if (!isImported) {
-            formerEnd = endOffset;
-            unwritten.add(List.of(IMPORTED, endOffset));
-        }
-        return isInOrder
-                && (endOffset == 0 || hasStart(ledger))
-                && expected.map(known -> exists && mayBeSame(known, presentId)).orElse(true);
-    }
-
-    /** Compaction loses no entry, and does not move the start offset. */
-    private boolean hasStart(TopicPartition partition) {
-        return application.log().topics().startOffsets(Set.of(partition)).containsValue(0L);
-    }
-
-    private static boolean mayBeSame(String topicId, String other) {
-        return topicId.isEmpty() || other.isEmpty() || topicId.equals(other);
+    /** Returns the image that it was taken from. */
+    public DeploymentImage image() {
+        return image;
     }
 
     private String topic() {
@@ -309,12 +210,12 @@ public final class History {
     public boolean isOrdered(DeadLetterHeaders headers) {
         long position = startOf(headers);
         boolean isHidden = number(headers, DeadLetterHeaders.DEPLOYMENT_OFFSET) == LedgerTopic.HIDDEN
-                || (position == LedgerTopic.HIDDEN && formerEnd > 0);
+                || (position == LedgerTopic.HIDDEN && ledger.endOffset() > 0);
         // Release 43e9629b names only an offset of the ledger, which has stood still since the import.
-        boolean mayBeLater = !hasWitness
+        boolean mayBeLater = !image.hasWitness()
                 && headers.text(DeadLetterHeaders.DEPLOYMENT_OFFSET).isEmpty()
                 && !headers.text(DeadLetterHeaders.APPLICATION).isEmpty()
-                && Math.max(0, position) >= formerEnd;
+                && Math.max(0, position) >= ledger.endOffset();
         return rewinds.ceilingKey(position) == null || !(isHidden || mayBeLater);
     }
 
@@ -323,11 +224,11 @@ public final class History {
     }
 
     Optional<RecordedTopics> topics() {
-        return topics;
+        return events.topics();
     }
 
     public List<GrownInput> grownInputs() {
-        return List.copyOf(grownInputs);
+        return events.grownInputs();
     }
 
     /** Returns whether a rewind has skipped records of an input, which were then written again. */
@@ -375,7 +276,7 @@ public final class History {
 
     /** Returns the position of a savepoint's entry; empty for one of an earlier release or another log. */
     public Optional<Long> savepoint(long createdMs) {
-        return Optional.ofNullable(savepointsByCreatedMs.get(createdMs));
+        return events.savepoint(createdMs);
     }
 
     /** Returns where the outputs ended at a savepoint, if it was taken while instances ran. */
@@ -386,8 +287,8 @@ public final class History {
     /** Returns the position of a savepoint. Without its entry, the clocks of the commands tell. */
     public long positionOfSavepoint(long createdMs) {
         return savepoint(createdMs)
-                .orElseGet(() -> firstPositionsByTimeMs.tailMap(createdMs, false).values().stream()
-                        .reduce(Rewind.NO_ENTRY, Math::min));
+                .orElseGet(() ->
+                        Math.min(events.firstAfter(createdMs).orElse(Rewind.NO_ENTRY), ledger.firstAfter(createdMs)));
     }
 
     /** Notes a savepoint, in a transaction of its own. Takes the {@code topic.} settings for a missing topic. */
@@ -397,24 +298,19 @@ public final class History {
             Map<String, String> common,
             long createdMs,
             Optional<OutputEnds> ifRunning) {
-        List<Object> entry = new ArrayList<>(List.of(SAVEPOINT, createdMs));
-        ifRunning.ifPresent(ends -> {
-            entry.add(RUNNING);
-            entry.addAll(ends.toFields());
-        });
-        of(application.log(), application.id()).commit(writer, common, entry);
+        of(application.log(), application.id()).commit(writer, common, new Event.Savepoint(createdMs, ifRunning));
     }
 
     /** Returns whether the application's state includes a {@link ReplayTopic}. */
     public boolean hasReplays() {
-        return lastReplays > rewindBefore(Rewind.NO_ENTRY);
+        return events.lastReplays().orElse(-1) > rewindBefore(Rewind.NO_ENTRY);
     }
 
     /** Returns whether that topic exists, and the ACLs hide it. */
-    public static boolean hidesReplays(Preflight check) {
+    public static boolean hidesReplays(Preflight check, Supplier<DeploymentImage> image) {
         StoppedApplication application = check.application();
         return check.presenceOf(new ReplayTopic(application.id()).name()) == Preflight.Presence.HIDDEN
-                && ifAllowed(application.log(), application.id())
+                && ifAllowed(application, image.get())
                         .filter(History::hasReplays)
                         .isPresent();
     }
@@ -422,52 +318,34 @@ public final class History {
     /** Notes that topic before a replay writes to it, in a transaction of its own. */
     public void noteReplays(TransactionalWriter writer, Map<String, String> common) {
         if (!hasReplays()) {
-            commit(writer, common, List.of(REPLAYS));
+            commit(writer, common, new Event.Replays());
         }
     }
 
-    /** Notes, behind the entry of a rewind, that it has restored that topic. */
-    static void appendReplays(TransactionalWriter writer, String applicationId) {
-        DeploymentTopic.appendToHistory(writer, applicationId, REPLAYS);
-    }
-
-    private void commit(TransactionalWriter writer, Map<String, String> common, List<Object> entry) {
-        new TopicCreation(application.log().topics(), common)
-                .createIfMissing(DeploymentTopic.specFor(application.id(), common));
+    private void commit(TransactionalWriter writer, Map<String, String> common, Event event) {
+        application.deploymentTopic().createIfMissing(common);
         writer.begin();
         appendUnwritten(writer);
-        append(writer, entry);
+        append(writer, event);
         StoppedApplication.commit(writer);
     }
 
     /** Begins what a command appends. */
     void appendUnwritten(TransactionalWriter writer) {
         if (begin == Rewind.NO_ENTRY) {
-            append(writer, List.of(BEGIN, application.topicId(topic())));
-            DeploymentTopic.appendWitness(writer, application.id());
+            append(writer, new Event.Begin(application.topicId(topic())));
+            application.deploymentTopic().append(writer, List.of(new Entry.Witness()));
         }
-        unwritten.forEach(entry -> append(writer, entry));
-    }
-
-    public void appendSavepoint(TransactionalWriter writer, long createdMs) {
-        append(writer, List.of(SAVEPOINT, createdMs));
+        unwritten.forEach(event -> append(writer, event));
     }
 
     void appendTopics(TransactionalWriter writer, RecordedTopics recorded) {
-        if (!topics.equals(Optional.of(recorded))) {
-            append(writer, List.of(TOPICS, recorded.toText()));
+        if (!topics().equals(Optional.of(recorded))) {
+            append(writer, new Event.Topics(recorded));
         }
     }
 
-    static void appendRewind(TransactionalWriter writer, String applicationId, Rewind rewind) {
-        DeploymentTopic.appendToHistory(writer, applicationId, Joiner.on(' ').join(rewind.toFields()));
-    }
-
-    void appendIntermediate(TransactionalWriter writer, String topic) {
-        append(writer, List.of(INTERMEDIATE, topic));
-    }
-
-    void append(TransactionalWriter writer, List<Object> fields) {
-        DeploymentTopic.appendToHistory(writer, application.id(), Joiner.on(' ').join(fields));
+    public void append(TransactionalWriter writer, Event event) {
+        application.deploymentTopic().note(writer, event);
     }
 }

@@ -5,13 +5,16 @@ import static java.util.Objects.requireNonNull;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
+import io.streamwright.control.Event;
+import io.streamwright.control.GrownInput;
+import io.streamwright.control.Partitioning;
+import io.streamwright.control.RecordedTopics;
+import io.streamwright.control.Rewind;
+import io.streamwright.control.StoreRecord;
 import io.streamwright.log.KeyPartitioner;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.client.CommittedScan;
-import io.streamwright.runtime.deployment.Partitioning;
-import io.streamwright.runtime.deployment.RecordedTopics;
-import io.streamwright.runtime.deployment.StoreRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -43,7 +46,7 @@ public final class InputCheck {
         this.check = inventory.check();
         this.application = inventory.application();
         this.intermediate = intermediate;
-        this.history = new History(application, intermediate);
+        this.history = new History(application, application.readImage(), intermediate);
         history.gap()
                 .ifPresent(gap -> check.ask(
                         Question.LOST_HISTORY,
@@ -58,8 +61,8 @@ public final class InputCheck {
         stores().filter(store -> store.inputs().getOrDefault(input, count) < count
                         || (!isInHistory && store.grown().containsKey(input)))
                 .findFirst()
-                .ifPresent(store -> addGrowth(GrownInput.of(
-                        application, input, count - 1, store.grown().getOrDefault(input, false))));
+                .ifPresent(store -> addGrowth(
+                        application.growthOf(input, count - 1, store.grown().getOrDefault(input, false))));
     }
 
     public void addGrowth(GrownInput grown) {
@@ -177,7 +180,7 @@ public final class InputCheck {
         Set<String> moved = Inventory.topicsOf(starts.keySet());
         for (GrownInput grown : Iterables.concat(history.grownInputs(), notInHistory)) {
             String topic = grown.topic();
-            if (moved.contains(topic) && grown.appliesTo(application) && hasMisplacedRecord(grown, starts)) {
+            if (moved.contains(topic) && application.hasGrown(grown) && hasMisplacedRecord(grown, starts)) {
                 String finding = "input " + topic + " has records from before it got more partitions";
                 if (mayReachStore(topic)) {
                     check.askAbout(
@@ -234,7 +237,7 @@ public final class InputCheck {
 
     /** Adds to a transaction what later commands need to know about the inputs. */
     void noteInHistory(TransactionalWriter writer) {
-        notInHistory.forEach(grown -> history.append(writer, grown.toFields()));
-        intermediate.forEach(topic -> history.appendIntermediate(writer, topic));
+        notInHistory.forEach(grown -> history.append(writer, grown));
+        intermediate.forEach(topic -> history.append(writer, new Event.Intermediate(topic)));
     }
 }

@@ -4,11 +4,12 @@ import static org.apache.kafka.common.acl.AclOperation.READ;
 
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
+import io.streamwright.control.Deployment;
+import io.streamwright.control.DeploymentImage;
+import io.streamwright.control.DeploymentTopic;
+import io.streamwright.control.RecordedTopics;
+import io.streamwright.control.RepairMark;
 import io.streamwright.reset.stopped.Preflight.Presence;
-import io.streamwright.runtime.deployment.Deployment;
-import io.streamwright.runtime.deployment.DeploymentTopic;
-import io.streamwright.runtime.deployment.RecordedTopics;
-import io.streamwright.runtime.deployment.RepairMark;
 import io.streamwright.task.replay.ReplayTopic;
 import java.util.Collection;
 import java.util.Map;
@@ -48,14 +49,15 @@ public record Inventory(
             check.need(deploymentTopic, READ);
         }
         check.requireAcls();
-        Deployment deployment = DeploymentTopic.of(application.log(), application.id());
+        DeploymentImage image = application.readImage();
+        Deployment deployment = image.deployment();
         Set<String> listed = application.log().topics().names();
         Map<TopicPartition, OffsetAndMetadata> offsets =
                 Map.copyOf(Maps.filterKeys(application.offsets(), partition -> listed.contains(partition.topic())));
         RecordedTopics ofStores = RecordedTopics.derivedFrom(deployment.stores().values());
         RecordedTopics recorded = deployment
                 .topics()
-                .or(() -> beforeReset(application, offsets))
+                .or(() -> beforeReset(application, image, offsets))
                 .orElse(ofStores)
                 .with(ofStores.internal().keySet());
         for (String topic : Sets.difference(Sets.union(recorded.internal().keySet(), recorded.inputs()), listed)) {
@@ -65,7 +67,7 @@ public record Inventory(
                 case ABSENT -> {}
             }
         }
-        if (History.hidesReplays(check)) {
+        if (History.hidesReplays(check, () -> image)) {
             check.need(new ReplayTopic(application.id()).name(), READ);
         }
         return new Inventory(
@@ -79,13 +81,13 @@ public record Inventory(
 
     /** A reset empties the deployment record. The history's copy holds until a task commits, which writes offset metadata. */
     private static Optional<RecordedTopics> beforeReset(
-            StoppedApplication application, Map<TopicPartition, OffsetAndMetadata> offsets) {
+            StoppedApplication application, DeploymentImage image, Map<TopicPartition, OffsetAndMetadata> offsets) {
         boolean isMarked = offsets.values().stream()
                 .anyMatch(offset -> RepairMark.parse(offset.metadata()).isPresent());
         return isMarked
                         || offsets.values().stream()
                                 .allMatch(offset -> offset.metadata().isEmpty())
-                ? History.ifAllowed(application.log(), application.id()).flatMap(History::topics)
+                ? History.ifAllowed(application, image).flatMap(History::topics)
                 : Optional.empty();
     }
 

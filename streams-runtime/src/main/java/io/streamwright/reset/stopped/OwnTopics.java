@@ -2,12 +2,12 @@ package io.streamwright.reset.stopped;
 
 import com.google.common.collect.Sets;
 import com.google.common.collect.Streams;
+import io.streamwright.control.Deployment;
+import io.streamwright.control.DeploymentTopic;
+import io.streamwright.control.RecordedTopics;
+import io.streamwright.control.RepairMark;
+import io.streamwright.control.StoreRecord;
 import io.streamwright.log.LogClient;
-import io.streamwright.runtime.deployment.Deployment;
-import io.streamwright.runtime.deployment.DeploymentTopic;
-import io.streamwright.runtime.deployment.RecordedTopics;
-import io.streamwright.runtime.deployment.RepairMark;
-import io.streamwright.runtime.deployment.StoreRecord;
 import io.streamwright.task.replay.ReplayTopic;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -158,8 +158,11 @@ public record OwnTopics(
 
         private RecordedTopics recordOf(String id) {
             try {
-                return RecordedTopics.derivedFrom(
-                        DeploymentTopic.recordsOf(log, id).values());
+                return RecordedTopics.derivedFrom(new DeploymentTopic(log, id)
+                        .read()
+                        .deployment()
+                        .stores()
+                        .values());
             } catch (AuthorizationException refused) {
                 return RecordedTopics.derivedFrom(List.of()); // the longest id decides
             }

@@ -7,6 +7,13 @@ import static org.apache.kafka.common.acl.AclOperation.WRITE;
 
 import com.google.common.collect.Maps;
 import io.streamwright.StreamsConfig;
+import io.streamwright.control.Deployment;
+import io.streamwright.control.DeploymentTopic;
+import io.streamwright.control.Event;
+import io.streamwright.control.LedgerTopic;
+import io.streamwright.control.RecordedTopics;
+import io.streamwright.control.RepairMark;
+import io.streamwright.control.Rewind;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.TopicSpec;
@@ -15,11 +22,6 @@ import io.streamwright.log.client.Refusals;
 import io.streamwright.log.client.TopicCreation;
 import io.streamwright.loop.Causes;
 import io.streamwright.reset.stopped.Preflight.Presence;
-import io.streamwright.runtime.deployment.Deployment;
-import io.streamwright.runtime.deployment.DeploymentTopic;
-import io.streamwright.runtime.deployment.LedgerTopic;
-import io.streamwright.runtime.deployment.RecordedTopics;
-import io.streamwright.runtime.deployment.RepairMark;
 import io.streamwright.task.replay.ReplayTopic;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -242,7 +244,7 @@ public final class Repair {
     /** Adds a new deployment record to the open transaction. */
     private void record(TransactionalWriter writer, Deployment next) {
         if (hasHistory) {
-            DeploymentTopic.replace(application.log(), application.id(), recorded, next, writer);
+            application.deploymentTopic().append(writer, recorded.changesTo(next));
             recorded = next;
         }
     }
@@ -256,9 +258,9 @@ public final class Repair {
             Map<TopicPartition, OffsetAndMetadata> offsets) {
         writer.begin();
         if (hasHistory) {
-            History.appendRewind(writer, application.id(), rewind);
+            application.deploymentTopic().note(writer, rewind);
             if (restoresReplays) {
-                History.appendReplays(writer, application.id());
+                application.deploymentTopic().note(writer, new Event.Replays()); // counts only behind the rewind
             }
         }
         record(writer, next.rewound());

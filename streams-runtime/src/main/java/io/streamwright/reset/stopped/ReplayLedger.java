@@ -1,15 +1,21 @@
 package io.streamwright.reset.stopped;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.base.Splitter;
 import com.google.common.hash.HashCode;
+import io.streamwright.control.Event;
+import io.streamwright.control.LedgerTopic;
+import io.streamwright.control.Origin;
+import io.streamwright.control.Rewind;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.client.CommittedScan;
-import io.streamwright.runtime.deployment.LedgerTopic;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthorizationException;
@@ -57,10 +63,11 @@ public final class ReplayLedger {
     }
 
     private void add(LogRecord entry) {
-        List<String> fields = History.fieldsOf(entry);
-        if (History.includes(fields)) {
+        if (Event.Former.inLedger(entry).isPresent()) {
             return;
         }
+        List<String> fields =
+                Splitter.on(' ').splitToList(new String(Objects.requireNonNullElse(entry.value(), new byte[0]), UTF_8));
         switch (fields.get(0)) {
             case "" -> addCopy(entry, Optional.empty());
             case COPY ->

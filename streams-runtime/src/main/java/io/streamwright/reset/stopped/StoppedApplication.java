@@ -6,6 +6,14 @@ import com.google.common.collect.Multimap;
 import com.google.common.collect.Sets;
 import com.google.common.collect.TreeMultimap;
 import io.streamwright.StreamsConfig;
+import io.streamwright.control.DeploymentImage;
+import io.streamwright.control.DeploymentTopic;
+import io.streamwright.control.Entry;
+import io.streamwright.control.GrownInput;
+import io.streamwright.control.LedgerTopic;
+import io.streamwright.control.Origin;
+import io.streamwright.control.RepairMark;
+import io.streamwright.control.Rewind;
 import io.streamwright.log.CommitResult;
 import io.streamwright.log.GroupMembership;
 import io.streamwright.log.LogClient;
@@ -15,11 +23,7 @@ import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.WriterOptions;
 import io.streamwright.log.client.LogInUseException;
 import io.streamwright.loop.Pause;
-import io.streamwright.runtime.deployment.DeploymentTopic;
-import io.streamwright.runtime.deployment.LedgerTopic;
-import io.streamwright.runtime.deployment.RepairMark;
-import io.streamwright.runtime.deployment.Requests;
-import io.streamwright.runtime.deployment.Standing;
+import io.streamwright.topology.ShadowTopics;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -46,7 +50,6 @@ import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.InvalidProducerEpochException;
 import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.errors.TimeoutException;
-import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.errors.UnstableOffsetCommitException;
 import org.jspecify.annotations.Nullable;
@@ -132,24 +135,39 @@ public record StoppedApplication(String id, LogClient log) implements AutoClosea
         return log.topics().lastCommittedOffsets(id);
     }
 
-    public void requireWholeState() {
-        Optional<RepairMark> mark = unfinished();
+    public DeploymentTopic deploymentTopic() {
+        return new DeploymentTopic(log, id);
+    }
+
+    public DeploymentImage readImage() {
+        return deploymentTopic().read();
+    }
+
+    /** Returns the topic that the application writes now for one of its outputs. */
+    public String writtenFor(String output, StreamsConfig config) {
+        return ShadowTopics.of(config)
+                .filter(names -> !readImage().isLive())
+                .map(names -> names.copyOf(output))
+                .orElse(output);
+    }
+
+    /** Refuses an application whose repair has not finished, and returns the image of any other. */
+    public DeploymentImage requireWholeState() {
+        DeploymentImage image = readImage();
+        Optional<RepairMark> mark = RepairMark.find(log.topics(), id, image.deployment());
         if (mark.isPresent()) {
             throw new InvalidConfigurationException(mark.get().explain(id));
         }
+        return image;
     }
 
     /** Keeps a command from fencing a switch while the outputs are silent, and from changing the state that it has compared. */
     public void requireNoSwitch() {
-        Standing standing;
-        try {
-            standing = Standing.of(log, id);
-        } catch (TopicAuthorizationException refused) {
-            return; // the command's own check names this ACL, with all others that are missing
-        }
-        standing.drain()
-                .flatMap(Requests.Drain::cut)
-                .filter(cut -> standing.retirement().isEmpty())
+        // The command's own check names a missing ACL, with all others.
+        DeploymentImage image = deploymentTopic().readIfAllowed();
+        image.drain()
+                .flatMap(Entry.Drain::cut)
+                .filter(cut -> image.retirement().isEmpty())
                 .ifPresent(cut -> {
                     throw new InvalidConfigurationException("the switch to application " + cut.shadow()
                             + " is unfinished. Wait for it, or run streamwright switch again, or with --cancel");
@@ -157,7 +175,7 @@ public record StoppedApplication(String id, LogClient log) implements AutoClosea
     }
 
     public Optional<RepairMark> unfinished() {
-        return RepairMark.find(log.topics(), id, DeploymentTopic.of(log, id));
+        return RepairMark.find(log.topics(), id, readImage().deployment());
     }
 
     /**
@@ -196,6 +214,16 @@ public record StoppedApplication(String id, LogClient log) implements AutoClosea
         }
     }
 
+    /** Compares two results of {@link #topicId}. */
+    static boolean mayBeSame(String topicId, String other) {
+        return topicId.isEmpty() || other.isEmpty() || topicId.equals(other);
+    }
+
+    /** Returns false if a partition was truncated. Compaction loses no entry, and does not move the start offset. */
+    boolean hasStart(TopicPartition partition) {
+        return log.topics().startOffsets(Set.of(partition)).containsValue(0L);
+    }
+
     /** Returns the id of the deployment topic; empty if it has none, does not exist or is hidden by the ACLs. */
     public String deploymentId() {
         String topic = DeploymentTopic.nameFor(id);
@@ -210,6 +238,46 @@ public record StoppedApplication(String id, LogClient log) implements AutoClosea
                 .forEach((topic, count) ->
                         IntStream.range(0, count).forEach(number -> partitions.add(new TopicPartition(topic, number))));
         return partitions;
+    }
+
+    /** Describes an input whose present records may all be from before its growth. */
+    public GrownInput growthOf(String topic, int formerCount, boolean isHashed) {
+        return new GrownInput(
+                topic,
+                topicId(topic),
+                formerCount,
+                isHashed,
+                log.topics().endOffsets(partitionsOf(Set.of(topic))).entrySet().stream()
+                        .sorted(Comparator.comparingInt(end -> end.getKey().partition()))
+                        .map(Map.Entry::getValue)
+                        .toList());
+    }
+
+    /** Returns whether the log has this very topic, and it has grown. */
+    public boolean hasGrown(GrownInput input) {
+        String presentId = topicId(input.topic());
+        return partitionsOf(Set.of(input.topic())).size() > input.formerCount()
+                && mayBeSame(input.topicId(), presentId);
+    }
+
+    /** Returns the rewind of a reset that moves inputs to these offsets. */
+    public Rewind rewindTo(Map<TopicPartition, Long> offsets) {
+        Map<TopicPartition, OffsetAndMetadata> committed = offsets();
+        Map<String, String> ids = new HashMap<>();
+        Map<TopicPartition, Rewind.Range> ranges = new HashMap<>();
+        offsets.forEach((partition, start) -> {
+            OffsetAndMetadata read = committed.get(partition);
+            long end = read == null ? Long.MAX_VALUE : read.offset(); // it may have expired
+            if (start < end) {
+                ranges.put(
+                        partition, new Rewind.Range(ids.computeIfAbsent(partition.topic(), this::topicId), start, end));
+            }
+        });
+        return new Rewind(
+                Rewind.NO_ENTRY,
+                ranges,
+                ranges.keySet().stream()
+                        .anyMatch(partition -> committed.isEmpty() || committed.containsKey(partition)));
     }
 
     /** Waits until the transactions of a crashed instance have ended in some internal topics, and in the group's offsets. */

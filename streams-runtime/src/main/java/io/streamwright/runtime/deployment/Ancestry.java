@@ -1,6 +1,7 @@
 package io.streamwright.runtime.deployment;
 
 import com.google.common.hash.Hashing;
+import io.streamwright.control.StoreRecord;
 import io.streamwright.topology.TableOperator;
 import io.streamwright.topology.Tables;
 import java.nio.charset.StandardCharsets;
@@ -63,8 +64,8 @@ record Ancestry(String operators, Set<String> stores) {
                     .filter(any -> table.isDerived())
                     .ifPresent(store -> records.computeIfPresent(
                             store,
-                            (name, record) -> record.noting(
-                                    Map.of(OPERATORS, own.operators, STORES, String.join(",", own.stores)))));
+                            (name, record) -> record.noting(OPERATORS, List.of(own.operators))
+                                    .noting(STORES, own.stores)));
         }
     }
 }

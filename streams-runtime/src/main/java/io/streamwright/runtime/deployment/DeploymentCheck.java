@@ -8,6 +8,16 @@ import io.streamwright.StreamsConfig;
 import io.streamwright.Strictness;
 import io.streamwright.assign.Subscription;
 import io.streamwright.assign.TaskLayout;
+import io.streamwright.control.Deployment;
+import io.streamwright.control.DeploymentImage;
+import io.streamwright.control.DeploymentTopic;
+import io.streamwright.control.DeploymentWriter;
+import io.streamwright.control.Partitioning;
+import io.streamwright.control.RecordedFill;
+import io.streamwright.control.RecordedSerdes;
+import io.streamwright.control.RecordedTopics;
+import io.streamwright.control.RepairMark;
+import io.streamwright.control.StoreRecord;
 import io.streamwright.errors.IncompatibleDeploymentException;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogErrors;
@@ -73,6 +83,7 @@ public final class DeploymentCheck {
     private final AcceptedChanges accepted;
     private final LogTopics topics;
     private final DeploymentTopic deploymentTopic;
+    private final DeploymentWriter writer;
     private final MergedInputsCheck mergedInputs;
     private final PendingWorkCheck pending;
     private final Readings readings;
@@ -87,8 +98,9 @@ public final class DeploymentCheck {
     private boolean needsRecording;
     private boolean hasJoined;
     private boolean ignoresPartitioner;
-    // Volatile: read by workers.
+    // Volatile: read without the lock.
     private volatile String topicId = "";
+    private volatile DeploymentImage image;
     private volatile Optional<RecordedFill> recordedFill = Optional.empty();
 
     public DeploymentCheck(Blueprint topology, TaskLayout layout, StreamsConfig config, LogClient log, Clock clock) {
@@ -100,10 +112,12 @@ public final class DeploymentCheck {
         this.stores = DeclaredStore.allOf(topology, layout, paths, applicationId);
         this.accepted = AcceptedChanges.of(config);
         this.topics = log.topics();
-        this.deploymentTopic = new DeploymentTopic(log, applicationId, clock);
+        this.deploymentTopic = new DeploymentTopic(log, applicationId);
+        this.writer = new DeploymentWriter(deploymentTopic, clock);
+        this.image = new DeploymentImage(applicationId, DeploymentImage.Presence.UNLISTED, /* hasShadowMark= */ false);
         this.mergedInputs = new MergedInputsCheck(topology, layout, topics, applicationId);
         this.pending = new PendingWorkCheck(log, applicationId);
-        this.readings = new Readings(deploymentTopic);
+        this.readings = new Readings(writer);
         this.serdes = new SerdeCheck(log, config, readings, clock);
         this.config = config;
         this.clock = clock;
@@ -129,7 +143,7 @@ public final class DeploymentCheck {
                                         : "")
                                 + ". Remove it when it is no longer needed"));
         needsRecording = mayBeOutdated || comparison.hasChanges();
-        follow(RecordedFill.in(comparison.after().stores()));
+        follow(comparison.after().fill());
         editedStores = comparison.after().editedStores();
         ignoresPartitioner = OutputPartitioner.isCustom(config) && mustKeepHash(comparison.before());
         if (ignoresPartitioner) {
@@ -178,15 +192,15 @@ public final class DeploymentCheck {
             return;
         }
         try {
-            deploymentTopic.createIfMissing(config);
+            deploymentTopic.createIfMissing(config.topicSettings());
             deploymentTopic.read(); // an instance that may not read the record must not write it
-            deploymentTopic.settle();
+            writer.settle();
 
             Comparison comparison = compatibleComparison();
             if (comparison.hasChanges()) {
-                deploymentTopic.write(comparison.before(), comparison.after());
+                writer.replace(comparison.before(), comparison.after());
             }
-            follow(RecordedFill.in(comparison.after().stores()));
+            follow(comparison.after().fill());
         } catch (ApiException denied) {
             if (!LogErrors.isDenied(denied)) {
                 throw denied;
@@ -210,9 +224,9 @@ public final class DeploymentCheck {
         needsRecording = false;
     }
 
-    /** Returns the entries that the last check has read. */
-    public DeploymentTopic.Entries history() {
-        return deploymentTopic.lastRead();
+    /** Returns the image that the last check has read. */
+    public DeploymentImage image() {
+        return image;
     }
 
     /** Returns what the tasks must fill. That is final once {@link #record} has returned. */
@@ -227,7 +241,7 @@ public final class DeploymentCheck {
 
     /** Returns the job that removes the fill from the record when it is finished. */
     public FillEnd fillEnd() {
-        return new FillEnd(deploymentTopic, topics, applicationId, () -> recordedFill);
+        return new FillEnd(writer, topics, applicationId, () -> recordedFill);
     }
 
     /** Returns the id that the {@link DeploymentTopic} had at the last check; empty if it is missing or has none. */
@@ -244,15 +258,6 @@ public final class DeploymentCheck {
         }
         comparison.report().requireCompatible();
         return comparison;
-    }
-
-    /** Without READ on the topic, the application runs as it does without the topic, and {@link #record} says so. */
-    private Deployment readIfAllowed() {
-        try {
-            return deploymentTopic.read();
-        } catch (TopicAuthorizationException refused) {
-            return Deployment.EMPTY;
-        }
     }
 
     /** A topic of the last deployment that the ACLs now hide may hold pending work, so it counts as existing. */
@@ -274,12 +279,13 @@ public final class DeploymentCheck {
     }
 
     private Comparison compare() {
-        Deployment recorded = readIfAllowed();
+        // Without READ on the topic, the application runs as it does without the topic, and record() says so.
+        image = deploymentTopic.readIfAllowed();
+        Deployment recorded = image.deployment();
         RepairMark.refuseStart(topics, applicationId, recorded);
         Map<String, StoreRecord> before = recorded.stores();
         Set<String> existing = existingTopics(before);
-        Standing standing = Standing.in(deploymentTopic.lastRead().records());
-        RecordedTopics written = new RoleCheck(config, standing, topics).verify(existing, recorded, ownTopics);
+        RecordedTopics written = new RoleCheck(config, image, topics).verify(existing, ownTopics);
         Map<String, StoreRecord> after = describeStores(existing);
         var report = new DeploymentReport(applicationId, Strictness.of(config.originals()), accepted);
         var compatibility = new StoreCompatibility(topics, applicationId, existing, layout);
@@ -344,10 +350,11 @@ public final class DeploymentCheck {
                 before,
                 topic -> fillCheck.mayAbandon(topic, fill),
                 report);
-        planned.ifPresent(entry -> after.put(RecordedFill.NAME, entry.toRecord()));
-        var next = new Deployment(after, recorded.others());
-        boolean listsTopics =
-                ownTopics.isNeeded() || !after.isEmpty() || recorded.topics().isPresent();
+        Deployment described = recorded.withStores(after);
+        Deployment next = planned.map(described::withFill).orElse(described);
+        boolean listsTopics = ownTopics.isNeeded()
+                || !next.stores().isEmpty()
+                || recorded.topics().isPresent();
         return new Comparison(
                 recorded,
                 listsTopics ? next.withTopics(written.ignoringPartitioner(mustKeepHash(recorded))) : next,

@@ -6,6 +6,8 @@ import com.google.common.collect.Multimap;
 import com.google.common.collect.Sets;
 import io.streamwright.Strictness;
 import io.streamwright.assign.TaskLayout;
+import io.streamwright.control.RecordedFill;
+import io.streamwright.control.StoreRecord;
 import io.streamwright.log.LogTopics;
 import io.streamwright.task.fill.Fill;
 import io.streamwright.task.fill.FillPlan;
@@ -53,16 +55,14 @@ record FillCheck(
             return Optional.empty();
         }
         Optional<RecordedFill> unfinished =
-                RecordedFill.in(before).filter(recorded -> !recorded.isFinished(committed.get(), existing));
+                RecordedFill.in(before).filter(recorded -> !offsets().isFinished(recorded, existing));
         Fill former = unfinished.map(RecordedFill::fill).orElse(Fill.NONE);
         StoreChanges changes = changes(now, missingChangelogs);
-        if (unfinished.isPresent() && unfinished.get().canContinue(topology, committed.get())) {
+        if (unfinished.isPresent() && offsets().canContinue(unfinished.get(), topology)) {
             // Its stores were judged when it began.
             var unreported = new DeploymentReport(applicationId, Strictness.LENIENT, accepted);
             Fill next = former.withOutputsOf(new FillChoice(topology, changes, former, unreported).targets);
-            return next.equals(former)
-                    ? unfinished
-                    : Optional.of(RecordedFill.of(next, topology, layout, committed.get()));
+            return next.equals(former) ? unfinished : Optional.of(offsets().begin(next, topology, layout));
         }
         var choice = new FillChoice(topology, changes, former, report);
         if (choice.targets.isEmpty()) {
@@ -81,7 +81,11 @@ record FillCheck(
                         CommittedTime.decode(offset.metadata()).saved()))
                 .reduce(former.id(), Math::max);
         var fill = new Fill(Math.max(nowMs, lastId + 1), choice.targets, choice.cleared, choice.quiet, outdated);
-        return Optional.of(RecordedFill.of(fill, topology, layout, committed.get()));
+        return Optional.of(offsets().begin(fill, topology, layout));
+    }
+
+    private FillOffsets offsets() {
+        return new FillOffsets(committed.get());
     }
 
     /**

@@ -1,6 +1,8 @@
 package io.streamwright.runtime.deployment;
 
-import com.google.common.collect.Maps;
+import io.streamwright.control.Deployment;
+import io.streamwright.control.DeploymentWriter;
+import io.streamwright.control.RecordedFill;
 import io.streamwright.log.LogTopics;
 import io.streamwright.loop.Jitter;
 import java.util.Optional;
@@ -22,7 +24,7 @@ public final class FillEnd {
 
     private static final int MAX_SKIPPED_CHECKS = 60;
 
-    private final DeploymentTopic topic;
+    private final DeploymentWriter writer;
     private final LogTopics topics;
     private final String applicationId;
     private final Supplier<Optional<RecordedFill>> recorded;
@@ -32,8 +34,12 @@ public final class FillEnd {
     private int failures;
     private long checksToSkip;
 
-    FillEnd(DeploymentTopic topic, LogTopics topics, String applicationId, Supplier<Optional<RecordedFill>> recorded) {
-        this.topic = topic;
+    FillEnd(
+            DeploymentWriter writer,
+            LogTopics topics,
+            String applicationId,
+            Supplier<Optional<RecordedFill>> recorded) {
+        this.writer = writer;
         this.topics = topics;
         this.applicationId = applicationId;
         this.recorded = recorded;
@@ -53,18 +59,12 @@ public final class FillEnd {
             return false;
         }
         try {
-            if (!own.isFinished(topics.lastCommittedOffsets(applicationId), topics.names())) {
+            if (!new FillOffsets(topics.lastCommittedOffsets(applicationId)).isFinished(own, topics.names())) {
                 return false;
             }
-            Deployment before = topic.read();
-            if (RecordedFill.in(before.stores())
-                    .filter(entry -> entry.fill().equals(own.fill()))
-                    .isPresent()) {
-                topic.write(
-                        before,
-                        new Deployment(
-                                Maps.filterKeys(before.stores(), name -> !name.equals(RecordedFill.NAME)),
-                                before.others()));
+            Deployment before = writer.topic().read().deployment();
+            if (before.fill().filter(entry -> entry.fill().equals(own.fill())).isPresent()) {
+                writer.replace(before, before.withoutFill());
             }
             LOG.info(
                     "all tasks of application {} have sent their rows to {}, which are complete once their topics have no lag",

@@ -6,6 +6,7 @@ import com.google.common.collect.HashMultimap;
 import com.google.common.collect.ImmutableSetMultimap;
 import com.google.common.collect.SetMultimap;
 import io.streamwright.assign.TaskLayout;
+import io.streamwright.control.Partitioning;
 import io.streamwright.state.SpecifiedStoreBuilder;
 import io.streamwright.state.StoreSpec;
 import io.streamwright.topology.Blueprint;

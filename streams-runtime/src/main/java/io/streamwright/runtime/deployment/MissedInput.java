@@ -3,6 +3,7 @@ package io.streamwright.runtime.deployment;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.streamwright.assign.TaskLayout;
+import io.streamwright.control.StoreRecord;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.Flow;
 import io.streamwright.topology.StoreNode;
@@ -33,9 +34,9 @@ record MissedInput(
         return store.isOrphaned()
                 ? store
                 : store.orphaned()
-                        .noting(Map.of(
+                        .noting(
                                 STOPPED_AT,
-                                inputsOf(store).stream().map(this::positionOf).collect(Collectors.joining(","))));
+                                inputsOf(store).stream().map(this::positionOf).toList());
     }
 
     /** Returns why an orphaned store cannot return as it is, with a remedy; empty if it can. */

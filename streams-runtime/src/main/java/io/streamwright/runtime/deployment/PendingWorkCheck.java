@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Maps;
 import io.streamwright.assign.TaskLayout;
+import io.streamwright.control.StoreRecord;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.client.CommittedScan;

@@ -6,6 +6,8 @@ import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import com.google.common.hash.Hashing;
+import io.streamwright.control.DeploymentWriter;
+import io.streamwright.control.StoreRecord;
 import io.streamwright.log.LogErrors;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -32,7 +34,7 @@ public final class Readings {
     private static final int MAX_RECORDED = 1_024;
     private static final long CLOSE_WAIT_MS = 5_000;
 
-    private final DeploymentTopic deployment;
+    private final DeploymentWriter deployment;
     private final Map<String, Facts> byTopic = new HashMap<>();
     private @Nullable Executor background;
     private CompletableFuture<?> writes = CompletableFuture.completedFuture(true);
@@ -40,7 +42,7 @@ public final class Readings {
 
     private record Facts(Set<String> held, Set<String> refuted) {}
 
-    Readings(DeploymentTopic deployment) {
+    Readings(DeploymentWriter deployment) {
         this.deployment = deployment;
     }
 
@@ -76,7 +78,7 @@ public final class Readings {
         }
         Set<String> all = Sets.union(in(before), facts.held);
         Set<String> kept = Sets.difference(all.size() > MAX_RECORDED ? facts.held : all, facts.refuted);
-        return all.isEmpty() ? store : store.noting(Map.of(NOTE, String.join(",", new TreeSet<>(kept))));
+        return all.isEmpty() ? store : store.noting(NOTE, new TreeSet<>(kept));
     }
 
     /** Records further facts as soon as they are learned. */
@@ -112,10 +114,9 @@ public final class Readings {
             hasNews = false;
         }
         try {
-            deployment.update(recorded -> recorded.mark().isPresent()
+            deployment.updateIfNeeded(recorded -> recorded.mark().isPresent()
                     ? recorded
-                    : new Deployment(
-                            Maps.transformValues(recorded.stores(), store -> addTo(store, store)), recorded.others()));
+                    : recorded.withStores(Maps.transformValues(recorded.stores(), store -> addTo(store, store))));
         } catch (KafkaException | IllegalStateException failure) { // also that of a log which is closed meanwhile
             LOG.info("how the serdes read their rows is not recorded yet: {}", failure.toString());
             synchronized (this) {

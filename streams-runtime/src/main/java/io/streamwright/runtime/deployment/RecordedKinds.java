@@ -2,6 +2,9 @@ package io.streamwright.runtime.deployment;
 
 import static java.util.Objects.requireNonNull;
 
+import io.streamwright.control.Partitioning;
+import io.streamwright.control.RecordedSerdes;
+import io.streamwright.control.StoreRecord;
 import io.streamwright.log.LogRecord;
 import io.streamwright.rows.RowFormat;
 import io.streamwright.topology.RowKind;

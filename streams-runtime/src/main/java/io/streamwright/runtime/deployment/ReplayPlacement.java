@@ -2,6 +2,8 @@ package io.streamwright.runtime.deployment;
 
 import com.google.common.base.Ascii;
 import com.google.common.collect.Maps;
+import io.streamwright.control.Partitioning;
+import io.streamwright.control.StoreRecord;
 import io.streamwright.task.replay.Replay;
 import java.util.Collections;
 import java.util.HashMap;

@@ -2,6 +2,9 @@ package io.streamwright.runtime.deployment;
 
 import com.google.common.collect.Sets;
 import io.streamwright.StreamsConfig;
+import io.streamwright.control.Deployment;
+import io.streamwright.control.DeploymentImage;
+import io.streamwright.control.RecordedTopics;
 import io.streamwright.errors.IncompatibleDeploymentException;
 import io.streamwright.log.LogTopics;
 import io.streamwright.topology.ShadowTopics;
@@ -11,20 +14,20 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /** Refuses a start that does not fit the application's part in a switch: as a shadow, as its successor or as a retired original. */
-record RoleCheck(StreamsConfig config, Standing standing, LogTopics topics) {
+record RoleCheck(StreamsConfig config, DeploymentImage image, LogTopics topics) {
     /** Returns the topics to record, given those that follow from the topology and the settings. */
-    RecordedTopics verify(Set<String> existing, Deployment recorded, RecordedTopics own) {
+    RecordedTopics verify(Set<String> existing, RecordedTopics own) {
         var names = new ShadowTopics(config.applicationId());
-        standing.retirement().ifPresent(retirement -> {
+        image.retirement().ifPresent(retirement -> {
             throw new IncompatibleDeploymentException(retirement.explain(names.id()));
         });
-        Set<String> readCopies = standing.isLive() ? copiesStillRead(names, recorded, own) : Set.of();
-        boolean needsSetting = !standing.isLive() || !readCopies.isEmpty();
+        Set<String> readCopies = image.isLive() ? copiesStillRead(names, image.deployment(), own) : Set.of();
+        boolean needsSetting = !image.isLive() || !readCopies.isEmpty();
         if (needsSetting
                 && existing.contains(names.mark())
                 && ShadowTopics.of(config).isEmpty()) {
             throw new IncompatibleDeploymentException("application " + names.id()
-                    + (standing.isLive()
+                    + (image.isLive()
                             ? " has read " + readCopies
                                     + ", and without shadow.of it would read their records again from its outputs"
                             : " is a shadow, and without shadow.of it would write to the outputs of its original")
@@ -36,7 +39,7 @@ record RoleCheck(StreamsConfig config, Standing standing, LogTopics topics) {
                     "application " + names.id() + " is no longer a shadow, but would read " + own.readCopies(names)
                             + " in place of its outputs. Remove shadow.of");
         }
-        return standing.isLive() ? own.live(names) : own;
+        return image.isLive() ? own.live(names) : own;
     }
 
     /** Returns the copies that were read before, and whose outputs the topology still reads. After a reset, only the offsets tell. */

@@ -11,6 +11,8 @@ import com.google.common.util.concurrent.MoreExecutors;
 import io.streamwright.DslStoreFormat;
 import io.streamwright.StreamsConfig;
 import io.streamwright.Strictness;
+import io.streamwright.control.RecordedSerdes;
+import io.streamwright.control.StoreRecord;
 import io.streamwright.errors.ErrorClassifier;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogRecord;

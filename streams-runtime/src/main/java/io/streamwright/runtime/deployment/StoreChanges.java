@@ -2,6 +2,7 @@ package io.streamwright.runtime.deployment;
 
 import com.google.common.collect.Maps;
 import com.google.common.collect.Multimap;
+import io.streamwright.control.StoreRecord;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;

@@ -3,6 +3,7 @@ package io.streamwright.runtime.deployment;
 import com.google.common.collect.Maps;
 import io.streamwright.assign.PartitionChanges;
 import io.streamwright.assign.TaskLayout;
+import io.streamwright.control.StoreRecord;
 import io.streamwright.log.LogTopics;
 import java.util.Collections;
 import java.util.List;

@@ -7,6 +7,7 @@ import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.ListMultimap;
 import io.streamwright.DslStoreFormat;
+import io.streamwright.control.Partitioning;
 import io.streamwright.log.KeyPartitioner;
 import io.streamwright.rows.KeySchema;
 import io.streamwright.rows.KeyType;

@@ -1,6 +1,7 @@
 package io.streamwright.runtime.deployment;
 
 import com.google.common.collect.Sets;
+import io.streamwright.control.StoreRecord;
 import io.streamwright.runtime.deployment.AcceptedChanges.Kind;
 import io.streamwright.store.RowEdits;
 import io.streamwright.task.fill.Fill;

@@ -1,9 +1,7 @@
 package io.streamwright.runtime.shadow;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
-import com.google.common.base.Splitter;
 import com.google.common.collect.Collections2;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
@@ -12,33 +10,30 @@ import com.google.common.collect.Sets;
 import io.streamwright.StreamsConfig;
 import io.streamwright.assign.Subscription;
 import io.streamwright.assign.TaskLayout;
+import io.streamwright.control.DeploymentImage;
+import io.streamwright.control.DeploymentTopic;
+import io.streamwright.control.GrownInput;
+import io.streamwright.control.RecordedTopics;
 import io.streamwright.errors.ErrorCategory;
 import io.streamwright.errors.ErrorClassifier;
 import io.streamwright.errors.IncompatibleDeploymentException;
 import io.streamwright.errors.TransactionApi;
 import io.streamwright.log.KeyPartitioner;
 import io.streamwright.log.LogClient;
-import io.streamwright.log.LogRecord;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.WriterOptions;
 import io.streamwright.log.client.CommittedScan;
 import io.streamwright.log.client.TopicCreation;
-import io.streamwright.runtime.deployment.Deployment;
-import io.streamwright.runtime.deployment.DeploymentTopic;
-import io.streamwright.runtime.deployment.RecordedTopics;
-import io.streamwright.runtime.deployment.Standing;
 import io.streamwright.task.input.InputLimits;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.ShadowTopics;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
@@ -51,7 +46,6 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.TimeoutException;
-import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -88,7 +82,7 @@ public final class ShadowStart {
 
     /** Returns whether a switch has made the shadow live. It then needs neither its record nor its original. */
     public boolean isLive() {
-        return Standing.of(log, names.id()).isLive();
+        return ownImage().isLive();
     }
 
     /** Creates the copies that the topology reads, which are the only ones that a live application writes. */
@@ -127,14 +121,17 @@ public final class ShadowStart {
         // The offsets come first: any that another instance of the shadow has committed follow its record.
         Map<TopicPartition, OffsetAndMetadata> offsets = topics.lastCommittedOffsets(names.id());
         Optional<ShadowRecord> before = ShadowRecord.read(log, names);
-        String rewind = lastRewind();
+        String rewind = ownImage().events().lastRewindId();
         if (before.isEmpty() && rewind.isEmpty() && areOfTasks(offsets)) {
             throw refusal(
                     "it has run without that setting, and its outputs would miss all further results. Give the shadow a new application.id");
         }
+        DeploymentImage ofOriginal = imageOfOriginal();
         Set<String> shared = Sets.intersection(
                 Set.copyOf(Lists.transform(layout.internalTopics(), TopicSpec::name)),
-                topicsOfOriginal().map(recorded -> recorded.internal().keySet()).orElse(Set.of()));
+                completeTopics(ofOriginal)
+                        .map(recorded -> recorded.internal().keySet())
+                        .orElse(Set.of()));
         if (!shared.isEmpty()) {
             throw refusal("both have the internal topics " + shared + ". Give the shadow another application.id");
         }
@@ -143,7 +140,7 @@ public final class ShadowStart {
                 original,
                 before.map(ShadowRecord::beginning)
                         .filter(known -> known.rewind().equals(rewind))
-                        .orElseGet(() -> begin(rewind, layout, offsets, before)),
+                        .orElseGet(() -> begin(rewind, layout, offsets, before, ofOriginal)),
                 inputs,
                 Sets.difference(Set.copyOf(Collections2.transform(offsets.keySet(), TopicPartition::topic)), inputs));
         if (!before.equals(Optional.of(next))) {
@@ -156,44 +153,29 @@ public final class ShadowStart {
                 names.copyOf("*"));
     }
 
-    private String lastRewind() {
-        List<String> keys = new ArrayList<>();
-        DeploymentTopic.of(log, names.id(), entry -> {
-            if (fieldsOf(entry).get(0).equals("rewind")) {
-                keys.add(new String(requireNonNull(entry.key()), UTF_8));
-            }
-        });
-        return Iterables.getLast(keys, "");
+    private DeploymentImage ownImage() {
+        return new DeploymentTopic(log, names.id()).read();
     }
 
-    /** The format of the history's entries is described in {@code History}. */
-    private static List<String> fieldsOf(LogRecord entry) {
-        List<String> fields =
-                Splitter.on(' ').splitToList(new String(Objects.requireNonNullElse(entry.value(), new byte[0]), UTF_8));
-        return fields.get(0).equals("former") ? fields.subList(3, fields.size()) : fields;
-    }
-
-    private Optional<RecordedTopics> topicsOfOriginal() {
-        return deploymentOfOriginal(entry -> {}).topics().filter(RecordedTopics::isComplete);
-    }
-
-    private Deployment deploymentOfOriginal(Consumer<LogRecord> history) {
-        try {
-            return DeploymentTopic.of(log, original, history);
-        } catch (TopicAuthorizationException refused) {
-            LOG.warn(
-                    "the inputs and rescales of {} are unknown without READ on topic {}",
-                    original,
-                    DeploymentTopic.nameFor(original));
-            return Deployment.EMPTY;
+    private DeploymentImage imageOfOriginal() {
+        var topic = new DeploymentTopic(log, original);
+        DeploymentImage image = topic.readIfAllowed();
+        if (image.presence() == DeploymentImage.Presence.HIDDEN) {
+            LOG.warn("the inputs and rescales of {} are unknown without READ on topic {}", original, topic.name());
         }
+        return image;
+    }
+
+    private static Optional<RecordedTopics> completeTopics(DeploymentImage image) {
+        return image.deployment().topics().filter(RecordedTopics::isComplete);
     }
 
     private ShadowRecord.Beginning begin(
             String rewind,
             TaskLayout layout,
             Map<TopicPartition, OffsetAndMetadata> offsets,
-            Optional<ShadowRecord> before) {
+            Optional<ShadowRecord> before,
+            DeploymentImage ofOriginal) {
         Map<TopicPartition, Long> starts = Maps.transformEntries(
                 topics.startOffsets(partitionsOf(sharedInputs(layout))),
                 (input, start) -> Math.max(
@@ -216,7 +198,7 @@ public final class ShadowStart {
                     + " would lack the rows from before its offsets. Start from the beginning");
         }
         if (!topology.stores().isEmpty()) {
-            deploymentOfOriginal(entry -> checkGrowth(fieldsOf(entry), starts));
+            ofOriginal.events().grownInputs().forEach(grown -> checkGrowth(grown, starts));
         }
         Map<TopicPartition, Long> ends = new HashMap<>(
                 topics.endOffsets(partitionsOf(Sets.union(outputs, Sets.filter(topics.names(), names::isCopy)))));
@@ -243,18 +225,15 @@ public final class ShadowStart {
     }
 
     /** Refuses to read a record from before a rescale that is no longer in the partition of its key. */
-    private void checkGrowth(List<String> entry, Map<TopicPartition, Long> starts) {
-        if (!entry.get(0).equals("grown")
-                || config.getList(StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG)
-                        .contains(entry.get(1))) {
+    private void checkGrowth(GrownInput grown, Map<TopicPartition, Long> starts) {
+        String topic = grown.topic();
+        if (config.getList(StreamsConfig.DEPLOYMENT_ACCEPTED_CHANGES_CONFIG).contains(topic)) {
             return;
         }
-        String topic = entry.get(1);
-        List<String> formerEnds = entry.subList(5, entry.size());
         Map<TopicPartition, Long> ends = topics.stableOffsets(
                 Sets.filter(starts.keySet(), input -> input.topic().equals(topic)));
         ends.forEach((input, end) -> {
-            long formerEnd = Math.min(end, Long.parseLong(Iterables.get(formerEnds, input.partition(), "0")));
+            long formerEnd = Math.min(end, Iterables.get(grown.endOffsets(), input.partition(), 0L));
             if (!CommittedScan.scan(
                     log,
                     input,
@@ -303,7 +282,7 @@ public final class ShadowStart {
         Set<String> committed = Set.copyOf(
                 Collections2.transform(topics.lastCommittedOffsets(original).keySet(), TopicPartition::topic));
         Set<String> unlimited = new HashSet<>(ShadowTopics.writtenFor(topology, config));
-        topicsOfOriginal()
+        completeTopics(imageOfOriginal())
                 .ifPresent(recorded -> unlimited.addAll(Sets.difference(
                         new Subscription(topology, names.id()).namedTopics(),
                         Sets.union(recorded.inputs(), committed))));

@@ -1,5 +1,6 @@
 package io.streamwright.testing.oracle;
 
+import io.streamwright.control.Requests;
 import io.streamwright.log.FetchedRecords;
 import io.streamwright.log.LogClient;
 import io.streamwright.log.LogProvider;
@@ -11,7 +12,6 @@ import io.streamwright.log.simulated.Proxies;
 import io.streamwright.reset.running.CommandTime;
 import io.streamwright.runtime.SimulatedApp;
 import io.streamwright.runtime.SimulatedInstance;
-import io.streamwright.runtime.deployment.Requests;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;

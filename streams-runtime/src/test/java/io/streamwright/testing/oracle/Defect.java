@@ -1,8 +1,12 @@
 package io.streamwright.testing.oracle;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.common.primitives.Longs;
+import io.streamwright.control.DeploymentTopic;
+import io.streamwright.control.Entry;
 import io.streamwright.log.CommitResult;
 import io.streamwright.log.FetchedRecords;
 import io.streamwright.log.GroupCommitSupport;
@@ -16,13 +20,13 @@ import io.streamwright.log.ReaderOptions;
 import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.simulated.Proxies;
 import io.streamwright.log.simulated.SimulatedClient;
-import io.streamwright.runtime.deployment.Requests;
 import io.streamwright.task.input.CommittedTime;
 import io.streamwright.task.input.DrainMark;
 import io.streamwright.task.input.SavedTimes;
 import io.streamwright.task.replay.ReplayState;
 import io.streamwright.task.replay.ReplayTopic;
 import io.streamwright.task.time.OperatorTime;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -93,7 +97,11 @@ enum Defect {
             case NO_SECOND_READING -> repeatingFirstReadings(log);
             case CLOCKS_NOT_ALIGNED -> Proxies.mapping(LogClient.class, log, "topics", Defect::hidingOperatorTimes);
             case RESUMED_BEFORE_ALL_ARE_LIVE ->
-                Proxies.mapping(LogClient.class, log, "openWriter", Defect::resumingWhenLive);
+                Proxies.mapping(
+                        LogClient.class,
+                        log,
+                        "openWriter",
+                        (TransactionalWriter writer) -> resumingWhenLive(writer, log));
             case REPLAY_INTO_THE_INPUT -> appendingReplays(log, Accounts.INPUT::equals);
             case REPLAY_OVER_A_NEWER_ROW ->
                 Proxies.around(
@@ -137,15 +145,17 @@ enum Defect {
     }
 
     /** Ends the cut in the transaction that makes the shadow live, and the command before its next one. */
-    private static TransactionalWriter resumingWhenLive(TransactionalWriter writer) {
+    private static TransactionalWriter resumingWhenLive(TransactionalWriter writer, LogClient log) {
         var hasResumed = new AtomicBoolean();
         return Proxies.around(TransactionalWriter.class, writer, (method, arguments, call) -> {
             if (method.equals("begin") && hasResumed.get()) {
                 throw new CommandProcess.KilledException();
             }
             Object result = call.get();
-            if (method.equals("append") && isWithin("makeLive")) {
-                Requests.write(writer, SwitchedRun.SHADOW_ID, Optional.empty());
+            if (method.equals("append")
+                    && Arrays.equals(
+                            (byte[]) arguments[3], new Entry.Live().value().getBytes(UTF_8))) {
+                new DeploymentTopic(log, SwitchedRun.SHADOW_ID).append(writer, List.of(new Entry.Resume()));
                 hasResumed.set(true);
             }
             return result;

@@ -3,12 +3,11 @@ package io.streamwright.testing.oracle;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Throwables;
-import io.streamwright.log.simulated.Partition;
+import io.streamwright.control.DeploymentImage;
+import io.streamwright.control.SimulatedImage;
 import io.streamwright.runtime.SimulatedApp;
 import io.streamwright.runtime.SimulatedInstance;
 import io.streamwright.runtime.Violation;
-import io.streamwright.runtime.deployment.DeploymentTopic;
-import io.streamwright.runtime.deployment.Standing;
 import io.streamwright.shadow.ShadowSwitch;
 import io.streamwright.shadow.SimulatedSwitch;
 import io.streamwright.shadow.SwitchException;
@@ -85,8 +84,8 @@ final class SwitchAttempts {
     }
 
     private Stage readStage() {
-        Standing ofOriginal = standingOf(original);
-        Standing own = standingOf(shadow);
+        DeploymentImage ofOriginal = imageOf(original);
+        DeploymentImage own = imageOf(shadow);
         if (own.isLive()) {
             return own.drain().isPresent() ? Stage.LIVE : Stage.FINISHED;
         }
@@ -98,12 +97,8 @@ final class SwitchAttempts {
                 : ofOriginal.drain().isPresent() ? Stage.ORIGINAL_CUT : Stage.UNCUT;
     }
 
-    private static Standing standingOf(SimulatedApp app) {
-        if (app.cluster().topics().describe(DeploymentTopic.nameFor(app.id())).isEmpty()) {
-            return Standing.in(List.of());
-        }
-        Partition history = app.cluster().partition(DeploymentTopic.partitionOf(app.id()));
-        return Standing.in(history.committed(0, history.endOffset()));
+    private static DeploymentImage imageOf(SimulatedApp app) {
+        return SimulatedImage.of(app.cluster(), app.id());
     }
 
     /** Makes an attempt that meets its fault in a random stage, or during one of its commits. */
@@ -203,7 +198,7 @@ final class SwitchAttempts {
     }
 
     private boolean hasFloors(SimulatedApp app) {
-        return standingOf(app)
+        return imageOf(app)
                 .cutFor(shadow.id())
                 .filter(cut -> !cut.floors().isEmpty())
                 .isPresent();

@@ -1,4 +1,4 @@
-package io.streamwright.runtime.deployment;
+package io.streamwright.control;
 
 import com.google.common.base.Joiner;
 import com.google.common.base.Splitter;
@@ -10,6 +10,7 @@ import io.streamwright.log.TopicSpec;
 import io.streamwright.topology.RowKind;
 import io.streamwright.topology.StoreRole;
 import java.nio.charset.StandardCharsets;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -38,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * @param grown the inputs that were rescaled, whose older records are no longer in the partitions of their keys; true for one whose
  *     keys the rows have followed by the default partitioner
  * @param emitsOnClose whether its windows are emitted only when they close; false in the records of earlier releases
- * @param notes the lines whose names begin with {@code note.}, without that prefix: those of {@link Ancestry}, {@link MissedInput} and {@link RecordedFill}
+ * @param notes the lines whose names begin with {@code note.}, without that prefix: those of {@code Ancestry}, {@code MissedInput} and {@link RecordedFill}
  * @param isOrphaned whether the application has since run without the store
  */
 public record StoreRecord(
@@ -73,7 +74,7 @@ public record StoreRecord(
     /**
      * Describes a repartition topic, or the changelog of a custom store. Earlier releases take it for an orphaned store.
      */
-    static StoreRecord ofTopic(TopicSpec topic, boolean isInput, Partitioning partitioning) {
+    public static StoreRecord ofTopic(TopicSpec topic, boolean isInput, Partitioning partitioning) {
         return isInput
                 ? withoutOperator(REPARTITION, "", Map.of(topic.name(), topic.partitions()), Optional.of(partitioning))
                 : withoutOperator(CHANGELOG, topic.name(), Map.of(), Optional.of(partitioning));
@@ -237,10 +238,10 @@ public record StoreRecord(
         return !topic.isEmpty() && !inputs.containsKey(topic);
     }
 
-    /** Returns this record with further notes. */
-    StoreRecord noting(Map<String, String> more) {
+    /** Returns this record with a note that lists some items. */
+    public StoreRecord noting(String name, Collection<String> items) {
         Map<String, String> all = new HashMap<>(notes);
-        all.putAll(more);
+        all.put(name, String.join(",", items));
         return new StoreRecord(
                 shape,
                 topic,
@@ -258,16 +259,16 @@ public record StoreRecord(
     }
 
     /** Returns the items of a note that is a list; none if it is missing. */
-    Set<String> noted(String name) {
+    public Set<String> noted(String name) {
         return ImmutableSortedSet.copyOf(LIST.split(notes.getOrDefault(name, "")));
     }
 
-    StoreRecord orphaned() {
+    public StoreRecord orphaned() {
         return with(topic, inputs, serdes, grown, true);
     }
 
     /** Returns this record with its serdes, and with the history of the record that it replaces. */
-    StoreRecord following(@Nullable StoreRecord before, RecordedSerdes changed) {
+    public StoreRecord following(@Nullable StoreRecord before, RecordedSerdes changed) {
         return with(topic, inputs, changed, before == null ? grown : before.grown, isOrphaned);
     }
 

@@ -1,4 +1,4 @@
-package io.streamwright.reset.stopped;
+package io.streamwright.control;
 
 import io.streamwright.log.client.SubstituteId;
 import org.apache.kafka.common.TopicPartition;
@@ -8,7 +8,7 @@ import org.apache.kafka.common.Uuid;
  * Where and when a record failed.
  *
  * @param topicId empty if unknown
- * @param history its position in the {@link History}
+ * @param history its position among the {@link Events}
  */
 public record Origin(TopicPartition partition, long offset, String topicId, long history) {
 

@@ -1,4 +1,4 @@
-package io.streamwright.runtime.deployment;
+package io.streamwright.control;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -64,7 +64,7 @@ public record RecordedTopics(
         common = ImmutableSortedMap.copyOf(common);
     }
 
-    static RecordedTopics of(Blueprint topology, TaskLayout layout, StreamsConfig config) {
+    public static RecordedTopics of(Blueprint topology, TaskLayout layout, StreamsConfig config) {
         Map<String, Map<String, String>> internal =
                 layout.internalTopics().stream().collect(Collectors.toMap(TopicSpec::name, TopicSpec::config));
         boolean choosesTopics =
@@ -127,7 +127,7 @@ public record RecordedTopics(
     }
 
     /** Returns whether a command could go wrong without this record. Otherwise the application needs no deployment topic. */
-    boolean isNeeded() {
+    public boolean isNeeded() {
         return !internal.isEmpty() || !Collections.disjoint(outputs, Sets.union(inputs, globals));
     }
 
@@ -171,7 +171,7 @@ public record RecordedTopics(
                 ignoresPartitioner);
     }
 
-    RecordedTopics ignoringPartitioner(boolean ignores) {
+    public RecordedTopics ignoringPartitioner(boolean ignores) {
         return new RecordedTopics(internal, inputs, outputs, routable, globals, common, isComplete, ignores);
     }
 

@@ -1,4 +1,4 @@
-package io.streamwright.runtime.deployment;
+package io.streamwright.control;
 
 import com.google.common.base.Enums;
 import com.google.common.base.Joiner;
@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
  *     its aggregation. Otherwise empty
  * @param laterStores for calls and delayed records, the stores that their results reach without a repartition
  * @param retentionMs of a window or session store
- * @param isDeclared false in the records of earlier releases, whose kind {@link RecordedKinds} must complete
+ * @param isDeclared false in the records of earlier releases, whose kind {@code RecordedKinds} must complete
  */
 public record Partitioning(
         RowKind kind,

@@ -1,8 +1,7 @@
-package io.streamwright.reset.running;
+package io.streamwright.control;
 
 import com.google.common.collect.Maps;
 import io.streamwright.log.LogTopics;
-import io.streamwright.reset.stopped.StoppedApplication;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -27,11 +26,11 @@ public record GroupReading(
         Set<TopicPartition> open) {
 
     public static GroupReading take(
-            StoppedApplication application, Set<TopicPartition> read, Set<TopicPartition> written) {
-        LogTopics topics = application.log().topics();
-        Optional<Map<TopicPartition, OffsetAndMetadata>> stable = stableOffsets(application, read);
+            LogTopics topics, String groupId, Set<TopicPartition> read, Set<TopicPartition> written) {
+
+        Optional<Map<TopicPartition, OffsetAndMetadata>> stable = stableOffsets(topics, groupId, read);
         Map<TopicPartition, OffsetAndMetadata> offsets =
-                stable.orElseGet(() -> topics.lastCommittedOffsets(application.id(), read));
+                stable.orElseGet(() -> topics.lastCommittedOffsets(groupId, read));
         Map<TopicPartition, Long> ends = topics.stableOffsets(written);
         return new GroupReading(
                 // Only some lookups report the leader epoch.
@@ -46,9 +45,9 @@ public record GroupReading(
 
     /** Returns empty if an open transaction has one of the offsets. */
     private static Optional<Map<TopicPartition, OffsetAndMetadata>> stableOffsets(
-            StoppedApplication application, Set<TopicPartition> partitions) {
+            LogTopics topics, String groupId, Set<TopicPartition> partitions) {
         try {
-            return Optional.of(application.log().topics().committedOffsets(application.id(), partitions));
+            return Optional.of(topics.committedOffsets(groupId, partitions));
         } catch (UnstableOffsetCommitException pending) {
             return Optional.empty();
         }

@@ -1,4 +1,4 @@
-package io.streamwright.runtime.deployment;
+package io.streamwright.control;
 
 import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableSortedMap;
@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * @param types the names of Kafka's serdes, such as {@code Long}, by {@link #keyField} and {@link #valueField}. Other serdes are left out
  * @param windowBytes the length of the window that the key serializer appends to a record's key, by its field
  * @param hasHeaders whether it is a store with headers, which its serdes get
- * @param accepted the ids of the {@link SerdeCheck}'s findings with which the application has run; empty if it has never run
+ * @param accepted the ids of the serde check's findings with which the application has run; empty if it has never run
  *     with that check
  */
 public record RecordedSerdes(
@@ -26,7 +26,7 @@ public record RecordedSerdes(
         Map<String, Integer> windowBytes,
         boolean hasHeaders,
         Optional<Set<String>> accepted) {
-    static final RecordedSerdes UNKNOWN = new RecordedSerdes(Map.of(), Map.of(), false, Optional.empty());
+    public static final RecordedSerdes UNKNOWN = new RecordedSerdes(Map.of(), Map.of(), false, Optional.empty());
 
     public RecordedSerdes {
         types = ImmutableSortedMap.copyOf(Maps.filterValues(types, type -> !type.isEmpty()));
@@ -66,7 +66,7 @@ public record RecordedSerdes(
         return windowBytes.getOrDefault(windowField(part), 0);
     }
 
-    static String windowField(String part) {
+    public static String windowField(String part) {
         return "key" + (part.isEmpty() ? "" : "." + part) + ".window.bytes";
     }
 

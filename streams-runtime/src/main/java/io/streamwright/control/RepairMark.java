@@ -1,4 +1,4 @@
-package io.streamwright.runtime.deployment;
+package io.streamwright.control;
 
 import io.streamwright.errors.IncompatibleDeploymentException;
 import io.streamwright.log.LogTopics;

@@ -1,0 +1,154 @@
+package io.streamwright.control;
+
+import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+import io.streamwright.log.client.SubstituteId;
+import io.streamwright.loop.Nonces;
+import io.streamwright.store.RowEdits;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * The deployment record: the part of a {@link DeploymentImage} that describes the application's state. A start brings it up to date,
+ * and a reset or restore replaces it.
+ *
+ * @param others the entries that describe no store, by their keys
+ */
+public record Deployment(Map<String, StoreRecord> stores, Map<String, Entry> others) {
+    public static final Deployment EMPTY = new Deployment(Map.of(), Map.of());
+
+    public Deployment {
+        // An earlier release takes the other entries for descriptions, and may have copied them into a savepoint.
+        stores = ImmutableSortedMap.copyOf(Maps.filterKeys(stores, key -> Keys.sectionOf(key) == Keys.Section.STORES));
+        others = ImmutableSortedMap.copyOf(others);
+    }
+
+    /** Returns the stores whose forwarded edits have not been orphaned. */
+    public Set<String> editedStores() {
+        return Maps.filterValues(stores, store -> store.holdsEdits() && !store.isOrphaned()).keySet().stream()
+                .flatMap(name -> RowEdits.editedBy(name).stream())
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
+    public Optional<RecordedFill> fill() {
+        return RecordedFill.in(stores);
+    }
+
+    /**
+     * Returns the list of the application's topics.
+     *
+     * @throws IllegalArgumentException if it is damaged
+     */
+    public Optional<RecordedTopics> topics() {
+        if (others.get(Keys.TOPICS) instanceof Entry.Damaged damaged) {
+            throw new IllegalArgumentException(damaged.reason());
+        }
+        return all(Entry.Topics.class).findAny().map(Entry.Topics::topics);
+    }
+
+    public Optional<RepairMark> mark() {
+        return all(Entry.Mark.class).findAny().map(Entry.Mark::mark);
+    }
+
+    /** Returns the id of the {@link LedgerTopic} that release 43e9629b has seen, which is empty on brokers without ids. */
+    public Optional<String> formerLedgerId() {
+        return all(Entry.FormerLedger.class)
+                .findAny()
+                .flatMap(Entry.FormerLedger::topicId)
+                .map(id -> id.equals(Uuid.ZERO_UUID.toString()) ? "" : id);
+    }
+
+    /** Returns the ids that the application has given its topics, on a service without topic ids. */
+    public Map<String, Uuid> topicIds() {
+        return all(Entry.TopicId.class)
+                .collect(Collectors.toMap(
+                        Entry.TopicId::topic, id -> SubstituteId.RECORDED.withLowerHalf(id.lowerHalf())));
+    }
+
+    private <E extends Entry> Stream<E> all(Class<E> kind) {
+        return others.values().stream().filter(kind::isInstance).map(kind::cast);
+    }
+
+    public Deployment withStores(Map<String, StoreRecord> next) {
+        return new Deployment(next, others);
+    }
+
+    public Deployment withFill(RecordedFill fill) {
+        return with(List.of(new Entry.Store(RecordedFill.NAME, fill.toRecord())));
+    }
+
+    public Deployment withoutFill() {
+        return with(List.of(new Entry.Removal(RecordedFill.NAME)));
+    }
+
+    public Deployment withTopics(RecordedTopics topics) {
+        return with(List.of(new Entry.Topics(topics)));
+    }
+
+    public Deployment marked(RepairMark mark, RecordedTopics topics) {
+        return with(List.of(new Entry.Topics(topics), new Entry.Mark(mark)));
+    }
+
+    /** Returns a copy that makes the commands of release 43e9629b ask first, since their ledger lacks a rewind. */
+    public Deployment rewound() {
+        return with(List.of(new Entry.FormerLedger(Optional.empty())));
+    }
+
+    /** Returns a copy in which each of some topics has an id if it exists, and none otherwise. */
+    public Deployment withIdsFor(Set<String> topics, Set<String> existing) {
+        Set<String> identified = topicIds().keySet();
+        return with(topics.stream()
+                .filter(topic -> existing.contains(topic) != identified.contains(topic))
+                .<Entry>map(topic -> existing.contains(topic)
+                        ? new Entry.TopicId(topic, Nonces.next())
+                        : new Entry.Removal(Keys.ID_PREFIX + topic))
+                .toList());
+    }
+
+    Deployment with(List<Entry> changes) {
+        Map<String, StoreRecord> nextStores = new HashMap<>(stores);
+        Map<String, Entry> nextOthers = new HashMap<>(others);
+        for (Entry change : changes) {
+            if (change instanceof Entry.Removal) {
+                nextStores.remove(change.key());
+                nextOthers.remove(change.key());
+            } else if (change instanceof Entry.Store store) {
+                nextStores.put(store.key(), store.description());
+            } else {
+                nextOthers.put(change.key(), change);
+            }
+        }
+        return new Deployment(nextStores, nextOthers);
+    }
+
+    /** Returns the entries that turn this record into another. */
+    public List<Entry> changesTo(Deployment next) {
+        Map<String, Entry> before = entries();
+        Map<String, Entry> after = next.entries();
+        List<Entry> changes = new ArrayList<>();
+        for (String key : Sets.union(before.keySet(), after.keySet())) {
+            var absent = new Entry.Removal(key);
+            Entry entry = after.getOrDefault(key, absent);
+            if (!Objects.equals(entry.value(), before.getOrDefault(key, absent).value())) {
+                changes.add(entry);
+            }
+        }
+        return changes;
+    }
+
+    private Map<String, Entry> entries() {
+        Map<String, Entry> all = new TreeMap<>(others);
+        stores.forEach((name, store) -> all.put(name, new Entry.Store(name, store)));
+        return all;
+    }
+}

@@ -1,0 +1,342 @@
+package io.streamwright.control;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.base.Splitter;
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.ImmutableTable;
+import com.google.common.primitives.Longs;
+import io.streamwright.loop.Nonces;
+import io.streamwright.task.input.Cut;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A record of the {@link DeploymentTopic}. Each kind writes its key and value, which are UTF-8, and {@link #decode} reads them all.
+ *
+ * <p>The bytes are chosen for what the start of an earlier release does with them. It takes a value that begins with {@link #ORPHAN} for
+ * the description of an orphaned topic, and removes it before it can become outdated. It cannot read the ids, the requests and the
+ * history as descriptions, so it ignores them with a warning, and never removes them.
+ */
+public sealed interface Entry {
+    String ORPHAN = "shape=repartition topic\ntopic=\ntopic.id=\nwritten.to=\ninputs=\nsources=\norphaned=true\n";
+
+    String key();
+
+    /** Returns null for a tombstone. */
+    @Nullable
+    String value();
+
+    /** Reads any record. Bytes that make no sense are an entry too, and {@link DeploymentImage} says whom that stops. */
+    static Entry decode(String key, @Nullable String value) {
+        String text = Objects.requireNonNullElse(value, "");
+        try {
+            return switch (Keys.sectionOf(key)) {
+                case STORES ->
+                    value == null ? new Removal(key) : new Store(key, StoreRecord.fromBytes(text.getBytes(UTF_8)));
+                case APPLICATION -> value == null ? new Removal(key) : aboutApplication(key, text);
+                case REQUESTS -> value == null && key.equals(Keys.WITNESS) ? new Removal(key) : request(key, text);
+                case HISTORY -> new Noted(key, Event.decode(text));
+            };
+        } catch (IllegalArgumentException malformed) {
+            return new Damaged(key, text, String.valueOf(malformed.getMessage()));
+        }
+    }
+
+    private static Entry aboutApplication(String key, String value) {
+        var blank = new Blank(key, value);
+        if (key.startsWith(Keys.ID_PREFIX)) {
+            Long lowerHalf = Longs.tryParse(value);
+            return lowerHalf == null ? blank : new TopicId(key.substring(Keys.ID_PREFIX.length()), lowerHalf);
+        }
+        if (!value.startsWith(ORPHAN)) {
+            return blank; // a restore by an earlier release rewrites an entry without its content
+        }
+        String content = value.substring(ORPHAN.length());
+        return switch (key) {
+            case Keys.TOPICS -> new Topics(RecordedTopics.parse(content), value);
+            case Keys.MARK -> RepairMark.parse(content).<Entry>map(Mark::new).orElse(blank);
+            case Keys.LEDGER ->
+                new FormerLedger(Optional.of(content).filter(id -> !id.equals(FormerLedger.SUPERSEDED)));
+            default -> throw new IllegalStateException("key " + key + " has no format");
+        };
+    }
+
+    private static Entry request(String key, String value) {
+        List<Fields> lines =
+                Splitter.on('\n').splitToStream(value).map(Fields::of).toList();
+        Fields first = lines.get(0);
+        return switch (key) {
+            case Keys.WITNESS -> new Witness();
+            case Keys.PAUSE -> new Pause(first.text(0), first.number(1));
+            case Keys.DRAIN -> first.text(0).equals(Drain.KIND) ? Drain.decode(lines) : new Resume();
+            case Keys.ROLE ->
+                switch (first.text(0)) {
+                    case Live.KIND -> new Live();
+                    case Retirement.KIND -> new Retirement(first.text(1), ImmutableSet.copyOf(first.from(2)));
+                    default -> new Blank(key, value);
+                };
+            default -> throw new IllegalStateException("key " + key + " has no format");
+        };
+    }
+
+    /** Describes a store, an internal topic that no store accounts for, forwarded edits, or the {@link RecordedFill}. */
+    record Store(String key, StoreRecord description) implements Entry {
+
+        @Override
+        public String value() {
+            return new String(description.toBytes(), UTF_8);
+        }
+    }
+
+    /**
+     * Lists the application's topics.
+     *
+     * @param value as it was read, so that a start replaces a list with the fields of another release
+     */
+    record Topics(RecordedTopics topics, String value) implements Entry {
+        Topics(RecordedTopics topics) {
+            this(topics, ORPHAN + topics.toText());
+        }
+
+        @Override
+        public String key() {
+            return Keys.TOPICS;
+        }
+    }
+
+    /** Keeps the application from starting during a repair. */
+    record Mark(RepairMark mark) implements Entry {
+
+        @Override
+        public String key() {
+            return Keys.MARK;
+        }
+
+        @Override
+        public String value() {
+            return ORPHAN + mark.toText();
+        }
+    }
+
+    /**
+     * Names the {@link LedgerTopic} that release 43e9629b has seen.
+     *
+     * @param topicId empty after a rewind that the ledger lacks
+     */
+    record FormerLedger(Optional<String> topicId) implements Entry {
+        private static final String SUPERSEDED = "superseded";
+
+        @Override
+        public String key() {
+            return Keys.LEDGER;
+        }
+
+        @Override
+        public String value() {
+            return ORPHAN + topicId.orElse(SUPERSEDED);
+        }
+    }
+
+    /** Gives a topic an id, on a service without topic ids. */
+    record TopicId(String topic, long lowerHalf) implements Entry {
+
+        @Override
+        public String key() {
+            return Keys.ID_PREFIX + topic;
+        }
+
+        @Override
+        public String value() {
+            return Long.toString(lowerHalf);
+        }
+    }
+
+    /** Accompanies the beginning of the history. The start of an earlier release removes it, which shows that one has run. */
+    record Witness() implements Entry {
+
+        @Override
+        public String key() {
+            return Keys.WITNESS;
+        }
+
+        @Override
+        public String value() {
+            return ORPHAN + "witness=true";
+        }
+    }
+
+    /**
+     * Tells the instances how far a savepoint is.
+     *
+     * @param stage the name of a {@link Requests.Stage}, which need not be known once the entry has expired
+     */
+    record Pause(String stage, long timeMs) implements Entry {
+        public Pause(Requests.Stage stage, long timeMs) {
+            this(stage.name(), timeMs);
+        }
+
+        /** A command that has died leaves its last stage behind, so an old one counts as ended. */
+        Requests.Stage stageAt(long nowMs) {
+            return nowMs - timeMs > Requests.ANNOUNCEMENT_MS ? Requests.Stage.ENDED : Requests.Stage.valueOf(stage);
+        }
+
+        @Override
+        public String key() {
+            return Keys.PAUSE;
+        }
+
+        @Override
+        public String value() {
+            return Fields.join(stage, timeMs);
+        }
+    }
+
+    /** Asks for a drain. {@link io.streamwright.task.input.InputLimits} explains the ends. A cut is stored as a second line. */
+    record Drain(long id, Map<TopicPartition, Long> endOffsets, Set<String> intermediate, Optional<Cut> cut)
+            implements Entry {
+        private static final String KIND = "drain";
+
+        public Drain {
+            endOffsets = ImmutableMap.copyOf(endOffsets);
+            intermediate = ImmutableSet.copyOf(intermediate);
+        }
+
+        @Override
+        public String key() {
+            return Keys.DRAIN;
+        }
+
+        @Override
+        public String value() {
+            return Fields.join(KIND, id, String.join(",", intermediate))
+                    + Fields.each(
+                            endOffsets.entrySet(),
+                            end -> Fields.join(
+                                    end.getKey().topic(), end.getKey().partition(), end.getValue()))
+                    + cut.map(present -> "\n" + lineOf(present)).orElse("");
+        }
+
+        private static String lineOf(Cut cut) {
+            return Fields.join(cut.shadow(), cut.wasDrained())
+                    + Fields.each(
+                            cut.floors().cellSet(),
+                            floor -> Fields.join(
+                                    URLEncoder.encode(floor.getColumnKey(), UTF_8),
+                                    floor.getRowKey(),
+                                    floor.getValue()));
+        }
+
+        private static Drain decode(List<Fields> lines) {
+            Fields first = lines.get(0);
+            Map<TopicPartition, Long> ends = new HashMap<>();
+            first.groupsFrom(3, 3).forEach(end -> ends.put(end.partition(0), end.number(2)));
+            return new Drain(
+                    first.number(1),
+                    ends,
+                    ImmutableSet.copyOf(first.list(2)),
+                    lines.stream().skip(1).findFirst().map(Drain::cutIn));
+        }
+
+        private static Cut cutIn(Fields line) {
+            ImmutableTable.Builder<Integer, String, Long> floors = ImmutableTable.builder();
+            for (Fields floor : line.groupsFrom(2, 3)) {
+                floors.put(floor.integer(1), URLDecoder.decode(floor.text(0), UTF_8), floor.number(2));
+            }
+            return new Cut(line.text(0), line.flag(1), floors.build());
+        }
+    }
+
+    /** Ends a drain. */
+    record Resume() implements Entry {
+
+        @Override
+        public String key() {
+            return Keys.DRAIN;
+        }
+
+        @Override
+        public String value() {
+            return "resume";
+        }
+    }
+
+    /** Lets a shadow take over the outputs of its original. */
+    record Live() implements Entry {
+        private static final String KIND = "live";
+
+        @Override
+        public String key() {
+            return Keys.ROLE;
+        }
+
+        @Override
+        public String value() {
+            return KIND;
+        }
+    }
+
+    /**
+     * Ends an application whose shadow takes over.
+     *
+     * @param correctedTables the outputs that the switch corrects
+     */
+    record Retirement(String successor, Set<String> correctedTables) implements Entry {
+        private static final String KIND = "retired";
+
+        public Retirement {
+            correctedTables = ImmutableSet.copyOf(correctedTables);
+        }
+
+        public String explain(String applicationId) {
+            return "application " + applicationId + " is retired, and " + successor
+                    + " has its outputs. Remove its instances. To go back to its code, run that under a new application.id with shadow.of="
+                    + successor + ", and switch again";
+        }
+
+        @Override
+        public String key() {
+            return Keys.ROLE;
+        }
+
+        @Override
+        public String value() {
+            return Fields.join(KIND, successor) + Fields.each(correctedTables, table -> table);
+        }
+    }
+
+    /** Adds an event to the history. Its key is used once, so compaction keeps it. */
+    record Noted(String key, Event event) implements Entry {
+        public Noted(Event event) {
+            this(Keys.HISTORY_PREFIX + Nonces.next(), event);
+        }
+
+        @Override
+        public String value() {
+            return event.value();
+        }
+    }
+
+    /** Removes the entry with its key. */
+    record Removal(String key) implements Entry {
+        @Override
+        public @Nullable String value() {
+            return null;
+        }
+    }
+
+    /** Occupies a key with a value that means nothing to this release. */
+    record Blank(String key, String value) implements Entry {}
+
+    /** Has a value that breaks the format of its key. */
+    record Damaged(String key, String value, String reason) implements Entry {}
+}

@@ -1,0 +1,46 @@
+package io.streamwright.control;
+
+import com.google.common.base.Joiner;
+import com.google.common.collect.Iterables;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Where an application's outputs ended at the cut of a savepoint that was taken while it ran. That orders its dead letters.
+ *
+ * <p>Stored as {@code TOPIC TOPIC_ID OFFSET,OFFSET...} for each topic.
+ *
+ * @param topics lacks those whose ends are not known
+ */
+public record OutputEnds(Map<String, Topic> topics) {
+    /** The end offsets of a topic's partitions; none if it did not exist. */
+    public record Topic(String id, List<Long> offsets) {}
+
+    /** Returns whether a record is known to be behind the cut, given the id that its topic has now. */
+    public boolean precedes(TopicPartition partition, String topicId, long offset) {
+        Topic topic = topics.get(partition.topic());
+        return topic != null
+                && (!topic.id.equals(topicId) || offset >= Iterables.get(topic.offsets, partition.partition(), 0L));
+    }
+
+    String toFields() {
+        return Fields.each(
+                topics.entrySet(),
+                topic -> Fields.join(
+                        topic.getKey(), topic.getValue().id, Joiner.on(',').join(topic.getValue().offsets)));
+    }
+
+    static OutputEnds decode(Fields fields, int from) {
+        Map<String, Topic> topics = new HashMap<>();
+        for (Fields topic : fields.groupsFrom(from, 3)) {
+            topics.put(
+                    topic.text(0),
+                    new Topic(
+                            topic.text(1),
+                            topic.list(2).stream().map(Long::valueOf).toList()));
+        }
+        return new OutputEnds(Map.copyOf(topics));
+    }
+}

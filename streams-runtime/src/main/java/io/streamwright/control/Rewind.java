@@ -1,0 +1,56 @@
+package io.streamwright.control;
+
+import com.google.common.collect.ImmutableMap;
+import java.util.HashMap;
+import java.util.Map;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * The work that a restore or reset undoes.
+ *
+ * @param backTo the position among the {@link Events} from which all work is undone; {@link #NO_ENTRY} if there is none
+ * @param ranges the records that are read again although they were read before that position
+ * @param repeatsInternal whether that also holds for all records of the internal partitions that have no range
+ */
+public record Rewind(long backTo, Map<TopicPartition, Range> ranges, boolean repeatsInternal) implements Event {
+    public static final long NO_ENTRY = Long.MAX_VALUE;
+
+    /** That of a rescale, after which only the offsets of internal topics start over. */
+    public static final Rewind NOTHING = new Rewind(NO_ENTRY, Map.of(), false);
+
+    static final String KIND = "rewind";
+
+    public Rewind {
+        ranges = ImmutableMap.copyOf(ranges);
+    }
+
+    /** Offsets in a topic, whose id is empty if unknown. */
+    public record Range(String topicId, long startOffset, long endOffset) {}
+
+    public boolean repeats(Origin origin, boolean isInternal) {
+        Range range = ranges.get(origin.partition());
+        return range == null
+                ? isInternal && repeatsInternal
+                : origin.mayBeIn(range.topicId)
+                        && origin.offset() >= range.startOffset
+                        && origin.offset() < range.endOffset;
+    }
+
+    @Override
+    public String value() {
+        return Fields.join(KIND, backTo, repeatsInternal)
+                + Fields.each(ranges.entrySet(), range -> fieldsOf(range.getKey(), range.getValue()));
+    }
+
+    private static String fieldsOf(TopicPartition partition, Range range) {
+        return Fields.join(partition.topic(), partition.partition(), range.topicId, range.startOffset, range.endOffset);
+    }
+
+    static Rewind decode(Fields fields) {
+        Map<TopicPartition, Range> ranges = new HashMap<>();
+        for (Fields range : fields.groupsFrom(3, 5)) {
+            ranges.put(range.partition(0), new Range(range.text(2), range.number(3), range.number(4)));
+        }
+        return new Rewind(fields.number(1), ranges, fields.flag(2));
+    }
+}

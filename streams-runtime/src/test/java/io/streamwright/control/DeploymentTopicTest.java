@@ -1,0 +1,163 @@
+package io.streamwright.control;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.streamwright.control.DeploymentImage.Presence;
+import io.streamwright.log.LogClient;
+import io.streamwright.log.Logs;
+import io.streamwright.log.TransactionalWriter;
+import io.streamwright.log.simulated.RestrictedLog;
+import io.streamwright.loop.Clock;
+import io.streamwright.reset.stopped.History;
+import io.streamwright.reset.stopped.StoppedApplication;
+import io.streamwright.transaction.committer.SteppedLoops;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Future;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Reads, writes and follows the topic on an embedded log. */
+final class DeploymentTopicTest {
+    private static final Entry.Drain DRAIN = new Entry.Drain(7, Map.of(), Set.of(), Optional.empty());
+
+    @TempDir
+    private Path directory;
+
+    private LogClient log;
+    private DeploymentTopic topic;
+
+    @BeforeEach
+    void openLog() {
+        log = Logs.open("embedded:" + directory, Map.of());
+        topic = new DeploymentTopic(log, "app");
+    }
+
+    @AfterEach
+    void closeLog() {
+        log.close();
+    }
+
+    @Test
+    void missingEmptyAndHiddenTopic_areDistinct() {
+        assertThat(topic.read().presence()).isEqualTo(Presence.UNLISTED);
+
+        topic.createIfMissing(Map.of());
+        assertThat(topic.read().presence()).isEqualTo(Presence.READ);
+
+        command(DRAIN);
+        var hidden = new DeploymentTopic(
+                new RestrictedLog()
+                        .without(topic.name()::equals, AclOperation.READ)
+                        .around(log),
+                "app");
+        assertThat(hidden.readIfAllowed().presence()).isEqualTo(Presence.HIDDEN);
+        assertThatThrownBy(hidden::read).isInstanceOf(TopicAuthorizationException.class);
+    }
+
+    @Test
+    void otherInstanceWritesAfterTheImageWasRead_commitFails_andARetryKeepsBoth() {
+        topic.createIfMissing(Map.of());
+        var writer = new DeploymentWriter(topic, Clock.system());
+        Set<String> existing = Set.of("a", "b");
+
+        assertThatThrownBy(() -> writer.update(stale -> {
+                    writer.update(other -> other.withIdsFor(Set.of("a"), existing));
+                    return stale.withIdsFor(existing, existing);
+                }))
+                .isInstanceOf(TimeoutException.class);
+        writer.fence();
+        Map<String, Uuid> ofOther = topic.read().deployment().topicIds();
+        writer.update(fresh -> fresh.withIdsFor(existing, existing));
+        writer.fence();
+
+        assertThat(ofOther).containsOnlyKeys("a");
+        assertThat(topic.read().deployment().topicIds())
+                .containsAllEntriesOf(ofOther)
+                .containsKey("b");
+    }
+
+    @Test
+    void unknownEvent_isRefusedByTheHistory_andPassedByAnInstance() {
+        var instance = new Instance(topic);
+
+        command(Entry.decode("application history 1", "future 1"), DRAIN);
+
+        assertThat(instance.refreshed().drain()).contains(DRAIN);
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> History.of(log, "app"))
+                .withMessageEndingWith("has the unknown entry \"future\". Use the version that wrote it");
+    }
+
+    @Test
+    void topicIsCreatedAgain_followerReadsItFromItsStart() {
+        command(new Entry.Witness(), new Entry.Resume(), new Entry.Resume());
+        var instance = new Instance(topic);
+
+        log.topics().delete(topic.name());
+        command(DRAIN);
+
+        DeploymentImage image = instance.refreshed();
+        assertThat(image.drain()).contains(DRAIN);
+        assertThat(image.hasWitness()).isFalse();
+    }
+
+    private void command(Entry... entries) {
+        topic.createIfMissing(Map.of());
+        var application = new StoppedApplication("app", log);
+        try (TransactionalWriter writer = application.openWriter()) {
+            writer.begin();
+            topic.append(writer, List.of(entries));
+            StoppedApplication.commit(writer);
+        }
+        application.awaitTransactions(Set.of(topic.name()));
+    }
+
+    private static final class Instance implements ImageFollower.Listener {
+        private static final int MAX_STEPS = 100;
+
+        private final ImageFollower follower;
+        private DeploymentImage latest;
+
+        Instance(DeploymentTopic topic) {
+            follower = new ImageFollower(topic.log(), topic.read(), (partition, receiver) -> {}, this, Clock.system());
+            follower.start(new SteppedLoops());
+        }
+
+        DeploymentImage refreshed() {
+            Future<?> refresh = follower.refresh();
+            for (int step = 0; step < MAX_STEPS && !refresh.isDone(); step++) {
+                follower.step(step);
+            }
+            assertThat(refresh).isDone();
+            return latest;
+        }
+
+        @Override
+        public void onImage(DeploymentImage before, DeploymentImage image) {
+            latest = image;
+        }
+
+        @Override
+        public void onDenied() {}
+
+        @Override
+        public void onRefreshed() {}
+
+        @Override
+        public boolean expectsEntry(long nowMs) {
+            return false;
+        }
+    }
+}
