@@ -32,6 +32,14 @@ public record DeploymentTopic(LogClient log, String applicationId) {
         return applicationId + Subscription.DEPLOYMENT_TOPIC_SUFFIX;
     }
 
+    /** Returns this topic and the others that are named like internal topics, but belong to the engine and to no topology. */
+    public static Set<String> engineTopicsOf(String applicationId) {
+        return Set.of(
+                nameFor(applicationId),
+                applicationId + Subscription.REPLAYS_TOPIC_SUFFIX,
+                RepairMark.formerTopicOf(applicationId));
+    }
+
     public static TopicPartition partitionOf(String applicationId) {
         return new TopicPartition(nameFor(applicationId), 0);
     }

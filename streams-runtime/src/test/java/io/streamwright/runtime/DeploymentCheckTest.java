@@ -21,6 +21,7 @@ import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Materialized;
 import io.streamwright.kstream.Reducer;
+import io.streamwright.kstream.Repartitioned;
 import io.streamwright.kstream.SessionWindows;
 import io.streamwright.kstream.SlidingWindows;
 import io.streamwright.kstream.TimeWindows;
@@ -169,6 +170,20 @@ final class DeploymentCheckTest {
         assertThat(report(topology(grouped -> grouped.count().toStream().to(output)))
                         .summary())
                 .contains("orphaned=[]");
+    }
+
+    @Test
+    void removedRepartitionIsNamedLikeAnEngineTopic_unreadRecordsRefuseTheStart() throws InterruptedException {
+        StreamsBuilder before = new StreamsBuilder();
+        before.stream(in).repartition(Repartitioned.as("streamwright-orders")).to(out);
+        run(before.build());
+        String topic = id + "-streamwright-orders-repartition";
+        harness.write(topic, "u", "unread");
+
+        StreamsBuilder after = new StreamsBuilder();
+        after.stream(in).to(out);
+
+        assertRefused(after.build(), topic, "has unread records");
     }
 
     @Test

@@ -5,10 +5,8 @@ import com.google.common.collect.Streams;
 import io.streamwright.control.Deployment;
 import io.streamwright.control.DeploymentTopic;
 import io.streamwright.control.RecordedTopics;
-import io.streamwright.control.RepairMark;
 import io.streamwright.control.StoreRecord;
 import io.streamwright.log.LogClient;
-import io.streamwright.task.replay.ReplayTopic;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -96,9 +94,7 @@ public record OwnTopics(
 
     private static boolean lists(String id, RecordedTopics recorded, String topic) {
         return recorded.internal().containsKey(topic)
-                || topic.equals(DeploymentTopic.nameFor(id))
-                || topic.equals(new ReplayTopic(id).name())
-                || topic.equals(RepairMark.formerTopicOf(id));
+                || DeploymentTopic.engineTopicsOf(id).contains(topic);
     }
 
     /** Returns whether a topic that an application reads is named like one of its internal topics. */

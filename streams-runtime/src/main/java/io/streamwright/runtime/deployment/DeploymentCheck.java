@@ -444,8 +444,7 @@ public final class DeploymentCheck {
                 existing,
                 name -> name.startsWith(applicationId + "-")
                         && INTERNAL_TOPIC.matcher(name).matches()));
-        // The engine's own topics, such as the queue of replays, belong to no topology.
-        unused.removeIf(name -> name.startsWith(applicationId + "-streamwright-"));
+        unused.removeAll(DeploymentTopic.engineTopicsOf(applicationId));
         for (String name : List.copyOf(unused)) {
             if (name.endsWith(Subscription.DEPLOYMENT_TOPIC_SUFFIX)) {
                 String otherApplication =
