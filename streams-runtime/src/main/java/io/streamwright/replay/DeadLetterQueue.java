@@ -18,7 +18,6 @@ import io.streamwright.log.TransactionalWriter;
 import io.streamwright.log.client.TopicCreation;
 import io.streamwright.loop.Clock;
 import io.streamwright.replay.DeadLetter.Status;
-import io.streamwright.reset.stopped.ClusterCheck;
 import io.streamwright.reset.stopped.Inventory;
 import io.streamwright.reset.stopped.OwnTopics;
 import io.streamwright.reset.stopped.Preflight;
@@ -204,7 +203,7 @@ public final class DeadLetterQueue {
         new TopicCreation(topics, common).createIfMissing(specOf(replays, topics, common, sources.elementSet()));
         // Brokers tell the ACLs only of topics that exist.
         var ofNewTopic = new Preflight(application, accepted, IllegalArgumentException::new);
-        ClusterCheck.needToReplay(ofNewTopic, Set.of());
+        ofNewTopic.needToReplay(Set.of());
         ofNewTopic.conclude();
         // A broker may not have listed a new topic yet.
         if (!scan.hasSeenReplays()
@@ -281,7 +280,7 @@ public final class DeadLetterQueue {
                 sources.elementSet().stream().map(TopicPartition::topic).collect(Collectors.toSet());
 
         if (!topics.isEmpty()) {
-            ClusterCheck.needToReplay(check, topics);
+            check.needToReplay(topics);
             String replays = new ReplayTopic(application.id()).name();
             if (scan.history().hasReplays() && check.presenceOf(replays) == Preflight.Presence.ABSENT) {
                 check.ask(

@@ -14,7 +14,6 @@ import io.streamwright.log.client.TopicCreation;
 import io.streamwright.loop.Causes;
 import io.streamwright.runtime.group.Failover;
 import io.streamwright.runtime.topics.Limitations;
-import io.streamwright.task.replay.ReplayTopic;
 import io.streamwright.topology.SinkDefinition;
 import java.util.ArrayList;
 import java.util.List;
@@ -154,21 +153,7 @@ public record ClusterCheck(
         Optional.ofNullable(settings.deadLetterQueueTopic())
                 .map(topic -> inventory.application().writtenFor(topic, settings))
                 .ifPresent(topic -> inventory.check().need(topic, READ));
-        needToReplay(inventory.check(), inventory.stateTopics());
-    }
-
-    /** Notes what a replay of records from some topics needs. */
-    public static void needToReplay(Preflight check, Set<String> sources) {
-        String id = check.application().id();
-        check.needWriter();
-        Sets.filter(sources, source -> source.endsWith(SinkDefinition.TOPIC_SUFFIX))
-                .forEach(ofSink -> check.need(ofSink, READ, WRITE));
-        for (String topic : List.of(new ReplayTopic(id).name(), DeploymentTopic.nameFor(id))) {
-            check.need(topic, READ, WRITE);
-            if (check.presenceOf(topic) == Preflight.Presence.ABSENT) {
-                check.need(topic, CREATE);
-            }
-        }
+        inventory.check().needToReplay(inventory.stateTopics());
     }
 
     private Result of(String command, Consumer<Inventory> needs) {

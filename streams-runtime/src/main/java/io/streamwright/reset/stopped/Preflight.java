@@ -7,9 +7,13 @@ import static org.apache.kafka.common.acl.AclOperation.WRITE;
 
 import com.google.common.base.Ascii;
 import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Sets;
+import io.streamwright.control.DeploymentTopic;
 import io.streamwright.log.LogTopics;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.loop.Causes;
+import io.streamwright.task.replay.ReplayTopic;
+import io.streamwright.topology.SinkDefinition;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -167,6 +171,20 @@ public final class Preflight {
             topics.checkWriter(application.transactionalId());
         } catch (AuthorizationException refused) {
             lack(new Acl(WRITE, ResourceType.TRANSACTIONAL_ID, application.id() + "-", true));
+        }
+    }
+
+    /** Notes what a replay of records from some topics needs. */
+    public void needToReplay(Set<String> sources) {
+        String id = application.id();
+        needWriter();
+        Sets.filter(sources, source -> source.endsWith(SinkDefinition.TOPIC_SUFFIX))
+                .forEach(ofSink -> need(ofSink, AclOperation.READ, AclOperation.WRITE));
+        for (String topic : List.of(new ReplayTopic(id).name(), DeploymentTopic.nameFor(id))) {
+            need(topic, AclOperation.READ, AclOperation.WRITE);
+            if (presenceOf(topic) == Presence.ABSENT) {
+                need(topic, AclOperation.CREATE);
+            }
         }
     }
 
