@@ -19,7 +19,9 @@ record PeriodicJobs(InstanceParts parts, InstanceThreads threads, Cleanup cleanu
         cleanup.add(threads.periodic()::close);
         parts.joined().member().abandoned().start(threads.periodic());
         watchTopics(topics, metadataMaxAge);
-        FillEnd fillEnd = parts.verified().deployment().fillEnd();
+        FillEnd fillEnd = parts.verified()
+                .deployment()
+                .fillEnd(services().settings().workers().errors().jitter());
         new StatusLoop(
                         services().statusSources(),
                         log().forBookkeeping(),

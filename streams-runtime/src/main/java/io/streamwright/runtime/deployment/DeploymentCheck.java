@@ -26,6 +26,7 @@ import io.streamwright.log.LogTopics;
 import io.streamwright.log.OutputPartitioner;
 import io.streamwright.log.TopicSpec;
 import io.streamwright.loop.Clock;
+import io.streamwright.loop.Jitter;
 import io.streamwright.runtime.deployment.AcceptedChanges.Kind;
 import io.streamwright.store.KeyWatch;
 import io.streamwright.store.RowEdits;
@@ -240,8 +241,8 @@ public final class DeploymentCheck {
     }
 
     /** Returns the job that removes the fill from the record when it is finished. */
-    public FillEnd fillEnd() {
-        return new FillEnd(writer, topics, applicationId, () -> recordedFill);
+    public FillEnd fillEnd(Jitter jitter) {
+        return new FillEnd(writer, topics, applicationId, () -> recordedFill, jitter);
     }
 
     /** Returns the id that the {@link DeploymentTopic} had at the last check; empty if it is missing or has none. */

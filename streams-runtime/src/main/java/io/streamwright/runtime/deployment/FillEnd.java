@@ -28,6 +28,7 @@ public final class FillEnd {
     private final LogTopics topics;
     private final String applicationId;
     private final Supplier<Optional<RecordedFill>> recorded;
+    private final Jitter jitter;
     private final AtomicBoolean isCheckingOrDone = new AtomicBoolean();
 
     // Guarded by isCheckingOrDone.
@@ -38,11 +39,13 @@ public final class FillEnd {
             DeploymentWriter writer,
             LogTopics topics,
             String applicationId,
-            Supplier<Optional<RecordedFill>> recorded) {
+            Supplier<Optional<RecordedFill>> recorded,
+            Jitter jitter) {
         this.writer = writer;
         this.topics = topics;
         this.applicationId = applicationId;
         this.recorded = recorded;
+        this.jitter = jitter;
     }
 
     /** Starts a check, unless there is no fill. Call it periodically. */
@@ -73,7 +76,7 @@ public final class FillEnd {
             return true;
         } catch (KafkaException | IllegalStateException failure) { // also that of a log which is closed meanwhile
             // All instances see the end at once, and their writers fence each other.
-            checksToSkip = Jitter.twentyPercent().spread(Math.min(MAX_SKIPPED_CHECKS, 5L * ++failures));
+            checksToSkip = jitter.spread(Math.min(MAX_SKIPPED_CHECKS, 5L * ++failures));
             LOG.info("the end of the fill is checked again later: {}", failure.toString());
             return false;
         }

@@ -3,7 +3,6 @@ package io.streamwright.runtime.deployment;
 import com.google.common.base.Throwables;
 import io.streamwright.errors.ErrorClassifier;
 import io.streamwright.loop.Clock;
-import io.streamwright.loop.Pause;
 import org.apache.kafka.common.errors.RetriableException;
 
 /** Decides whether the failure of a deserializer may be that of a service. The stores of one start share it. Confined to one thread. */
@@ -45,7 +44,7 @@ final class Outage {
         if (lastedMs > PATIENCE_MS) {
             return false;
         }
-        Pause.forMs(BACKOFF_MS);
+        clock.sleep(BACKOFF_MS);
         return true;
     }
 
