@@ -249,10 +249,12 @@ public final class SimulatedApp implements AutoCloseable {
 
     /** Restricts the application's present instances. */
     public void runAs(RestrictedLog restricted) {
-        for (SimulatedInstance instance : instances) {
-            instance.wrapClients(restricted::around);
-            instance.wrapBookkeeping(restricted::around);
-        }
+        wrapInstances(restricted::around);
+    }
+
+    /** Puts a wrapper between the cluster and the next processes of the present instances. */
+    public void wrapInstances(UnaryOperator<LogClient> wrapper) {
+        instances.forEach(instance -> instance.wrapClients(wrapper));
     }
 
     /** Returns the application's settings, with a state directory that no instance uses. */

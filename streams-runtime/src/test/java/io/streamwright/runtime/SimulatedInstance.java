@@ -22,6 +22,7 @@ import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.Metric;
@@ -40,9 +41,9 @@ public final class SimulatedInstance {
     private final Queue<Runnable> blockingCalls = new ArrayDeque<>();
 
     private Function<LogClient, LogClient> wrapper = Function.identity();
-    private Function<LogClient, LogClient> ofBookkeeping = Function.identity();
     private ErrorListener errors = ErrorListener.NONE;
     private UnaryOperator<LogClient> ofRequests = SimulatedInstance::withFrequentLookups;
+    private Predicate<RuntimeException> isExpected = any -> false;
     private int disksLost;
     private long workerStalledUntilMs;
     private long committersStalledUntilMs;
@@ -74,11 +75,6 @@ public final class SimulatedInstance {
         wrapper = wrapper.andThen(newWrapper);
     }
 
-    /** The same for the client of the checks at a start, the deployment topic and the status. */
-    public void wrapBookkeeping(UnaryOperator<LogClient> newWrapper) {
-        ofBookkeeping = ofBookkeeping.andThen(newWrapper);
-    }
-
     /** Tells a listener of the errors that tasks get from the log, in the processes that start from now on. */
     public void reportErrorsTo(ErrorListener listener) {
         errors = listener;
@@ -99,7 +95,7 @@ public final class SimulatedInstance {
 
     /** Begins a start, which goes on in the next steps and must succeed. */
     public void start() {
-        start(SimulatedInstance::reportStop);
+        start(this::reportUnlessExpected);
     }
 
     void start(Consumer<RuntimeException> onFailure) {
@@ -117,7 +113,18 @@ public final class SimulatedInstance {
 
     /** Makes a failure of the running start a violation. */
     void requireStart() {
-        onFailedStart = SimulatedInstance::reportStop;
+        onFailedStart = this::reportUnlessExpected;
+    }
+
+    /** Lets the process stay down after such a failure of its start. */
+    public void expectRefusal(Predicate<RuntimeException> refusals) {
+        isExpected = refusals;
+    }
+
+    private void reportUnlessExpected(RuntimeException failure) {
+        if (!isExpected.test(failure)) {
+            reportStop(failure);
+        }
     }
 
     static void reportStop(RuntimeException failure) {
@@ -127,14 +134,14 @@ public final class SimulatedInstance {
     private LogClient connect() {
         int oneSlowMessageIn = List.of(15, 60, 1_000).get(latencies.nextInt(3));
         LogClient blocking = new BlockingLog(cluster.timeline(), () -> travel(oneSlowMessageIn)).around(client);
-        LogClient bookkeeping = Proxies.mapping(
-                LogClient.class, ofBookkeeping.apply(ofRequests.apply(blocking)), "blockingCalls", any -> background);
+        LogClient bookkeeping =
+                Proxies.mapping(LogClient.class, ofRequests.apply(blocking), "blockingCalls", any -> background);
         LogTopics topics = background.disturb(blocking.topics());
-        LogClient log = wrapper.apply(Proxies.mapping(LogClient.class, blocking, "topics", plain -> topics));
-        return Proxies.around(
-                LogClient.class,
-                log,
-                (method, arguments, call) -> method.equals("forBookkeeping") ? bookkeeping : call.get());
+        return wrapper.apply(Proxies.around(LogClient.class, blocking, (method, arguments, call) -> switch (method) {
+            case "topics" -> topics;
+            case "forBookkeeping" -> bookkeeping;
+            default -> call.get();
+        }));
     }
 
     /** Lets the others run during some requests of a start. Few take time, or the input would end before it. */

@@ -157,6 +157,32 @@ public final class SimulatedClient implements LogClient, GroupCommitSupport {
         return openSharedWriter(options);
     }
 
+    /** As on Kafka, a caller that can wait settles the id first. */
+    @Override
+    public TransactionalWriter openWriter(WriterOptions options, Set<String> moreTopics, Optional<String> groupId) {
+        long endMs = cluster.timeline().elapsedMs() + options.openTimeout().toMillis();
+        while (SimulatedThread.isCurrent()
+                && !cluster.coordinator
+                        .find(options.transactionalId())
+                        .map(this::takeOver)
+                        .orElse(true)) {
+            if (cluster.timeline().elapsedMs() >= endMs) {
+                throw new TimeoutException(
+                        "the last transaction of " + options.transactionalId() + " may still be open");
+            }
+            cluster.timeline().sleep(1);
+        }
+        return openWriter(options);
+    }
+
+    private boolean takeOver(Coordinator.Id id) {
+        id.fenceIfOngoing();
+        if (cluster.letsClientsWriteMarkers()) {
+            id.writeSkippedMarkers();
+        }
+        return !id.isEnding() && id.skipped().isEmpty();
+    }
+
     @Override
     public Optional<GroupCommitSupport> groupCommit() {
         return Optional.of(this);

@@ -91,7 +91,9 @@ final class Bystanders {
     }
 
     private void write() {
-        checkProgress();
+        if (!app.tasks().isEmpty()) { // the first deployment has its own time limit
+            checkProgress();
+        }
         writeOnce();
         if (app.elapsedMs() < untilMs) {
             app.at(app.elapsedMs() + INTERVAL_MS, this::write);

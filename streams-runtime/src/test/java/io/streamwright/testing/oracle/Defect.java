@@ -72,7 +72,13 @@ enum Defect {
     /** A replay overlooks the later records of a row's key. */
     REPLAY_OVER_A_NEWER_ROW,
     /** A foreign-key join takes a replayed response for a new one. */
-    REPLAY_OF_AN_OLD_RESPONSE;
+    REPLAY_OF_AN_OLD_RESPONSE,
+    /** A start records its deployment on the basis of its first reading, so two instances can each begin a fill. */
+    START_OVERLOOKS_ANOTHER_FILL,
+    /** A start follows only the orders that are given after it. */
+    START_OVERLOOKS_A_DRAIN,
+    /** A start takes the history for empty, so its dead letters seem older than all restores. */
+    START_LOSES_ITS_PLACE_IN_THE_HISTORY;
 
     LogClient plantIn(LogClient log) {
         return switch (this) {
@@ -112,6 +118,9 @@ enum Defect {
                                 ? showingOnlyFailedPrices((LogReader) call.get())
                                 : call.get());
             case REPLAY_OF_AN_OLD_RESPONSE -> appendingReplays(log, topic -> topic.endsWith("-response-topic"));
+            case START_OVERLOOKS_ANOTHER_FILL -> StartDefects.plant(log, StartDefects::keepingTheFirstReading);
+            case START_OVERLOOKS_A_DRAIN -> StartDefects.plant(log, StartDefects::hidingDrains);
+            case START_LOSES_ITS_PLACE_IN_THE_HISTORY -> StartDefects.plant(log, StartDefects::withEmptyHistory);
         };
     }
 
@@ -162,7 +171,7 @@ enum Defect {
         });
     }
 
-    private static boolean isWithin(String method) {
+    static boolean isWithin(String method) {
         return StackWalker.getInstance()
                 .walk(frames -> frames.anyMatch(frame -> frame.getMethodName().equals(method)));
     }

@@ -40,6 +40,8 @@ import org.apache.kafka.common.serialization.Serdes;
  * <p>The reader of the output goes back with each restore and reset, so what it has at the end must be the batch results.
  */
 final class History {
+    static final String RESULTS = "after any history of commands, results equal the batch computation";
+
     private static final List<String> INPUTS = List.of(Accounts.INPUT, Accounts.MID, Catalog.PRICES, Catalog.ORDERS);
     private static final SavedStore<String, Long> EDITED =
             new SavedStore<>(Accounts.EDITED, Serdes.String(), Serdes.Long());

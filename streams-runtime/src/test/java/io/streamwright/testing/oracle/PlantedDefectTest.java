@@ -57,7 +57,10 @@ final class PlantedDefectTest {
                 new Case(Defect.RESUMED_BEFORE_ALL_ARE_LIVE, SwitchedRun.RESULTS, "SWITCH,SEVERAL_INSTANCES", 117),
                 new Case(Defect.REPLAY_INTO_THE_INPUT, Neighbour.UNHARMED, "HISTORY", 3),
                 new Case(Defect.REPLAY_OVER_A_NEWER_ROW, Catalog.ROWS, "HISTORY", 6),
-                new Case(Defect.REPLAY_OF_AN_OLD_RESPONSE, Catalog.JOINED, "HISTORY", 4));
+                new Case(Defect.REPLAY_OF_AN_OLD_RESPONSE, Catalog.JOINED, "HISTORY", 4),
+                new Case(Defect.START_OVERLOOKS_ANOTHER_FILL, ViewAudit.DERIVED, "EVOLUTION,SEVERAL_INSTANCES", 4),
+                new Case(Defect.START_OVERLOOKS_A_DRAIN, DrainAudit.HOLDS, "LIVE_COMMANDS", 0),
+                new Case(Defect.START_LOSES_ITS_PLACE_IN_THE_HISTORY, History.RESULTS, "HISTORY", 0));
     }
 
     @ParameterizedTest(name = "{0}")

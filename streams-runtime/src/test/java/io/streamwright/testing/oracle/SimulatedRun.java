@@ -118,7 +118,7 @@ final class SimulatedRun implements AutoCloseable {
 
     /** Puts a wrapper between each instance and the cluster. */
     void plant(UnaryOperator<LogClient> defect) {
-        app.instances().forEach(instance -> instance.wrapClients(defect));
+        app.wrapInstances(defect);
     }
 
     /** Writes the workload, and runs until the application has committed all of it. */

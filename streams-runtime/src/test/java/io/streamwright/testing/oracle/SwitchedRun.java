@@ -124,6 +124,9 @@ final class SwitchedRun implements AutoCloseable {
     }
 
     private void switchOver(SwitchAttempts attempts) {
+        original.instances()
+                .forEach(instance -> instance.expectRefusal(refusal -> attempts.hasReached(Stage.RETIRED)
+                        && refusal.getMessage().contains("is retired")));
         scheduleFaults(attempts);
         for (String step : List.of("interrupt0", "interrupt1")) {
             Dice dice = choices.dice(step);

@@ -227,7 +227,7 @@ final class Trial {
 
     /** Sinks and services would notice that a history goes back. Most seeds save time by having only the accounts. */
     private void checkHistory() throws IOException {
-        property = "after any history of commands, results equal the batch computation";
+        property = History.RESULTS;
         Choices others = choices.without(Sets.union(
                 Sets.difference(
                         Feature.disturbances(), Set.of(Feature.SEVERAL_INSTANCES, Feature.PURGES, Feature.HAND_OVER)),
@@ -262,6 +262,7 @@ final class Trial {
                 generated = new RandomTopology(others);
                 try (var run = new SimulatedRun(others, generated, directory.resolve("runtime"), history)) {
                     run.app().wrapTools(defect);
+                    run.plant(defect);
                     new CommandedRun(generated, run, run.liveCommands(savepoints, met), met)
                             .check(choices.dice("commanded"));
                 }
@@ -307,6 +308,7 @@ final class Trial {
     private void checkEvolution() throws IOException {
         property = "all input is processed";
         try (var evolution = new Evolution(choices, directory, history)) {
+            evolution.app().wrapInstances(defect);
             evolution.check();
         }
     }
