@@ -3,7 +3,6 @@ package io.streamwright.control;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.streamwright.log.LogRecord;
-import io.streamwright.task.input.Cut;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

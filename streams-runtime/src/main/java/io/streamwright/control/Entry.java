@@ -8,7 +8,6 @@ import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableTable;
 import com.google.common.primitives.Longs;
 import io.streamwright.loop.Nonces;
-import io.streamwright.task.input.Cut;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.util.HashMap;

@@ -1,7 +1,6 @@
 package io.streamwright.control;
 
 import com.google.common.base.Splitter;
-import io.streamwright.task.fill.Fill;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;

@@ -47,9 +47,9 @@ final class PackageMap {
             store.rocksdb : PUBLIC topology loop lock rocksdb metrics log store
             rows          : PUBLIC topology log store dsl task.timer
             transaction   : PUBLIC topology loop metrics log store
-            task          : PUBLIC topology loop metrics log store transaction task.input task.output task.fault task.time task.rollback task.graph task.sink task.fill task.replay
-            task.replay   : PUBLIC topology dsl loop log assign task.input task.output task.rollback task.graph
-            task.fill     : PUBLIC topology loop log store transaction task.input task.graph dsl
+            task          : PUBLIC topology loop metrics log store transaction task.input task.output task.fault task.time task.rollback task.graph task.sink
+            task.replay   : PUBLIC topology dsl loop log assign task.input task.output task.rollback task.graph task
+            task.fill     : PUBLIC topology loop log store transaction task.input task.graph dsl task control
             task.sink     : PUBLIC topology log transaction task.input task.rollback
             task.timer    : PUBLIC topology log store
             task.graph    : PUBLIC topology loop metrics log store transaction task.input task.output task.fault task.time task.rollback task.timer task.sink
@@ -59,9 +59,9 @@ final class PackageMap {
             task.output   : PUBLIC topology log transaction task.rollback
             task.fault    : PUBLIC loop metrics log transaction task.input task.output task.rollback
             assign        : PUBLIC topology loop metrics log
-            control       : . errors topology loop log store transaction assign task.input task.fill
+            control       : . errors topology loop log store transaction assign
             inspect       : PUBLIC topology loop metrics log store transaction task task.input task.fault assign
-            runtime       : PUBLIC topology loop lock metrics log log.embedded log.kafka store store.rocksdb transaction task task.input task.fault assign inspect task.output task.time task.graph task.fill rows task.replay control
+            runtime       : PUBLIC topology loop lock metrics log log.embedded log.kafka store store.rocksdb transaction task task.input task.fault assign inspect task.output task.time task.graph task.fill rows task.replay control task.sink
             micrometer    : loop runtime
             reset         : . errors topology loop log assign runtime task.replay task.input control
             savepoint     : . errors topology loop lock log assign task.input task.time task.sink task.timer store dsl runtime reset rows task.replay control

@@ -9,7 +9,6 @@ import com.google.common.collect.Lists;
 import io.streamwright.control.DeploymentImage.Presence;
 import io.streamwright.control.DeploymentImage.Role;
 import io.streamwright.log.LogRecord;
-import io.streamwright.task.input.Cut;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;

@@ -6,8 +6,6 @@ import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSetMultimap;
 import com.google.common.collect.ImmutableTable;
-import io.streamwright.task.fill.Fill;
-import io.streamwright.task.input.Cut;
 import io.streamwright.topology.RowKind;
 import java.util.HashSet;
 import java.util.List;

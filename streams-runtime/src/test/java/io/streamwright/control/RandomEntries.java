@@ -3,8 +3,6 @@ package io.streamwright.control;
 import com.google.common.collect.ImmutableSetMultimap;
 import com.google.common.collect.ImmutableTable;
 import com.google.common.collect.Maps;
-import io.streamwright.task.fill.Fill;
-import io.streamwright.task.input.Cut;
 import io.streamwright.topology.RowKind;
 import java.util.List;
 import java.util.Map;

@@ -2,6 +2,7 @@ package io.streamwright.reset.running;
 
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
+import io.streamwright.control.Cut;
 import io.streamwright.control.Entry;
 import io.streamwright.control.GroupReading;
 import io.streamwright.control.RecordedTopics;
@@ -10,7 +11,6 @@ import io.streamwright.reset.stopped.Inventory;
 import io.streamwright.reset.stopped.Preflight;
 import io.streamwright.reset.stopped.StoppedApplication;
 import io.streamwright.task.input.CommittedTime;
-import io.streamwright.task.input.Cut;
 import io.streamwright.task.input.DrainMark;
 import io.streamwright.task.input.DrainMark.State;
 import java.util.Collections;

@@ -2,9 +2,9 @@ package io.streamwright.runtime.deployment;
 
 import io.streamwright.StreamsConfig;
 import io.streamwright.Strictness;
+import io.streamwright.control.Fill;
 import io.streamwright.errors.IncompatibleDeploymentException;
 import io.streamwright.runtime.deployment.AcceptedChanges.Kind;
-import io.streamwright.task.fill.Fill;
 import io.streamwright.topology.RowKind;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.streamwright.runtime.deployment;
 import static io.streamwright.runtime.deployment.AcceptedChanges.Kind.OUTDATED;
 
 import com.google.common.collect.Sets;
-import io.streamwright.task.fill.Fill;
+import io.streamwright.control.Fill;
 import io.streamwright.task.fill.FillPlan;
 import io.streamwright.topology.Blueprint;
 import io.streamwright.topology.Flow;

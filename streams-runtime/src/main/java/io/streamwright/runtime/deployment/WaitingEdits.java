@@ -1,10 +1,10 @@
 package io.streamwright.runtime.deployment;
 
 import com.google.common.collect.Sets;
+import io.streamwright.control.Fill;
 import io.streamwright.control.StoreRecord;
 import io.streamwright.runtime.deployment.AcceptedChanges.Kind;
 import io.streamwright.store.RowEdits;
-import io.streamwright.task.fill.Fill;
 import io.streamwright.topology.RowKind;
 import java.util.Map;
 import java.util.Set;

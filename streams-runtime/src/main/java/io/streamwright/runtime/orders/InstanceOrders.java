@@ -2,7 +2,7 @@ package io.streamwright.runtime.orders;
 
 import com.google.common.collect.ImmutableTable;
 import com.google.common.util.concurrent.Futures;
-import io.streamwright.task.input.Cut;
+import io.streamwright.control.Cut;
 import io.streamwright.task.input.InputLimits;
 import io.streamwright.task.input.Orders;
 import io.streamwright.task.input.Orders.Hold;

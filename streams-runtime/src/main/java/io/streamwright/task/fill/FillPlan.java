@@ -4,6 +4,7 @@ import static java.util.Optional.empty;
 
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ListMultimap;
+import io.streamwright.control.Fill;
 import io.streamwright.processor.TaskId;
 import io.streamwright.task.fill.Stage.Action;
 import io.streamwright.task.input.SavedTimes;

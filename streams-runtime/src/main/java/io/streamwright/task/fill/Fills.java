@@ -1,5 +1,6 @@
 package io.streamwright.task.fill;
 
+import io.streamwright.control.Fill;
 import io.streamwright.log.LogRecord;
 import io.streamwright.processor.api.Record;
 import io.streamwright.task.TaskAccess;

@@ -1,6 +1,7 @@
 package io.streamwright.task.fill;
 
 import com.google.common.hash.Hashing;
+import io.streamwright.control.Fill;
 import io.streamwright.topology.Flow;
 import io.streamwright.topology.TableOperator;
 import io.streamwright.topology.TableOperator.Kind;

@@ -2,6 +2,7 @@ package io.streamwright.task.fill;
 
 import static java.util.Objects.requireNonNull;
 
+import io.streamwright.control.Fill;
 import io.streamwright.processor.TaskId;
 import io.streamwright.store.ListedKeys.Listed;
 import io.streamwright.task.TaskAccess;

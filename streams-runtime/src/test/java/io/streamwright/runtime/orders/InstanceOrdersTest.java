@@ -3,7 +3,7 @@ package io.streamwright.runtime.orders;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableTable;
-import io.streamwright.task.input.Cut;
+import io.streamwright.control.Cut;
 import io.streamwright.task.input.InputLimits;
 import io.streamwright.task.input.Orders;
 import io.streamwright.task.input.Orders.Hold;

@@ -1,9 +1,9 @@
 package io.streamwright.testing.oracle;
 
 import com.google.common.collect.Sets;
+import io.streamwright.control.Fill;
 import io.streamwright.runtime.SimulatedApp;
 import io.streamwright.store.TypedStore;
-import io.streamwright.task.fill.Fill;
 import io.streamwright.task.fill.Fills;
 import io.streamwright.topology.TableOperator.Kind;
 import java.util.Set;

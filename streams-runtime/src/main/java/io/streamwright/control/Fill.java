@@ -1,4 +1,4 @@
-package io.streamwright.task.fill;
+package io.streamwright.control;
 
 import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Sets;
@@ -10,7 +10,7 @@ import org.apache.kafka.common.TopicPartition;
  * What a deployment has decided to fill. It is recorded before any task opens, and removed when all tasks have done their part.
  *
  * @param id greater than that of any earlier fill of the application
- * @param targets the stores, and {@linkplain FillPlan#nameOf outputs}
+ * @param targets the stores, and {@linkplain #OUTPUT outputs}
  * @param cleared those that may have outdated rows
  * @param quiet those that only materialize an operator whose results were forwarded before
  * @param outdatedBelow in the targets' repartition topics, the end of the records that earlier deployments have left unread
@@ -18,7 +18,7 @@ import org.apache.kafka.common.TopicPartition;
 public record Fill(
         long id, Set<String> targets, Set<String> cleared, Set<String> quiet, Map<TopicPartition, Long> outdatedBelow) {
     /** Begins the name of a target that is no store. */
-    static final String OUTPUT = "output ";
+    public static final String OUTPUT = "output ";
 
     public static final Fill NONE = new Fill(0, Set.of(), Set.of(), Set.of(), Map.of());
 
@@ -40,7 +40,7 @@ public record Fill(
     }
 
     /** Returns a number that changes with the outputs. */
-    long outputsHash() {
+    public long outputsHash() {
         return String.join(",", Sets.filter(targets, Fill::isOutput)).hashCode();
     }
 

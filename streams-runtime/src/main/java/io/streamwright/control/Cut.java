@@ -1,4 +1,4 @@
-package io.streamwright.task.input;
+package io.streamwright.control;
 
 import com.google.common.collect.HashBasedTable;
 import com.google.common.collect.ImmutableTable;
